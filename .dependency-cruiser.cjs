@@ -21,16 +21,29 @@ const parts = {
   'consensus/storage': { may: ['consensus/raft'] },
   'consensus/transport': { may: ['consensus/raft'] },
   'consensus/state-machine': { may: ['consensus/raft', 'consensus/engine'] },
+  typed: { types: ['consensus/state-machine'] },
   metrics: { types: ['consensus/raft'] },
   metadata: { may: ['consensus/state-machine'], types: ['kafka/protocol'] },
   ports: { types: ['consensus', 'metadata', 'metrics'] },
   node: { may: ['consensus'], types: ['metadata', 'metrics', 'ports'] },
   store: {
-    may: ['consensus/raft', 'consensus/engine', 'consensus/state-machine', 'metadata', 'ports', 'metrics', 'runtime'],
+    may: [
+      'consensus/raft',
+      'consensus/engine',
+      'consensus/state-machine',
+      'metadata',
+      'ports',
+      'metrics',
+      'runtime',
+      'typed',
+    ],
   },
   broker: { may: ['kafka/protocol', 'metadata', 'consensus/storage'], types: ['store', 'metrics'] },
   offline: { may: ['consensus', 'metadata'] },
-  simulation: { may: ['consensus', 'node', 'metadata', 'kafka/protocol', 'broker'], types: ['store', 'ports'] },
+  simulation: {
+    may: ['consensus', 'node', 'metadata', 'kafka/protocol', 'broker', 'typed'],
+    types: ['store', 'ports'],
+  },
   cluster: {
     may: [
       'consensus',
@@ -44,9 +57,13 @@ const parts = {
       'kafka/protocol/releases',
       'offline',
       'registry',
+      'typed',
     ],
   },
-  etcd: { may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline'], types: ['ports', 'metrics'] },
+  etcd: {
+    may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline'],
+    types: ['ports', 'metrics', 'typed'],
+  },
   drill: {
     may: ['cluster', 'store', 'kafka/protocol/member-apis', 'registry/faults', 'registry/codec'],
     types: ['broker', 'metadata'],
@@ -89,7 +106,7 @@ const parts = {
   },
   'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },
   'launchers/node': {
-    may: ['cli', 'index', 'cluster/helpers', 'cluster/start-cluster'],
+    may: ['cli', 'index', 'cluster/helpers', 'cluster/start-cluster', 'typed/methods'],
     types: ['cluster/cluster', 'service'],
   },
   build: {},
@@ -234,9 +251,9 @@ const packages = [
     comment: 'Their traps (parked threads, calls that never settle, a thread a logger) are dealt with in one place.',
   }),
   packagesOnlyIn({
-    name: 'immer-only-in-metadata',
+    name: 'immer-only-in-state-machines',
     packages: ['immer'],
-    in: '^(src/metadata|test/recipes)/',
+    in: '^(src/metadata|src/typed|test/typed)/',
     comment: 'Drafts must not leave the state machine: they cannot be posted, and have no rollback.',
   }),
   packagesOnlyIn({

@@ -150,6 +150,7 @@ export default defineConfig({
       files: ['src/**/*.{ts,tsx}', 'bench/**/*.ts'],
       excludeFiles: [
         'src/index.ts',
+        'src/typed/state-machine.ts',
         'src/broker/apis/list.ts',
         'src/runtime/thread.ts',
         'src/page/vite.config.ts',

@@ -15,6 +15,7 @@ const THREADS = [
 const INCLUDED = {
   comlink: 'comlink/dist/esm/comlink.mjs',
   'crc-32/crc32c.js': 'crc-32/crc32c.js',
+  devalue: 'devalue/src/index.js',
   immer: 'immer/dist/immer.mjs',
   piscina: 'piscina/dist/index.js',
 };

@@ -12,6 +12,8 @@ import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
 import type { NodeOption } from '../store/proposer.js';
+import type { MachineClientOptions } from '../store/machine-clients.js';
+import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
 import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
@@ -130,6 +132,11 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * the node leads, while linearizable reads also work on followers.
    */
   store(options?: { node?: number }): MetadataStore;
+  /** Returns an object with one method for each command and query of the definition that this cluster runs. */
+  client<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    options?: MachineClientOptions,
+  ): StateMachineClient<Definition>;
   /** Proposes an entry to a custom state machine. Follows the leader and retries, unless `node` is set. */
   propose(entry: Uint8Array, options?: CallOptions & NodeOption): Promise<{ index: number; result: unknown }>;
   /** `StateMachine.query`, linearizable by default. */

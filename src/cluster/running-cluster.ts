@@ -9,12 +9,14 @@ import type { AccessControl } from '../broker/security/access-rules.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { warn } from '../errors/warn.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
+import { MachineClients, type MachineClientOptions } from '../store/machine-clients.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../store/options.js';
 import { createProposer, type NodeOption, type Proposer } from '../store/proposer.js';
 import { createMetadataStore } from '../store/routed-store.js';
 import { integer, MAX_DELAY_MS } from '../store/start-options.js';
 import { callerDeadline, checkDeadline, deadlineIn, endsBy, type Deadline } from '../store/waiting.js';
+import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import type {
   AddedBroker,
@@ -69,6 +71,7 @@ const ERROR_GRACE_MS = 100;
 export class RunningCluster implements Cluster {
   readonly #host: ClusterHost;
   readonly #proposer: Proposer;
+  readonly #machineClients: MachineClients;
   readonly #reached: HelperContext;
   /** Only one membership change at a time is allowed. */
   #changingMembers = false;
@@ -85,6 +88,7 @@ export class RunningCluster implements Cluster {
     ownRegistries.set(this, host.registry);
     memberRestorers.set(this, (ids) => this.#restoreMembers(ids));
     this.#proposer = createProposer(host.router, (id) => this.node(id));
+    this.#machineClients = new MachineClients(this.#proposer);
     this.#reached = {
       ...connectOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),
       note: this.#calls.note,
@@ -291,6 +295,15 @@ export class RunningCluster implements Cluster {
     if (node === undefined) return createMetadataStore(this.#host.router);
     this.node(node);
     return createMetadataStore(this.#host.router, { node });
+  }
+
+  client<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    options?: MachineClientOptions,
+  ): StateMachineClient<Definition> {
+    if (this.#host.options.stateMachine === null)
+      throw invalid('client() needs a cluster that runs your definition. Pass its module as the option stateMachine.');
+    return this.#machineClients.create(definition, options);
   }
 
   propose(entry: Uint8Array, options?: CallOptions & NodeOption): Promise<{ index: number; result: unknown }> {
@@ -518,7 +531,7 @@ export class RunningCluster implements Cluster {
 
   #checkMetadata(): void {
     if (this.#host.options.stateMachine === null) return;
-    throw invalid('This cluster runs a custom state machine. Use propose() and query().');
+    throw invalid('This cluster runs a custom state machine. Use client(), or propose() and query().');
   }
 
   #checkRuns(): void {

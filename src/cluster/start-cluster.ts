@@ -4,14 +4,14 @@
  * best log.
  */
 import type { RaftStatus } from '../consensus/raft/status.js';
-import { ClusterError, invalid } from '../errors/errors.js';
+import { ClusterError } from '../errors/errors.js';
 import { openHostLogger } from '../runtime/logger.js';
-import { importNatively } from '../runtime/native-import.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';
 import { openClusterFolder, stepMs } from './hosts/cluster-folder.js';
 import { storeStaticSettings } from './hosts/static-settings.js';
 import { ClusterHost } from './hosts/cluster-host.js';
+import { readMachineName } from './machine-name.js';
 import { ClusterMemory } from './hosts/cluster-memory.js';
 import type { ClusterStorage } from './hosts/cluster-storage.js';
 import type { Cluster } from './cluster.js';
@@ -107,7 +107,8 @@ async function replayed(host: ClusterHost, leader: NodeHost, deadline: StartDead
 async function openStorage(options: ResolvedOptions, deadline: Deadline): Promise<ClusterStorage> {
   const { files, nodes, stateMachine } = options;
   if (files === null) return new ClusterMemory(nodes ?? DEFAULT_NODES);
-  const wanted = { nodes, stateMachine: await stateMachineName(stateMachine, deadline) };
+  const name = stateMachine === null ? null : await readMachineName(stateMachine, deadline, 'when a dataDir is set');
+  const wanted = { nodes, stateMachine: name };
   const what = `confirmation that no other process uses ${files.dataDir}`;
   return openClusterFolder(files, wanted, () => checkDeadline({ ...deadline, at: deadline.at, what }));
 }
@@ -185,31 +186,4 @@ async function reconcile(host: ClusterHost): Promise<void> {
     // The node still has to join, or was wiped. If it is a voter already, that is found at once.
     else if (node.instance !== null) host.addVoterLater(node, node.instance);
   }
-}
-
-/**
- * The name that ties stored data to a state machine, so that one never reads another's files: the module's export
- * `name`, or null for the metadata state machine.
- */
-async function stateMachineName(module: string | null, deadline: Deadline): Promise<string | null> {
-  if (module === null) return null;
-  const loading = importNatively(module).catch((error: unknown) => {
-    throw invalid(`Cannot load the stateMachine module ${module}: ${String(error)}`);
-  });
-  const name = exportedName((await endsBy(loading, deadline)) as Exports);
-  if (typeof name === 'string' && name !== '') return name;
-  throw invalid(`The stateMachine module ${module} must export its name when a dataDir is set.`);
-}
-
-interface Exports {
-  readonly name?: unknown;
-  readonly default?: Exports | null;
-}
-
-/**
- * Node detects only some exports of a CommonJS module, and provides all of them as `default`. The built-in name of a
- * function is no export: it is not enumerable.
- */
-function exportedName(exports: Exports): unknown {
-  return exports.name ?? { ...exports.default }.name;
 }

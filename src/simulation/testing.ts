@@ -8,15 +8,23 @@ import { ClusterError } from '../errors/errors.js';
 import { warn } from '../errors/warn.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
+import { isDefinition } from '../typed/methods.js';
 import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.js';
 import { addResult, checksRun, createTotals } from './totals.js';
+import { DefinitionWorkload, type DefinitionWorkloadOptions } from './workloads/user-definition.js';
 import type { Draw, UserOptions } from './workloads/user-options.js';
 import { UserWorkload } from './workloads/user-workload.js';
 
 export type { Draw, StateMachine };
 
-export interface SimulateOptions<Machine extends StateMachine = StateMachine> extends UserOptions<Machine> {
+export interface SimulateOptions<Machine extends StateMachine = StateMachine>
+  extends UserOptions<Machine>, RunOptions {}
+
+export interface SimulateDefinitionOptions<State = object, Commands = object, Queries = object>
+  extends DefinitionWorkloadOptions<State, Commands, Queries>, RunOptions {}
+
+interface RunOptions {
   /** The number of seeds. Default: 100. The run stops at the first failure. */
   readonly seeds?: number;
   /** The first seed. Default: 1. */
@@ -76,13 +84,19 @@ const HINTS: Readonly<Record<string, string>> = {
     'This check compares the bytes of snapshot(). If equal states can have different bytes, as with v8.serialize() or ' +
     'SQLite, pass compareSnapshots: false, and queries that read the whole state.',
 };
+const DEFINITION_HINT =
+  'Check that state() and the commands use no random numbers, no variables of the module, and no clock but this.now.';
 
-export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport {
+export function simulate<State, Commands, Queries>(
+  options: SimulateDefinitionOptions<State, Commands, Queries>,
+): SimulateReport;
+export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
+export function simulate(options: SimulateOptions | SimulateDefinitionOptions): SimulateReport {
   checkOptions(options);
   const { seeds = DEFAULT_SEEDS, from = 1, nodes, log } = options;
   const only = options.only === undefined ? undefined : parseOnly(options.only);
   const common = {
-    workload: new UserWorkload(options),
+    workload: hasDefinition(options) ? new DefinitionWorkload(options) : new UserWorkload(options),
     ...(nodes === undefined ? {} : { nodes }),
     ...(only === undefined ? {} : { only }),
   };
@@ -104,9 +118,13 @@ export function simulate<Machine extends StateMachine>(options: SimulateOptions<
   };
 }
 
-function checkOptions<Machine extends StateMachine>(options: SimulateOptions<Machine>): void {
+function hasDefinition(options: SimulateOptions | SimulateDefinitionOptions): options is SimulateDefinitionOptions {
+  return isDefinition(options.stateMachine);
+}
+
+function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): void {
   refuseUnknown(options, NAMES, 'option');
-  const { seeds, from, nodes, compareSnapshots = true } = options;
+  const { seeds, from, nodes, compareSnapshots = true } = options as SimulateOptions;
   checkFunction('stateMachine', options.stateMachine, "creates a state machine, such as its module's default export");
   checkFunction('operations', options.operations, 'returns the bytes of the next operation');
   if (seeds !== undefined) checkNumber('seeds', seeds, 1);
@@ -126,8 +144,12 @@ function explain(options: SimulationOptions, { check, message }: { check: string
   const replay = { from: seed, seeds: 1 as const, ...(kept === null ? {} : { only: formatNumbers(kept) }) };
   const steps = shrunk?.steps ?? [];
   const facts = shrunk?.result.failure?.message ?? message;
-  const hint = HINTS[check];
+  const hint = hintOf(options, check);
   return { seed, check, message: hint === undefined ? facts : `${facts}. ${hint}`, steps, replay };
+}
+
+function hintOf({ workload }: SimulationOptions, check: string): string | undefined {
+  return workload instanceof DefinitionWorkload && check.startsWith('equal ') ? DEFINITION_HINT : HINTS[check];
 }
 
 function shrinkWithinLimit(options: SimulationOptions): Shrunk | null {

@@ -22,8 +22,15 @@ export interface NodeOption {
 }
 
 export interface Proposer {
-  /** Resolves after commit and apply with the result of `StateMachine.apply`. */
-  propose(entry: Uint8Array, options?: CallOptions & NodeOption): Promise<{ index: number; result: unknown }>;
+  /**
+   * Resolves after commit and apply with the result of `StateMachine.apply`. `compared`: the part of the entry that
+   * must be equal when a request id is used again. Default: all of it.
+   */
+  propose(
+    entry: Uint8Array,
+    options?: CallOptions & NodeOption,
+    compared?: Uint8Array,
+  ): Promise<{ index: number; result: unknown }>;
   /** Resolves with the result of `StateMachine.query`. */
   query(request: Uint8Array, options?: ReadOptions & NodeOption): Promise<unknown>;
 }
@@ -50,12 +57,12 @@ export function createProposer(router: Router, checkNode?: (id: number) => unkno
   }
 
   return {
-    propose(entry, options) {
+    propose(entry, options, compared) {
       try {
         const call = readCallArguments(options, proposalTimeoutMs, ownOptions);
         const writer = writerOf(nodeOf(options));
         const bytes = checkBytes(entry); // copied once, into its envelope
-        const command = { bytes, fingerprint: crc32(bytes) };
+        const command = { bytes, fingerprint: crc32(compared ?? bytes) };
         return router.propose(writer, command, call, withIndex) as Promise<{ index: number; result: unknown }>;
       } catch (thrown) {
         if (thrown instanceof AssertionError) throw thrown;

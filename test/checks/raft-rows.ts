@@ -56,6 +56,9 @@ export const CLUSTER = {
       await waitsUntil(cluster.waitForHealthy(), () => cluster.node(3).resume());
     }),
   },
+  client: {
+    'rejects what cannot be applied': shownBy('typed/client', 'calls that the running definition', '.client('),
+  },
   propose: {
     'waits for a quorum': needsQuorum((cluster) =>
       cluster.propose(bytesOf({ type: 'delete_topic', data: { name: 'orders' } })),

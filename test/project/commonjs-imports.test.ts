@@ -12,6 +12,7 @@ const compilerOptions = { module: ts.ModuleKind.CommonJS, esModuleInterop: true 
 const EXPORTS = {
   conclave: 'startCluster',
   'conclave/testing': 'simulate',
+  'conclave/state-machine': 'defineStateMachine',
   'conclave/jest': 'testCluster',
   'conclave/node-test': 'testCluster',
   'conclave/uvu': 'testCluster',

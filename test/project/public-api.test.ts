@@ -157,6 +157,7 @@ const types = [
   'LogLine',
   'LogSink',
   'LostEntries',
+  'MachineClientOptions',
   'MessageOptions',
   'MessagePage',
   'MetadataEvent',

@@ -5,6 +5,7 @@
 import { invalid, messageOf } from '../../errors/errors.js';
 import type { Cluster, ClusterOptions, ClusterStatus } from '../../index.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
+import { createMethods, handlersOf } from '../../typed/methods.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
 
 export interface MachineTestClusterOptions extends Omit<
@@ -67,7 +68,8 @@ export class MachineCluster implements ManagedCluster {
     const get = (own: object, name: PropertyKey): unknown => {
       if (name in own || name === 'then') return Reflect.get(own, name);
       if (name === 'inProcess') return this.createHandle();
-      if (ASYNC_METHODS.has(name)) return (...given: unknown[]) => this.#callWhenStarted(name, given);
+      if (name === 'client') return (...given: unknown[]) => this.#createClient(given);
+      if (ASYNC_METHODS.has(name)) return (...given: unknown[]) => this.#whenStarted(() => this.#call(name, given));
       const value: unknown = Reflect.get(this.#current(), name);
       return typeof value === 'function' ? (...given: unknown[]) => this.#call(name, given) : value;
     };
@@ -116,6 +118,12 @@ export class MachineCluster implements ManagedCluster {
     await this.#cluster?.stop();
   }
 
+  /** Each call goes to the cluster of the running test, so a file can create its client once. */
+  #createClient(given: unknown[]): object {
+    const current = (): Record<string, (...args: unknown[]) => unknown> => this.#call('client', given) as never;
+    return createMethods(handlersOf(given[0]), (name, args) => this.#whenStarted(() => current()[name]?.(...args)));
+  }
+
   #current(): Cluster {
     if (this.#cluster === null) throw invalid(NOT_STARTED);
     return this.#cluster;
@@ -128,10 +136,10 @@ export class MachineCluster implements ManagedCluster {
   }
 
   /** Calls synchronously if it can, since the caller may reuse the bytes of an entry. */
-  async #callWhenStarted(name: PropertyKey, given: unknown[]): Promise<unknown> {
+  async #whenStarted(call: () => unknown): Promise<unknown> {
     const pending = this.#cluster === null ? this.start() : this.#owner.catchUp();
     if (pending !== null) await pending;
-    return await this.#call(name, given);
+    return await call();
   }
 
   #replace(): Promise<void> {

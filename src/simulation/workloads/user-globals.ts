@@ -1,7 +1,7 @@
 /** The clock and timers that a user's state machine sees in the simulator. */
 
 const RealDate = globalThis.Date;
-const FIRST_UNIX_MS = RealDate.UTC(2030, 0, 1);
+export const FIRST_UNIX_MS = RealDate.UTC(2030, 0, 1);
 /** Changes every part of a date, from its year to its milliseconds. */
 const STEP_MS = 34_567_890_123;
 

@@ -70,7 +70,7 @@ function drawsOf(random: Random): Draw {
   };
 }
 
-type Invariant = (machine: StateMachine) => unknown;
+type Invariant<Subject = StateMachine> = (subject: Subject) => unknown;
 
 /** Returns a function that throws a `Violation` for the first invariant that does not hold. */
 export function readInvariants(given: unknown, warn: Warn): (machine: StateMachine) => void {
@@ -85,9 +85,9 @@ export function readInvariants(given: unknown, warn: Warn): (machine: StateMachi
   };
 }
 
-function listInvariants(given: unknown): [name: string, invariant: Invariant][] {
-  if (typeof given === 'function') return [[given.name, given as Invariant]];
-  return (isMap(given) ? [...given] : Object.entries(given as object)) as [string, Invariant][];
+export function listInvariants<Subject>(given: unknown): [name: string, invariant: Invariant<Subject>][] {
+  if (typeof given === 'function') return [[given.name, given as Invariant<Subject>]];
+  return (isMap(given) ? [...given] : Object.entries(given as object)) as [string, Invariant<Subject>][];
 }
 
 function problemOf(invariant: Invariant, machine: StateMachine): string | null {

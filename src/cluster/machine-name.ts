@@ -1,0 +1,18 @@
+/** The name that ties stored data to a user's state machine, so that one never reads another's data. */
+import { invalid } from '../errors/errors.js';
+import { exportsOf } from '../input/module-exports.js';
+import { importNatively } from '../runtime/native-import.js';
+import { endsBy, type Deadline } from '../store/waiting.js';
+import { isDefinition } from '../typed/methods.js';
+
+/** `when`: why the name is needed, for the error. A function's built-in name is no export: it is not enumerable. */
+export async function readMachineName(module: string, deadline: Deadline, when: string): Promise<string> {
+  const loading = importNatively(module).catch((error: unknown) => {
+    throw invalid(`Cannot load the stateMachine module ${module}: ${String(error)}`);
+  });
+  const { default: create, name } = exportsOf(await endsBy(loading, deadline));
+  // A definition cannot read the entries of a state machine with bytes, even if it has taken over its name.
+  if (isDefinition(create)) return `${create.name} (typed)`;
+  if (typeof name === 'string' && name !== '') return name;
+  throw invalid(`The stateMachine module ${module} must export its name ${when}.`);
+}

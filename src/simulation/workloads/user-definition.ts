@@ -1,0 +1,106 @@
+/** Turns the options for a defined state machine into those of the byte interface. */
+import { isUint8Array } from 'node:util/types';
+import { invalid } from '../../errors/errors.js';
+import type { ArgumentsOf, Replica, StateMachineDefinition } from '../../typed/definition.js';
+import { BuiltInQuery, decodeRecord, encodeCall, type Outcome } from '../../typed/format.js';
+import { createMethods } from '../../typed/methods.js';
+import type { Plan } from '../plan.js';
+import { FIRST_UNIX_MS } from './user-globals.js';
+import { listInvariants, type Draw, type UserOptions } from './user-options.js';
+import { UserWorkload } from './user-workload.js';
+import type { Workload, WorkloadMachine } from './workload.js';
+
+/** Each method describes a call, which the simulator makes later. */
+type Calls<All> = { readonly [Name in keyof All]: (...args: ArgumentsOf<All[Name]>) => Uint8Array };
+
+export interface DefinitionWorkloadOptions<State, Commands, Queries> {
+  /** The result of `defineStateMachine()`. */
+  readonly stateMachine: StateMachineDefinition<State, Commands, Queries>;
+  /** Returns a client's next command, as in `(random, bank) => bank.deposit('ann', random.integer(1, 9))`. */
+  readonly operations: (random: Draw, commands: Calls<Commands>) => Uint8Array;
+  /** Returns the next query, which must have the same result on all nodes and after a restore. */
+  readonly queries?: (random: Draw, queries: Calls<Queries>) => Uint8Array;
+  /** Conditions that must always hold, by name. Checked after each command and after a snapshot is restored. */
+  readonly invariants?: Readonly<Record<string, (state: State) => boolean>>;
+}
+
+/** The callers' clock advances by up to this much for each command. */
+const MAX_STEP_MS = 1_000;
+
+export class DefinitionWorkload implements Workload {
+  readonly operation: Workload['operation'];
+  readonly #workload: UserWorkload<Replica<object>>;
+  /** By command or query: its first error, or null once it has succeeded. */
+  readonly #errors = new Map<unknown, string | null>();
+  #plan: Plan | null = null;
+  #now = FIRST_UNIX_MS;
+
+  constructor(options: DefinitionWorkloadOptions<object, object, object>) {
+    this.#workload = new UserWorkload(this.#withBytes(options));
+    this.operation = this.#workload.operation;
+  }
+
+  createMachine(plan: Plan): WorkloadMachine {
+    // Each run starts at the same time, so that a seed can be replayed alone.
+    if (plan !== this.#plan) this.#now = FIRST_UNIX_MS;
+    this.#plan = plan;
+    return this.#workload.createMachine(plan);
+  }
+
+  /** A throw is a regular result here, so a command that cannot work would otherwise pass unnoticed. */
+  warnings(hasFailed: boolean): string[] {
+    const thrown = [...this.#errors].flatMap(([name, error]) =>
+      error === null || hasFailed
+        ? []
+        : `Every simulated call of ${String(name)}() has thrown. The first error: ${error}`,
+    );
+    return [...this.#workload.warnings(hasFailed), ...thrown];
+  }
+
+  #withBytes(options: DefinitionWorkloadOptions<object, object, object>): UserOptions<Replica<object>> {
+    const { stateMachine, operations, queries = () => encodeCall(BuiltInQuery.describe, []) } = options;
+    const encode = (name: string, args: unknown[]): Uint8Array => encodeCall(name, args, this.#now);
+    const commandCalls = createMethods(stateMachine.commands, encode);
+    const queryCalls = createMethods(stateMachine.queries, encode);
+    const invariants = listInvariants<object>(options.invariants ?? {}).map(
+      ([name, holds]) => [name, (replica: Replica<object>) => holds(replica.state()) as boolean] as const,
+    );
+    return {
+      ...options,
+      stateMachine: () => this.#watch(stateMachine()),
+      operations: (random) => {
+        this.#now += random.integer(0, MAX_STEP_MS);
+        return checkCall('operations', operations(random, commandCalls));
+      },
+      queries: (random) => checkCall('queries', queries(random, queryCalls)),
+      ...(invariants.length > 0 && { invariants: Object.fromEntries(invariants) }),
+    };
+  }
+
+  #watch(replica: Replica<object>): Replica<object> {
+    const note = (call: Uint8Array, result: unknown): unknown => {
+      const [name] = decodeRecord(call).values;
+      const outcome = result as Outcome;
+      if (typeof outcome === 'string' || typeof name !== 'string') this.#errors.set(name, null);
+      else if (!this.#errors.has(name)) this.#errors.set(name, outcome.message);
+      return result;
+    };
+    return {
+      apply: (entry, context) => note(entry, replica.apply(entry, context)),
+      query: (request) => withoutFrames(note(request, replica.query(request)) as Outcome),
+      snapshot: () => replica.snapshot(),
+      restore: (bytes) => replica.restore(bytes),
+      state: () => replica.state(),
+    };
+  }
+}
+
+/** Query results are compared, and stacks may differ. */
+function withoutFrames(outcome: Outcome): Outcome {
+  return typeof outcome === 'string' ? outcome : { ...outcome, frames: '' };
+}
+
+function checkCall(option: string, call: unknown): Uint8Array {
+  if (isUint8Array(call)) return call;
+  throw invalid(`${option} must return a call on its second argument, as in: (random, calls) => calls.someName(1)`);
+}

@@ -1,0 +1,115 @@
+/** The typed clients of a defined state machine. Each method call becomes a proposal or a query with bytes. */
+import { ClusterError, invalid, messageOf } from '../errors/errors.js';
+import { isObject } from '../input/objects.js';
+import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
+import type { Description, Failure, Format, Outcome } from '../typed/format.js';
+import { createMethods, FORMAT, handlersOf } from '../typed/methods.js';
+import { readOptions, type CallOptions, type ReadOptions } from './options.js';
+import type { NodeOption, Proposer } from './proposer.js';
+
+/** They apply to every call of the client, so a `requestId` needs a client of its own. */
+export interface MachineClientOptions extends CallOptions, ReadOptions, NodeOption {
+  /** The clock that commands and queries see as `this.now`, or a fixed time. Default: `Date.now`. */
+  now?: number | (() => number);
+}
+
+interface Client {
+  readonly format: Format;
+  readonly options: Omit<MachineClientOptions, 'now'>;
+}
+
+const NOT_DEFINED =
+  'client() needs a stateMachine whose default export comes from defineStateMachine(). Otherwise use propose() and query().';
+
+export class MachineClients {
+  readonly #proposer: Proposer;
+  /** The definition that the replicas run. A command that it lacks would end them, so it must not reach the log. */
+  #running: Description | null = null;
+  /** The calls that wait for that description, in the order in which they must be sent. */
+  readonly #waiting = new Set<(running: Description) => void>();
+
+  constructor(proposer: Proposer) {
+    this.#proposer = proposer;
+  }
+
+  create<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    given?: MachineClientOptions,
+  ): StateMachineClient<Definition> {
+    const handlers = handlersOf(definition);
+    const { now = callerTime, ...options }: MachineClientOptions = readOptions(given, ['node', 'now']);
+    const client = { format: Reflect.get(definition, FORMAT) as Format, options };
+    const call = async (name: string, args: unknown[]): Promise<unknown> => {
+      const bytes = encode(client, name, args, typeof now === 'function' ? now() : now);
+      const running = this.#running ?? (await this.#describe(client));
+      if (running.name !== definition.name)
+        throw invalid(`This client is for the state machine "${definition.name}", but "${running.name}" is running.`);
+      if (Object.hasOwn(definition.queries, name)) return await this.#query(client, name, bytes);
+      if (running.commands.includes(name)) return await this.#command(client, name, bytes);
+      throw invalid(`The running definition of "${running.name}" has no command "${name}". Is its module out of date?`);
+    };
+    return createMethods(handlers, call) as StateMachineClient<Definition>;
+  }
+
+  async #query({ format, options }: Client, query: string, request: Uint8Array): Promise<unknown> {
+    const outcome = (await this.#proposer.query(request, options)) as Outcome;
+    if (typeof outcome === 'string') return format.decodeValue(outcome);
+    throw toError(outcome, { query });
+  }
+
+  async #command({ format, options }: Client, command: string, entry: Uint8Array): Promise<unknown> {
+    const { index, result } = await this.#proposer.propose(entry, options, format.withoutTime(entry));
+    if (typeof result === 'string') return format.decodeValue(result);
+    const request = format.encodeCall(format.BuiltInQuery.framesAt, [index]);
+    // The command's error matters more than a failure to get its frames.
+    const frames = await this.#proposer.query(request, { ...options, consistency: 'local' }).catch(() => undefined);
+    throw toError({ ...(result as Failure), ...(typeof frames === 'string' && { frames }) }, { command, index });
+  }
+
+  /**
+   * Each call asks with its own options, and the first response serves them all. A local read would not move on from a
+   * paused leader, so it is only used for a named node, which may be in a minority.
+   */
+  #describe({ format, options }: Client): Promise<Description> {
+    const request = format.encodeCall(format.BuiltInQuery.describe, []);
+    return new Promise((resolve, reject) => {
+      this.#waiting.add(resolve);
+      this.#proposer
+        .query(request, options.node === undefined ? options : { ...options, consistency: 'local' })
+        .then((response) => this.#onDescription(response))
+        .catch(reject)
+        .finally(() => this.#waiting.delete(resolve));
+    });
+  }
+
+  #onDescription(response: unknown): void {
+    if (!isObject(response) || !Array.isArray(response['commands'])) throw invalid(NOT_DEFINED);
+    this.#running = response as unknown as Description;
+    for (const resolve of this.#waiting) resolve(this.#running);
+    this.#waiting.clear();
+  }
+}
+
+/** A test's fake clock counts, so that the test can let a lease expire. */
+function callerTime(): number {
+  return globalThis.Date.now();
+}
+
+function encode({ format }: Client, name: string, args: unknown[], now: number): Uint8Array {
+  if (!Number.isFinite(now)) throw invalid('now must be a number of milliseconds, or a function that returns one.');
+  try {
+    return format.encodeCall(name, args, now);
+  } catch (error) {
+    throw invalid(`Cannot call ${name}(): ${messageOf(error)}`);
+  }
+}
+
+/** Its stack begins in the user's command or query, and continues with the caller, since uvu prints no `cause`. */
+function toError({ frames = '', ...failure }: Failure, details: ClusterError['details']): ClusterError {
+  const { name, message } = failure;
+  const cause = Object.assign(new Error(message), failure, { stack: `${name}: ${message}\n${frames}` });
+  const error = new ClusterError('InvalidArgument', message, details, { cause });
+  Error.captureStackTrace(error, toError);
+  if (frames !== '') error.stack = String(error.stack).replace(/\n(?= +at )/, () => `\n${frames}\n`);
+  return error;
+}

@@ -1,0 +1,24 @@
+/**
+ * Gives a restored state the fields that its definition has gained since the snapshot. A snapshot lists the fields that
+ * were declared when it was taken, since a field that a command has deleted must not come back.
+ */
+import { isPlainObject } from '../input/objects.js';
+
+/** The field names of an initial state, through all levels of plain objects. Null for any other value. */
+export type DeclaredFields = Map<string, DeclaredFields> | null;
+
+export function declaredFields(initial: unknown): DeclaredFields {
+  if (!isPlainObject(initial)) return null;
+  return new Map(Object.entries(initial).map(([name, value]) => [name, declaredFields(value)]));
+}
+
+export function withAddedFields(stored: unknown, declared: DeclaredFields, initial: unknown): unknown {
+  if (declared === null || !isPlainObject(stored) || !isPlainObject(initial)) return stored;
+  const names = Object.keys(initial).filter((name) => Object.hasOwn(stored, name) || !declared.has(name));
+  const kept = names.filter((name) => Object.hasOwn(stored, name));
+  for (const name of kept) stored[name] = withAddedFields(stored[name], declared.get(name) ?? null, initial[name]);
+  if (kept.length === names.length) return stored;
+  // In the order of the definition, as on a replica that replays its whole log.
+  const ordered = Object.fromEntries(names.map((name) => [name, initial[name]]));
+  return Object.assign(Object.create(Reflect.getPrototypeOf(stored)), ordered, stored);
+}

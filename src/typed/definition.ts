@@ -1,0 +1,48 @@
+/** A state machine's definition, and the types that are inferred from it. Types only. */
+import type { StateMachine } from '../consensus/state-machine/state-machine.js';
+
+/** The `this` of a query. */
+export interface QueryContext {
+  /** The caller's clock, in Unix milliseconds. Callers' clocks differ, so it can go back between two calls. */
+  readonly now: number;
+}
+
+/** The `this` of a command. It is the same on every replica. */
+export interface CommandContext extends QueryContext {
+  /** The command's log index. It grows, but not always by one. */
+  readonly index: number;
+}
+
+export type Handlers<State, Context> = Record<string, (this: Context, state: State, ...args: never[]) => unknown>;
+
+export interface DefinitionOptions<State, Commands, Queries> {
+  /** Ties a data folder or an etcd prefix to this state machine. */
+  readonly name: string;
+  /** Returns the initial state, a plain object. It must be the same at every call. */
+  readonly state: () => State;
+  /** Each changes a draft of the state, and must be deterministic. One that throws changes nothing. */
+  readonly commands: Commands;
+  /** Each reads the state. */
+  readonly queries?: Queries;
+}
+
+/** The result of `defineStateMachine()`. It is also the function that creates a replica with the byte interface. */
+export interface StateMachineDefinition<State = object, Commands = object, Queries = object> extends Required<
+  DefinitionOptions<State, Commands, Queries>
+> {
+  (): Replica<State>;
+}
+
+export interface Replica<State> extends Required<StateMachine> {
+  /** Returns a deep copy of the state. */
+  state(): State;
+}
+
+export type ArgumentsOf<Handler> = Handler extends (state: never, ...args: infer Args) => unknown ? Args : never;
+type ResultOf<Handler> = Handler extends (...args: never) => infer Result ? Result : never;
+type Methods<All> = { readonly [Name in keyof All]: (...args: ArgumentsOf<All[Name]>) => Promise<ResultOf<All[Name]>> };
+
+/** One method for each command and query of a definition, as in `StateMachineClient<typeof bank>`. */
+export type StateMachineClient<Definition extends StateMachineDefinition> = Methods<
+  Definition['commands'] & Definition['queries']
+>;

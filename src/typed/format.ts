@@ -1,0 +1,77 @@
+/**
+ * The stored formats of a defined state machine. Each is UTF-8 text, in which devalue encodes the values.
+ *
+ * | what             | form                                                          |
+ * |------------------|---------------------------------------------------------------|
+ * | entry or request | `conclave/1 <the caller's time>`, a newline, `[name, ...args]` |
+ * | snapshot         | `conclave/1 0`, a newline, `[declared fields, state]`          |
+ * | result           | the encoded value, or a `Failure`; snapshots contain results  |
+ */
+import { parse, stringify } from 'devalue';
+import { copyValue, rootPath } from './values.js';
+
+const VERSION = 1;
+const HEADER = /^conclave\/(\d+) (\S+)\n/;
+const REDUCERS = { Buffer: (value: unknown) => Buffer.isBuffer(value) && new Uint8Array(value) };
+const REVIVERS = { Buffer: (bytes: Uint8Array) => Buffer.from(bytes.buffer) };
+
+/** What a command or query has thrown. */
+export interface Failure {
+  readonly name: string;
+  readonly message: string;
+  readonly code?: string | number;
+  /** The user's stack frames. Never in a command's result, since they differ between replicas. */
+  readonly frames?: string;
+}
+
+export type Outcome = string | Failure;
+
+/** The queries that every defined state machine has. They are numbers, so that no user's query has their name. */
+export const BuiltInQuery = { describe: 0, framesAt: 1 } as const;
+
+export interface Description {
+  readonly name: string;
+  readonly commands: readonly string[];
+}
+
+/** What a client needs. */
+export const format = { BuiltInQuery, decodeValue, encodeCall, withoutTime };
+export type Format = typeof format;
+
+/** `value` must come from `copyValue`. */
+export function encodeValue(value: unknown): string {
+  return stringify(value, REDUCERS);
+}
+
+export function decodeValue(text: string): unknown {
+  return parse(text, REVIVERS);
+}
+
+export function encodeCall(name: string | number, args: readonly unknown[], now = 0): Uint8Array {
+  return encodeRecord([name, ...(copyValue(args, rootPath('arguments')) as unknown[])], now);
+}
+
+export function encodeRecord(values: readonly unknown[], now = 0): Uint8Array {
+  return Buffer.from(`conclave/${VERSION} ${now}\n${encodeValue(values)}`);
+}
+
+/** The part of a call that is the same when it is repeated later. */
+function withoutTime(call: Uint8Array): Uint8Array {
+  return call.subarray(call.indexOf('\n'.charCodeAt(0)));
+}
+
+/** A later release has written the data. */
+export class NewerFormat extends Error {}
+
+/** Throws if the bytes have another format. */
+export function decodeRecord(bytes: Uint8Array): { readonly now: number; readonly values: unknown[] } {
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+  const [header, version, now] = HEADER.exec(text) ?? [];
+  if (header === undefined)
+    throw new Error('These bytes do not have the format of defineStateMachine(). Call it through client().');
+  if (Number(version) !== VERSION)
+    throw new NewerFormat(
+      `The data has format ${String(version)}, but this release reads format ${VERSION}. Upgrade Conclave.`,
+    );
+  return { now: Number(now), values: [...(decodeValue(text.slice(header.length)) as unknown[])] };
+}

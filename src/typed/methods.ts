@@ -1,0 +1,23 @@
+/** Builds the objects that have one method for each command or query of a definition. */
+import { invalid } from '../errors/errors.js';
+import type { StateMachineDefinition } from './definition.js';
+
+/**
+ * The property in which a definition brings its `Format`, so that other clusters do not load the serializer. The symbol
+ * is registered, since a test runner may load this package twice.
+ */
+export const FORMAT = Symbol.for('conclave.format');
+
+export function isDefinition(value: unknown): value is StateMachineDefinition {
+  return typeof value === 'function' && FORMAT in value;
+}
+
+/** The commands and queries of a client's definition. */
+export function handlersOf(definition: unknown): object {
+  if (isDefinition(definition)) return { ...definition.commands, ...definition.queries };
+  throw invalid("client() takes the result of defineStateMachine(), which is your module's default export.");
+}
+
+export function createMethods(handlers: object, call: (name: string, args: unknown[]) => unknown): object {
+  return Object.fromEntries(Object.keys(handlers).map((name) => [name, (...args: unknown[]) => call(name, args)]));
+}

@@ -1,0 +1,112 @@
+/** The values that a state, arguments and results may contain, and the deep copy that checks them. */
+import { isDate, isMap, isSet, isUint8Array } from 'node:util/types';
+
+/** Where a value is. The root has its name as `key`, and neither parent nor container. */
+export interface Path {
+  readonly parent: Path | null;
+  readonly container: object | null;
+  readonly key: unknown;
+  readonly depth: number;
+}
+
+export type Kind = 'Object' | 'Array' | 'Map' | 'Set' | 'Date' | 'Uint8Array' | 'Buffer';
+export type Copy = (value: unknown, path: Path) => unknown;
+
+/** Far below what any thread's stack allows, so that all replicas refuse the same values. */
+const MAX_DEPTH = 200;
+const SHOWN_DEPTH = 12;
+/** `instanceof` recognizes drafts, and Node's functions recognize the values of another realm, such as Jest's. */
+const CLASSES = new Map<unknown, (value: object) => boolean>([
+  ['Array', Array.isArray],
+  ['Map', (value) => value instanceof Map || isMap(value)],
+  ['Set', (value) => value instanceof Set || isSet(value)],
+  ['Date', isDate],
+  ['Uint8Array', isUint8Array],
+  ['Buffer', isUint8Array],
+]);
+
+export function rootPath(name: string): Path {
+  return { parent: null, container: null, key: name, depth: 0 };
+}
+
+export function childPath(parent: Path, container: object, key: unknown): Path {
+  return { parent, container, key, depth: parent.depth + 1 };
+}
+
+export function valueError(path: Path, problem: string): TypeError {
+  return new TypeError(`${formatPath(path)} ${problem}`);
+}
+
+function formatPath({ parent, container, key, depth }: Path): string {
+  if (parent === null) return String(key);
+  const before = formatPath(parent);
+  if (depth > SHOWN_DEPTH) return before.endsWith('…') ? before : `${before}…`;
+  if (!isPrimitive(key)) return `${before}[…]`;
+  if (Array.isArray(container)) return `${before}[${String(key)}]`;
+  const shown = typeof key === 'string' ? JSON.stringify(key) : String(key);
+  if (isMap(container) || container instanceof Map) return `${before}.get(${shown})`;
+  return /^[a-z_$][\w$]*$/i.test(String(key)) ? `${before}.${String(key)}` : `${before}[${shown}]`;
+}
+
+/** Symbols do not count, since they cannot be stored. */
+export function isPrimitive(value: unknown): value is string | number | boolean | bigint | null | undefined {
+  return value === null || (typeof value !== 'object' && typeof value !== 'function' && typeof value !== 'symbol');
+}
+
+/** Throws for a value that is no supported object. */
+export function kindOf(value: unknown, path: Path): Kind {
+  let found = `a ${typeof value}`;
+  if (typeof value === 'object' && value !== null) {
+    const prototype = Object.getPrototypeOf(value) as { constructor?: { name: string } } | null;
+    if (prototype === null || Object.getPrototypeOf(prototype) === null) return 'Object';
+    const name = prototype.constructor?.name;
+    if (CLASSES.get(name)?.(value) === true) return name as Kind;
+    found = 'next' in value && Symbol.iterator in value ? 'an iterator' : `an instance of ${String(name)}`;
+  }
+  const advice = 'Use primitives, plain objects, arrays, Map, Set, Date, Uint8Array or Buffer.';
+  throw valueError(path, `is ${found}, which cannot be replicated. ${advice}`);
+}
+
+export function checkFieldName(path: Path): void {
+  if (path.key === '__proto__' || typeof path.key === 'symbol')
+    throw valueError(path, 'cannot be a field, since its name is "__proto__" or a symbol. Use a Map with string keys.');
+}
+
+/** Returns a tree: an object that occurs twice is copied twice. Throws a `TypeError` with the path of a wrong value. */
+export function copyValue(value: unknown, path: Path, copyChild: Copy = copyValue): unknown {
+  if (isPrimitive(value)) return value;
+  const kind = kindOf(value, path);
+  checkNesting(value, path);
+  const copy = (child: unknown, key: unknown): unknown =>
+    isPrimitive(child) ? child : copyChild(child, childPath(path, value, key));
+  switch (kind) {
+    case 'Object': {
+      const fields = (Object.getPrototypeOf(value) === null ? Object.create(null) : {}) as Record<string, unknown>;
+      for (const name of Object.keys(value)) {
+        checkFieldName(childPath(path, value, name));
+        fields[name] = copy((value as typeof fields)[name], name);
+      }
+      return fields;
+    }
+    case 'Array':
+      return [...(value as unknown[])].map(copy);
+    case 'Map':
+      return new Map([...(value as Map<unknown, unknown>)].map(([key, child]) => [copy(key, key), copy(child, key)]));
+    case 'Set':
+      return new Set([...(value as Set<unknown>)].map(copy));
+    case 'Date':
+      return new Date((value as Date).getTime());
+    case 'Uint8Array':
+      return new Uint8Array(value as Uint8Array);
+    case 'Buffer':
+      // Outside Node's pool, whose other bytes differ between replicas.
+      return Buffer.from(new Uint8Array(value as Buffer).buffer);
+  }
+}
+
+function checkNesting(value: unknown, path: Path): void {
+  if (path.depth > MAX_DEPTH) throw valueError(path, `is nested more than ${MAX_DEPTH} levels deep.`);
+  for (let outer: Path | null = path; outer !== null; outer = outer.parent) {
+    if (outer.container === value) throw valueError(path, 'is a circular reference. Store an id instead.');
+  }
+}

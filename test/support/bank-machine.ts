@@ -1,0 +1,35 @@
+/** A defined state machine. With `?without=NAME` in its URL it lacks that command, and `?name=NAME` renames it. */
+import { defineStateMachine } from '../../src/typed/state-machine.js';
+
+const { searchParams } = new URL(import.meta.url);
+
+const bank = defineStateMachine({
+  name: searchParams.get('name') ?? 'bank',
+  state: () => ({ balances: new Map<string, number>(), notes: [] as unknown[] }),
+  commands: {
+    deposit({ balances }, account: string, amount: number) {
+      const balance = (balances.get(account) ?? 0) + amount;
+      balances.set(account, balance);
+      return balance;
+    },
+    withdraw({ balances }, account: string, amount: number) {
+      const balance = (balances.get(account) ?? 0) - amount;
+      balances.set(account, balance);
+      if (balance < 0) throw Object.assign(new RangeError(`${account} has too little`), { code: 'OVERDRAWN' });
+    },
+    note({ notes }, value: unknown) {
+      return { position: notes.push(value) - 1, index: this.index, now: this.now };
+    },
+  },
+  queries: {
+    balance({ balances }, account: string) {
+      const balance = balances.get(account);
+      if (balance === undefined) throw new Error(`${account} has no account`);
+      return balance;
+    },
+    notes: ({ notes }) => notes,
+  },
+});
+Reflect.deleteProperty(bank.commands, searchParams.get('without') ?? '');
+
+export default bank;
