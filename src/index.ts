@@ -100,8 +100,9 @@ export type { MachineClientOptions } from './store/machine-clients.js';
 export type { NodeOption } from './store/proposer.js';
 export { ClusterError, type ErrorCode } from './errors/errors.js';
 export type { DirectionReport } from './consensus/transport/messages.js';
+export { connectStateMachine, type ConnectedStateMachine } from './etcd/connect-state-machine.js';
 export { connectStore, type ConnectedStore } from './etcd/connect-store.js';
-export type { ConnectOptions } from './etcd/connect-options.js';
+export type { ConnectOptions, ConnectStateMachineOptions } from './etcd/connect-options.js';
 export type { EtcdHealth, EtcdReason, EtcdRefusal, EtcdStatus } from './etcd/etcd-status.js';
 export {
   migrateFromEtcd,

@@ -1,4 +1,5 @@
-/** The public options of `connectStore`, with their defaults and checks. */
+/** The public options of `connectStore` and `connectStateMachine`, with their defaults and checks. */
+import { moduleUrl } from '../cluster/options/options.js';
 import { invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
@@ -43,7 +44,14 @@ export interface ConnectOptions {
   signal?: AbortSignal;
 }
 
+export interface ConnectStateMachineOptions extends Omit<ConnectOptions, 'brokerSessionTimeoutMs'> {
+  /** The module of your definition. That of a state machine with bytes must also export `name`. */
+  stateMachine: URL;
+}
+
 export interface ResolvedConnectOptions {
+  /** The URL of the user's module. Null for the metadata. */
+  readonly stateMachine: string | null;
   readonly access: EtcdAccess;
   /** Null if there is no limit. */
   readonly startTimeoutMs: number | null;
@@ -81,14 +89,15 @@ const NAMES = [
 ];
 
 /** Throws `InvalidArgument`. */
-export function resolveConnectOptions(given: unknown): ResolvedConnectOptions {
+export function resolveConnectOptions(given: unknown, names = NAMES): ResolvedConnectOptions {
   if (typeof given !== 'object' || given === null) throw invalid('options must be an object.');
   const options: Record<string, unknown> = { ...given };
-  refuseUnknown(options, NAMES, 'option');
+  refuseUnknown(options, names, 'option');
   if (options['engine'] !== 'etcd') throw invalid("engine must be 'etcd'. Use startCluster() for the embedded engine.");
   const milliseconds = (name: string, fallback: number, least = 1): number =>
     integer(options[name], name, fallback, [least, MAX_DELAY_MS]);
   return {
+    stateMachine: null,
     access: accessOf(options),
     startTimeoutMs: startLimit(options['startTimeoutMs']),
     proposalTimeoutMs: milliseconds('proposalTimeoutMs', 5_000),
@@ -99,6 +108,12 @@ export function resolveConnectOptions(given: unknown): ResolvedConnectOptions {
     logger: loggerOption(options['logger']),
     signal: signalOption(options['signal']) ?? null,
   };
+}
+
+/** Throws `InvalidArgument`. */
+export function resolveMachineOptions(given: ConnectStateMachineOptions): ResolvedConnectOptions {
+  const names = [...NAMES.filter((name) => name !== 'brokerSessionTimeoutMs'), 'stateMachine'];
+  return { ...resolveConnectOptions(given, names), stateMachine: moduleUrl(given.stateMachine) };
 }
 
 /** Reads only the address and the credentials of etcd. Throws `InvalidArgument`. */

@@ -6,16 +6,13 @@ import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/
 import { RoutedStore } from '../store/routed-store.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal } from '../store/options.js';
-import { checkDeadline, stepTimeoutMs, StartDeadline } from '../store/waiting.js';
 import { EventFeed, type ClusterEvent } from '../cluster/events.js';
 import { processMetrics } from '../cluster/metrics/process-metrics.js';
 import { HealthMonitor } from '../cluster/health-monitor.js';
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import type { MetadataHealth } from '../metadata/queries/health.js';
-import { openHostLogger } from '../runtime/logger.js';
-import { resolveConnectOptions, type ConnectOptions, type ResolvedConnectOptions } from './connect-options.js';
-import { readCredentials } from './etcd-access.js';
-import { EtcdHost, ONLY_NODE } from './etcd-host.js';
+import { resolveConnectOptions, type ConnectOptions } from './connect-options.js';
+import { ONLY_NODE, startEtcdHost, type EtcdHost } from './etcd-host.js';
 import { checkStore, type EtcdStatus } from './etcd-status.js';
 
 const HEALTH_TIMEOUT_MS = 1_000;
@@ -46,21 +43,7 @@ export interface ConnectedStore extends MetadataStore {
  * prefix contains other data.
  */
 export async function connectStore(options: ConnectOptions): Promise<ConnectedStore> {
-  const resolved = resolveConnectOptions(options);
-  const deadline = new StartDeadline(resolved.startTimeoutMs, stepTimeoutMs(0), resolved.signal, 'the log in etcd');
-  return connectBy(deadline, resolved).finally(() => deadline.end());
-}
-
-async function connectBy(deadline: StartDeadline, resolved: ResolvedConnectOptions): Promise<ConnectedStore> {
-  checkDeadline(deadline);
-  const host = new EtcdHost(resolved, await readCredentials(resolved.access), await openHostLogger(resolved.logger));
-  try {
-    await host.ready(deadline);
-  } catch (error) {
-    await host.close();
-    throw error;
-  }
-  return new StoreInEtcd(host);
+  return new StoreInEtcd(await startEtcdHost(resolveConnectOptions(options)));
 }
 
 class StoreInEtcd extends RoutedStore implements ConnectedStore {

@@ -4,9 +4,10 @@
  */
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
+import { readMachineName } from '../cluster/machine-name.js';
 import { Router } from '../store/router.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
-import { timeoutMessage, Changes, endsBy, type StartDeadline } from '../store/waiting.js';
+import { timeoutMessage, Changes, checkDeadline, endsBy, StartDeadline, stepTimeoutMs } from '../store/waiting.js';
 import { ClusterError, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
@@ -14,11 +15,12 @@ import { refuseMalformed } from '../metadata/apply.js';
 import { createRandom } from '../random/random.js';
 import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
-import type { HostLogger } from '../runtime/logger.js';
+import { openHostLogger, type HostLogger } from '../runtime/logger.js';
 import type { ActorEnd } from '../runtime/task.js';
 import { NEWEST_RULES } from '../versions/rules.js';
 import { sealRules } from '../consensus/state-machine/envelope.js';
 import type { ResolvedConnectOptions } from './connect-options.js';
+import { readCredentials } from './etcd-access.js';
 import type { EtcdReport } from './etcd-status.js';
 import { noMembers } from './log/layout.js';
 import type { GrpcTls } from './grpc-connection.js';
@@ -28,6 +30,25 @@ export const ONLY_NODE = 1;
 const CALL_TIMEOUT_MS = 5_000;
 /** How long the end of this process may wait for the other processes to be notified. */
 const RESIGN_TIMEOUT_MS = 1_000;
+
+/** Resolves once the store accepts writes and has applied the existing log. */
+export async function startEtcdHost(options: ResolvedConnectOptions): Promise<EtcdHost> {
+  const { startTimeoutMs, signal, stateMachine, access, logger } = options;
+  const deadline = new StartDeadline(startTimeoutMs, stepTimeoutMs(0), signal, 'the log in etcd');
+  let host: EtcdHost | undefined;
+  try {
+    checkDeadline(deadline);
+    const name = stateMachine === null ? null : await readMachineName(stateMachine, deadline, 'to run on etcd');
+    host = new EtcdHost(options, name, await readCredentials(access), await openHostLogger(logger));
+    await host.ready(deadline);
+    return host;
+  } catch (error) {
+    await host?.close();
+    throw error;
+  } finally {
+    deadline.end();
+  }
+}
 
 export class EtcdHost {
   readonly router: Router;
@@ -41,9 +62,15 @@ export class EtcdHost {
   #end: ActorEnd | null = null;
   #closing: Promise<void> | null = null;
 
-  constructor(options: ResolvedConnectOptions, tls: GrpcTls | null, logger: HostLogger | null) {
+  constructor(
+    options: ResolvedConnectOptions,
+    machineName: string | null,
+    tls: GrpcTls | null,
+    logger: HostLogger | null,
+  ) {
     const { access, proposalTimeoutMs, brokerSessionTimeoutMs, snapshotEntries } = options;
-    const { controllerTimeoutMs, trailingEntries } = options;
+    const { controllerTimeoutMs, trailingEntries, stateMachine } = options;
+    const contents = machineName === null ? { firstRules: sealRules(NEWEST_RULES) } : { stateMachine: machineName };
     this.#options = options;
     const random = createRandom(Math.floor(Math.random() * 2 ** 32));
     this.router = new Router({ proposalTimeoutMs, random, refuseMalformed });
@@ -57,7 +84,7 @@ export class EtcdHost {
       labels: { writer },
       callTimeoutMs: CALL_TIMEOUT_MS,
       config: {
-        stateMachine: null,
+        stateMachine,
         files: null,
         bootstrap: noMembers,
         snapshotEntries,
@@ -65,6 +92,7 @@ export class EtcdHost {
         keepsRules: true,
       },
       ports: { host: hostStore.port2, node: logStore.port2 },
+      runsUserModule: stateMachine !== null,
     });
     this.#log = this.#system.spawn('etcd-log', {
       name: 'the store',
@@ -73,7 +101,7 @@ export class EtcdHost {
       config: {
         access,
         tls,
-        log: { writer, controllerTimeoutMs, trailingEntries, firstRules: sealRules(NEWEST_RULES) },
+        log: { writer, controllerTimeoutMs, trailingEntries, ...contents },
       },
       ports: { host: hostLog.port2, store: logStore.port1 },
     });
@@ -81,12 +109,11 @@ export class EtcdHost {
     this.router.attachNode(ONLY_NODE, this.#log.instanceId, hostLog.port1, hostStore.port1);
     this.ended = linkLifetimes([this.#log, this.#store]).then((end) => {
       this.#end = end;
-      this.router.stop();
+      this.router.stop(stateMachine === null ? undefined : () => endError('the store', end));
       this.#changes.announce();
     });
   }
 
-  /** Resolves once the store accepts writes and has applied the existing log. */
   async ready(deadline: StartDeadline): Promise<void> {
     let applied = -1;
     const ready = this.#changes.until(async () => {
@@ -101,7 +128,9 @@ export class EtcdHost {
       applied = appliedIndex;
       return appliedIndex >= head.index || null;
     }, deadline);
-    await endsBy(ready, deadline).catch((error: unknown) => {
+    await endsBy(ready, deadline).catch(async (error: unknown) => {
+      // A call to one thread does not know why the other has ended.
+      if (error instanceof ClusterError && error.code === 'Stopped') await this.ended.then(() => this.checkRuns());
       if (!(error instanceof ClusterError && error.code === 'Timeout')) throw error;
       const { problem } = this.router;
       if (problem !== null) throw toClusterError(problem);

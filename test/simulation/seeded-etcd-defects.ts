@@ -11,7 +11,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
     row: 76,
     name: 'an append is conditional on nothing',
     file: 'etcd/log/appender',
-    text: 'compare: [{ key: keys.head, value: encodeHead(expected) }]',
+    text: 'compare: [{ key: keys.head, value: encodeHead(expected, stateMachine) }]',
     replacement: 'compare: []',
     detector,
   },

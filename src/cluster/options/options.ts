@@ -205,15 +205,20 @@ function fileOptions(dataDir: unknown, durability: unknown): FileOptions | null 
 
 function machineUrl(value: unknown, brokers: ResolvedBrokerOptions): string | null {
   if (value === undefined) return null;
+  const url = moduleUrl(value);
+  if (brokers.initial.length > 0)
+    throw invalid(
+      "Brokers need Kafka's metadata, which your stateMachine replaces. Remove brokers, or start a second cluster for them.",
+    );
+  return url;
+}
+
+export function moduleUrl(value: unknown): string {
   if (!(value instanceof URL))
     throw invalid(
       'stateMachine must be a URL object that names a module. Pass new URL(path, import.meta' +
         // The line breaks here because the bundler rewrites the whole expression, even in a string.
         '.url), or in CommonJS pathToFileURL(require.resolve(path)).',
-    );
-  if (brokers.initial.length > 0)
-    throw invalid(
-      "Brokers need Kafka's metadata, which your stateMachine replaces. Remove brokers, or start a second cluster for them.",
     );
   return value.href;
 }

@@ -43,7 +43,7 @@ interface InFlight {
   readonly proposals: readonly Proposal[];
 }
 
-export interface AppenderOptions extends Pick<EtcdLogConfig, 'writer' | 'firstRules'> {
+export interface AppenderOptions extends Pick<EtcdLogConfig, 'writer' | 'firstRules' | 'stateMachine'> {
   readonly outbox: Outbox;
   readonly tail: LogTail;
   /** In ms, on a clock that never goes back. */
@@ -160,12 +160,12 @@ export class Appender {
   }
 
   #send(next: InFlight, expected: Head): void {
-    const { outbox, failed } = this.#options;
+    const { outbox, failed, stateMachine } = this.#options;
     const { batch } = next;
     this.#inFlight = next;
     const then: KvOperation[] = [
-      put(keys.head, must(encodeHead(headAfter(batch)), 'a batch has entries')),
-      put(logKey(batch.firstIndex), encodeBatch(batch)),
+      put(keys.head, must(encodeHead(headAfter(batch), stateMachine), 'a batch has entries')),
+      put(logKey(batch.firstIndex), encodeBatch(batch, stateMachine)),
     ];
     if (isClaim(batch)) {
       then.push(put(keys.controller, encodeController({ ...batch, resigned: false, beat: 0 })));
@@ -174,7 +174,7 @@ export class Appender {
     }
     const missed = get(logKey(batch.firstIndex), { to: afterAll(keys.log), limit: MISSED_BATCHES });
     outbox.request(
-      { compare: [{ key: keys.head, value: encodeHead(expected) }], then, else: [missed] },
+      { compare: [{ key: keys.head, value: encodeHead(expected, stateMachine) }], then, else: [missed] },
       {
         answered: (result) => this.#answered(next, result),
         failed: (failure) => {
@@ -221,7 +221,7 @@ export class Appender {
   }
 
   #takeMissed(found: readonly KeyValue[] = []): LogBatch[] {
-    const missed = found.map(decodeBatch);
+    const missed = found.map((stored) => decodeBatch(stored, this.#options.stateMachine));
     for (const batch of missed) this.#options.tail.accept(batch);
     return missed;
   }

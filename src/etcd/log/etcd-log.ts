@@ -7,7 +7,7 @@
  * it follows a watch, appends entries and confirms reads. After any problem (no response, a gap in the watch, a
  * compacted history) it joins again, and so reads the current state.
  */
-import { ClusterError, toErrorValue } from '../../errors/errors.js';
+import { toErrorValue } from '../../errors/errors.js';
 import { packPayloads } from '../../consensus/raft/entries.js';
 import type { AnsweredReads, HostToEngine, StoreToEngine } from '../../consensus/engine.js';
 import { Appender } from './appender.js';
@@ -47,7 +47,7 @@ export class EtcdLog {
 
   constructor(config: EtcdLogConfig, { random }: Surroundings) {
     this.#config = config;
-    const { writer, controllerTimeoutMs, trailingEntries } = config;
+    const { writer, controllerTimeoutMs, trailingEntries, stateMachine } = config;
     const outbox = this.#outbox;
     const now = (): number => this.#now;
     const failed = (failure: KvFailure): void => this.#fail(failure);
@@ -67,6 +67,7 @@ export class EtcdLog {
     this.#maintenance = new Maintenance({ outbox, now });
     this.#controller = new ControllerTerm({ writer, controllerTimeoutMs, outbox, now, random, failed });
     this.#barrier = new ReadBarrier({
+      stateMachine,
       outbox,
       failed,
       confirmed: (batches, head) => this.#confirm(batches, head),
@@ -80,6 +81,7 @@ export class EtcdLog {
       maintenance: this.#maintenance,
     });
     this.#joining = new Joining({
+      stateMachine,
       outbox,
       tail,
       failed,
@@ -89,7 +91,7 @@ export class EtcdLog {
     const controller = this.#controller;
     const calls = this.#calls;
     const maintenance = this.#maintenance;
-    this.#following = new Following({ writer, outbox, tail, controller, calls, maintenance, failed });
+    this.#following = new Following({ writer, stateMachine, outbox, tail, controller, calls, maintenance, failed });
     this.#joining.begin();
   }
 
@@ -101,8 +103,7 @@ export class EtcdLog {
       this.#settle();
     } catch (error) {
       if (!(error instanceof UnreadableLog)) throw error;
-      const reported = new ClusterError('CorruptLog', `The log in etcd is unreadable: ${error.message}.`);
-      this.#outbox.add({ kind: 'end', error: toErrorValue(reported) });
+      this.#outbox.add({ kind: 'end', error: toErrorValue(error.toClusterError()) });
     }
     return this.#outbox.take();
   }

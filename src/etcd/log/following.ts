@@ -1,13 +1,14 @@
 /** Processes the watch once the log was joined: passes each change of a key to the responsible part. */
 import type { CallForwarding } from './call-forwarding.js';
 import type { ControllerTerm } from './controller-term.js';
+import type { EtcdLogConfig } from './inputs.js';
 import type { KeyChange, KeyValue, KvFailure } from './kv.js';
 import { answersKey, decodeBatch, keys, readLogKey } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
 import type { Maintenance } from './maintenance.js';
 
-export interface FollowingOptions {
+export interface FollowingOptions extends Pick<EtcdLogConfig, 'stateMachine'> {
   readonly writer: string;
   readonly outbox: Outbox;
   readonly tail: LogTail;
@@ -59,6 +60,6 @@ export class Following {
    */
   #takeBatch(stored: KeyValue): boolean {
     const { tail } = this.#options;
-    return readLogKey(stored.key) <= tail.head.index || tail.accept(decodeBatch(stored));
+    return readLogKey(stored.key) <= tail.head.index || tail.accept(decodeBatch(stored, this.#options.stateMachine));
   }
 }

@@ -13,6 +13,8 @@ export interface EtcdLogConfig {
   readonly trailingEntries: number;
   /** The entry that sets the rules of a new log. Absent: a new log begins with the first version. */
   readonly firstRules?: Uint8Array;
+  /** The name of the user's state machine, to which the log belongs. Absent for the metadata. */
+  readonly stateMachine?: string | undefined;
 }
 
 export interface Surroundings {

@@ -4,6 +4,7 @@
  * read is one transaction, so that head, log and snapshot match.
  */
 import type { SnapshotWrite } from '../../consensus/raft/messages.js';
+import type { EtcdLogConfig } from './inputs.js';
 import type { KeyValue, KvFailure, TxnResult } from './kv.js';
 import { get, unconditional } from './kv.js';
 import type { SnapshotRecord } from './layout.js';
@@ -37,7 +38,7 @@ export interface JoinedLog {
   readonly calls: readonly KeyValue[];
 }
 
-export interface JoiningOptions {
+export interface JoiningOptions extends Pick<EtcdLogConfig, 'stateMachine'> {
   readonly outbox: Outbox;
   readonly tail: LogTail;
   /**
@@ -92,8 +93,8 @@ export class Joining {
 
   #onRead({ found, revision }: TxnResult): void {
     const [heads, log = [], snapshots, controllers = [], calls = []] = found;
-    const { tail, joined } = this.#options;
-    const head = decodeHead(heads);
+    const { tail, joined, stateMachine } = this.#options;
+    const head = decodeHead(heads, stateMachine);
     const snapshot = decodeSnapshotRecord(snapshots);
     if (head.index < tail.head.index) {
       throw new UnreadableLog(
@@ -101,7 +102,7 @@ export class Joining {
       );
     }
     const before = tail.head.index;
-    for (const stored of log) tail.accept(decodeBatch(stored));
+    for (const stored of log) tail.accept(decodeBatch(stored, stateMachine));
     this.#measure(log);
     tail.forgetAhead();
     if (tail.head.index === head.index) {

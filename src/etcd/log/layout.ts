@@ -18,16 +18,22 @@
  * The line of a batch that changes the rules (`src/versions/rules.ts`) has another form. Programs that know no versions
  * of rules would skip such an entry, but they refuse this form and stop.
  *
+ * The log of a user's state machine has format 2: its head and the line of each batch name the state machine, in a form
+ * that earlier programs refuse. The head alone would not do: a process that found the prefix empty sees batches first.
+ * Below, the parameter `stateMachine` is that name, and is absent for the metadata.
+ *
  * Lines and values are JSON with a fixed order of fields, since etcd compares values as bytes. Integers in keys have
  * sixteen digits, so that keys sort in numerical order.
  */
 import type { PackedPayloads } from '../../consensus/raft/entries.js';
 import type { Configuration } from '../../consensus/raft/messages.js';
 import { isIndexOrTerm, isWellPacked } from '../../consensus/raft/well-formed.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import type { KeyValue } from './kv.js';
 
 /** Programs that expect another format refuse the log. */
-const FORMAT = 1;
+const METADATA_FORMAT = 1;
+const MACHINE_FORMAT = 2;
 const DIGITS = 16;
 const NEWLINE = 10;
 
@@ -91,7 +97,18 @@ export const emptyHead: Head = { index: 0, term: 0, batch: '' };
 export const noMembers: Configuration = { voters: [], learners: [] };
 
 /** The data below the prefix was not written by this version of the program. */
-export class UnreadableLog extends Error {}
+export class UnreadableLog extends Error {
+  toClusterError(): ClusterError {
+    return new ClusterError('CorruptLog', `The log in etcd is unreadable: ${this.message}.`);
+  }
+}
+
+/** The log is intact, but belongs to another state machine. */
+class ForeignLog extends UnreadableLog {
+  override toClusterError(): ClusterError {
+    return invalid(this.message);
+  }
+}
 
 export function logKey(firstIndex: number): string {
   return keys.log + numberInKey(firstIndex);
@@ -134,38 +151,54 @@ export function headAfter({ firstIndex, count, term, batch }: LogBatch): Head {
 }
 
 /** Null if the log is empty, so the key must be absent. */
-export function encodeHead({ index, term, batch }: Head): Uint8Array | null {
-  return index === 0 ? null : encodeJson({ format: FORMAT, index, term, batch });
+export function encodeHead({ index, term, batch }: Head, stateMachine?: string): Uint8Array | null {
+  const format = stateMachine === undefined ? METADATA_FORMAT : MACHINE_FORMAT;
+  return index === 0 ? null : encodeJson({ format, index, term, batch, stateMachine });
 }
 
-export function decodeHead(found: readonly KeyValue[] | undefined): Head {
+export function decodeHead(found: readonly KeyValue[] | undefined, stateMachine?: string): Head {
   const [stored] = found ?? [];
   if (stored === undefined) return emptyHead;
-  const { format, index, term, batch } = decodeJson(stored);
-  if (format !== FORMAT) throw new UnreadableLog(`${stored.key}: format ${String(format)}, not ${FORMAT}`);
+  const { format, index, term, batch, stateMachine: owner } = decodeJson(stored);
+  const expected = owner === undefined ? METADATA_FORMAT : MACHINE_FORMAT;
+  if (format !== expected) throw new UnreadableLog(`${stored.key}: format ${String(format)}, not ${expected}`);
+  checkOwner(owner, stateMachine);
   if (!isIndexOrTerm(index) || !isIndexOrTerm(term) || typeof batch !== 'string') throw malformed(stored);
   return { index, term, batch };
 }
 
-export function encodeBatch(logBatch: LogBatch): Uint8Array {
+export function encodeBatch(logBatch: LogBatch, stateMachine?: string): Uint8Array {
   const { firstIndex, term, count, batch, previous, writer, changesRules, data } = logBatch;
   const line = { firstIndex, term, count, batch, previous, writer };
-  return Buffer.concat([encodeJson(changesRules ? { changesRules: line } : line), Uint8Array.of(NEWLINE), data]);
+  const ofMetadata = changesRules ? { changesRules: line } : line;
+  const wrapped = stateMachine === undefined ? ofMetadata : { stateMachine, line };
+  return Buffer.concat([encodeJson(wrapped), Uint8Array.of(NEWLINE), data]);
 }
 
-export function decodeBatch(stored: KeyValue): LogBatch {
+export function decodeBatch(stored: KeyValue, stateMachine?: string): LogBatch {
   const { value } = stored;
   const lineEnd = value.indexOf(NEWLINE);
   const line = decodeJson({ key: stored.key, value: value.subarray(0, lineEnd) });
   const changesRules = 'changesRules' in line;
-  const members = (changesRules ? line['changesRules'] : line) as Partial<Record<keyof LogBatch, unknown>> | null;
-  const { firstIndex, term, count, batch, previous, writer } = members ?? {};
+  const { firstIndex, term, count, batch, previous, writer } = fieldsOf(line);
   // A copy that owns its buffer, so that its offsets are aligned and it can be posted.
   const data = new Uint8Array(value.subarray(lineEnd + 1));
   const isWhole = isIndexOrTerm(firstIndex) && isIndexOrTerm(term) && isIndexOrTerm(count) && count > 0;
   if (!isWhole || typeof batch !== 'string' || typeof previous !== 'string') throw malformed(stored);
   if (typeof writer !== 'string' || !isWellPacked({ count, data })) throw malformed(stored);
+  checkOwner(line['stateMachine'], stateMachine);
   return { firstIndex, term, count, batch, previous, writer, changesRules, data };
+}
+
+function fieldsOf(line: Record<string, unknown>): Partial<Record<keyof LogBatch, unknown>> {
+  return line['changesRules'] ?? line['line'] ?? line;
+}
+
+function checkOwner(owner: unknown, stateMachine: string | undefined): void {
+  if (owner === stateMachine) return;
+  const describe = (name: unknown): string =>
+    name === undefined ? "Kafka's metadata" : `the state machine ${JSON.stringify(name)}`;
+  throw new ForeignLog(`This etcd prefix holds ${describe(owner)}, not ${describe(stateMachine)}. Use another prefix.`);
 }
 
 export function encodeController({ term, writer, resigned, beat }: ControllerRecord): Uint8Array {

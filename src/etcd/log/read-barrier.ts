@@ -3,12 +3,13 @@
  * before it answers them (Raft's ReadIndex). One request to etcd serves all reads that are waiting when it begins.
  */
 import type { ReadBatch } from '../../consensus/engine.js';
+import type { EtcdLogConfig } from './inputs.js';
 import type { KvFailure } from './kv.js';
 import { get, unconditional } from './kv.js';
 import { decodeHead, type Head, keys } from './layout.js';
 import type { Outbox } from './outbox.js';
 
-export interface ReadBarrierOptions {
+export interface ReadBarrierOptions extends Pick<EtcdLogConfig, 'stateMachine'> {
   readonly outbox: Outbox;
   /** Called with reads whose results must hold at `head`. */
   readonly confirmed: (batches: readonly BarredBatch[], head: Head) => void;
@@ -38,7 +39,7 @@ export class ReadBarrier {
   /** Requests the head for the waiting reads. With `patiently`, a refused request is not retried yet. */
   flush(patiently: boolean): void {
     if (this.#asked.length > 0 || this.#waiting.length === 0 || (this.#refused && patiently)) return;
-    const { outbox, confirmed, failed } = this.#options;
+    const { outbox, confirmed, failed, stateMachine } = this.#options;
     this.#asked = this.#waiting;
     this.#waiting = [];
     this.#refused = false;
@@ -46,7 +47,7 @@ export class ReadBarrier {
       answered: ({ found }) => {
         const batches = this.#asked;
         this.#asked = [];
-        confirmed(batches, decodeHead(found[0]));
+        confirmed(batches, decodeHead(found[0], stateMachine));
       },
       failed: (failure) => {
         this.#refused = true;

@@ -2,7 +2,6 @@
  * Reads the state of a log in etcd without taking part in it: the newest snapshot and the entries after it, up to the
  * end of the log at one moment. Its processes continue to write in the meantime.
  */
-import { ClusterError } from '../../errors/errors.js';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
 import { createReplicatedState, type ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
 import type { EtcdKeys } from './etcd-keys.js';
@@ -45,14 +44,10 @@ export async function readStateInEtcd(etcd: EtcdKeys): Promise<StateInEtcd> {
       if (read !== null) return read;
     }
   } catch (error) {
-    if (error instanceof UnreadableLog) throw corrupt(error.message);
+    if (error instanceof UnreadableLog) throw error.toClusterError();
     throw error;
   }
-  throw corrupt('entries are missing between its snapshot and its end');
-}
-
-function corrupt(message: string): ClusterError {
-  return new ClusterError('CorruptLog', `The log in etcd is unreadable: ${message}.`);
+  throw new UnreadableLog('entries are missing between its snapshot and its end').toClusterError();
 }
 
 /** Null if a newer snapshot has replaced the one being read. */
@@ -98,7 +93,7 @@ async function applyUpTo(etcd: EtcdKeys, state: ReplicatedState, last: number): 
   while (state.appliedIndex < last) {
     const next = state.appliedIndex + 1;
     const [found = []] = await find(etcd, get(logKey(next), { to: afterAll(keys.log), limit: BATCHES_PER_READ }));
-    const batches = found.map(decodeBatch).filter(({ firstIndex }) => firstIndex <= last);
+    const batches = found.map((stored) => decodeBatch(stored)).filter(({ firstIndex }) => firstIndex <= last);
     for (const batch of batches) {
       if (batch.firstIndex !== state.appliedIndex + 1) return false;
       state.applyRuns([batch]);

@@ -1,0 +1,42 @@
+/** `connectStateMachine`: a user's state machine over a log in etcd. Each process with the same prefix is a replica. */
+import { MachineClients, type MachineClientOptions } from '../store/machine-clients.js';
+import type { CallOptions, ReadOptions } from '../store/options.js';
+import { createProposer } from '../store/proposer.js';
+import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
+import { resolveMachineOptions, type ConnectStateMachineOptions } from './connect-options.js';
+import { startEtcdHost } from './etcd-host.js';
+import { checkStore, type EtcdStatus } from './etcd-status.js';
+
+export interface ConnectedStateMachine extends AsyncDisposable {
+  /** Returns an object with one method for each command and query of the definition. */
+  client<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    options?: Omit<MachineClientOptions, 'node'>,
+  ): StateMachineClient<Definition>;
+  /** Resolves with the result of `StateMachine.apply`, once etcd has the entry and this process has applied it. */
+  propose(entry: Uint8Array, options?: CallOptions): Promise<{ index: number; result: unknown }>;
+  /** `StateMachine.query`, linearizable by default. */
+  query(request: Uint8Array, options?: ReadOptions): Promise<unknown>;
+  /** The status of the log and of etcd. Rejects with the error that ended this replica, if it has ended. */
+  status(): Promise<EtcdStatus>;
+  /** Ends this replica's threads. The state stays in etcd. */
+  close(): Promise<void>;
+}
+
+/**
+ * Resolves once this replica has applied the existing log. Rejects like `connectStore`, and with `InvalidArgument` if
+ * the prefix belongs to another state machine.
+ */
+export async function connectStateMachine(options: ConnectStateMachineOptions): Promise<ConnectedStateMachine> {
+  const host = await startEtcdHost(resolveMachineOptions(options));
+  const proposer = createProposer(host.router);
+  const clients = new MachineClients(proposer);
+  return {
+    client: (definition, given) => clients.create(definition, given),
+    propose: (entry, given) => proposer.propose(entry, given),
+    query: (request, given) => proposer.query(request, given),
+    status: async () => checkStore(await host.report(), null),
+    close: () => host.close(),
+    [Symbol.asyncDispose]: () => host.close(),
+  };
+}

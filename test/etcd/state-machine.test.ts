@@ -1,0 +1,117 @@
+/**
+ * A user's state machine on a real etcd.
+ * @proof Processes write to a real etcd while they and its leader are killed.
+ * @quick
+ */
+import { deepStrictEqual, rejects } from 'node:assert/strict';
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { resolveAccess } from '../../src/etcd/connect-options.js';
+import { put, unconditional } from '../../src/etcd/log/kv.js';
+import { withEtcdKeys } from '../../src/etcd/migration/etcd-keys.js';
+import { connectStateMachine, connectStore, upgradeRules, type ConnectOptions } from '../../src/index.js';
+import bank from '../support/bank-machine.js';
+import { eventually } from '../support/deadline.js';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
+import { runsOf } from '../support/in-full.js';
+import { checkStoredBank, storedKeys } from '../typed/stored-bank.js';
+
+const test = suite("a user's state machine on etcd");
+const onCluster = onEtcd(test, "a user's state machine on etcd");
+
+function connect(etcd: EtcdCluster, prefix: string, module = 'bank-machine.js') {
+  const stateMachine = new URL(`../support/${module}`, import.meta.url);
+  return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine });
+}
+
+function startWriter(name: string, options: ConnectOptions, positions: Map<string, number>) {
+  const child = fork(new URL('../support/etcd/bank-program.js', import.meta.url), [name, JSON.stringify(options)]);
+  const closed = once(child, 'close');
+  let count = 0;
+  child.on('message', ([note, position]: [string, number]) => {
+    positions.set(note, position);
+    count += 1;
+  });
+  return {
+    async acknowledges(more: number): Promise<void> {
+      const wanted = count + more;
+      await eventually(() => count >= wanted, `${name} acknowledges commands`, 120_000);
+    },
+    async kill(): Promise<void> {
+      child.kill('SIGKILL');
+      await closed;
+    },
+  };
+}
+
+onCluster("three processes lose and repeat no command while they and etcd's leader are killed", async (etcd) => {
+  const positions = new Map<string, number>();
+  const options = { prefix: '/kills', snapshotEntries: 200, trailingEntries: 20 };
+  const start = (id: number) => startWriter(`writer-${id}`, optionsAt(etcd, id, options), positions);
+  const writers = [0, 1, 2].map(start);
+  const allContinue = () => Promise.all(writers.map((writer) => writer.acknowledges(50)));
+  try {
+    await allContinue();
+    for (let round = 0; round < runsOf(9); round += 1) {
+      const leader = await etcd.leader();
+      await Promise.all([leader.kill(), writers.shift()?.kill()]);
+      writers.push(start(3 + round));
+      await allContinue();
+      await leader.start();
+    }
+  } finally {
+    await Promise.all(writers.map((writer) => writer.kill()));
+  }
+  await using reader = await connect(etcd, options.prefix);
+  const notes = await reader.client(bank).notes();
+  assert.is(new Set(notes).size, notes.length, 'no command is repeated');
+  for (const [note, position] of positions) assert.is(notes[position], note);
+  assert.ok((await reader.status()).snapshotIndex > 0);
+  console.log(`${positions.size} acknowledged commands`);
+});
+
+onCluster('a prefix refuses every other state machine', async (etcd) => {
+  const prefix = '/counter';
+  await using counter = await connect(etcd, prefix, 'counter-machine.js');
+  const refusal = { code: 'InvalidArgument', message: /holds the state machine "counter", not / };
+  await rejects(connect(etcd, prefix), refusal);
+  await rejects(connectStore(optionsAt(etcd, 0, { prefix })), refusal);
+  await rejects(upgradeRules({ endpoints: etcd.endpoints, prefix }), refusal);
+  assert.is((await counter.propose(Uint8Array.of(2))).result, 2);
+  assert.is(await counter.query(new Uint8Array()), 2);
+  await (await connectStore(optionsAt(etcd, 0, { prefix: '/metadata' }))).close();
+  await rejects(connect(etcd, '/metadata'), /holds Kafka's metadata/);
+});
+
+onCluster('of several state machines that start on an empty prefix, exactly one gets it', async (etcd) => {
+  const starts = await Promise.allSettled(
+    ['a', 'b', 'c'].map((name) => connect(etcd, '/race', `bank-machine.js?name=${name}`)),
+  );
+  for (const start of starts) if (start.status === 'fulfilled') await start.value.close();
+  deepStrictEqual(starts.map(({ status }) => status).sort(), ['fulfilled', 'rejected', 'rejected']);
+});
+
+onCluster('a command that a definition lacks ends its replica, and stops its next start', async (etcd) => {
+  const connectOlder = () => connect(etcd, '/changed', 'bank-machine.js?without=note');
+  await using older = await connectOlder();
+  await using newer = await connect(etcd, '/changed');
+  await newer.client(bank).note(1);
+  const cause = /The log contains the command "note"/;
+  await rejects(older.client(bank).notes(), cause);
+  await rejects(older.status(), cause);
+  await rejects(connectOlder(), cause);
+  await rejects(newer.client(bank).withdraw('ann', 1), { stack: /too little\n.*bank-machine/ });
+});
+
+onCluster('a prefix in the first format opens whole', async (etcd) => {
+  const puts = storedKeys.map(({ key, value }) => put(key, value));
+  const access = resolveAccess({ endpoints: etcd.endpoints, prefix: '/stored' });
+  await withEtcdKeys(access, (keys) => keys.txn(unconditional(...puts)));
+  await using replica = await connect(etcd, '/stored');
+  await checkStoredBank(replica);
+});
+
+test.run();

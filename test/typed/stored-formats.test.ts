@@ -1,0 +1,32 @@
+/** The stored formats of a user's state machine stay readable. `etcd/state-machine` opens the prefix on a real etcd. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { decodeBatch, decodeHead, encodeHead, keys } from '../../src/etcd/log/layout.js';
+import { withCluster } from '../support/clusters.js';
+import { withDataDir } from '../support/data-dirs.js';
+import { restoreFiles } from '../upgrade/fixture.js';
+import { checkStoredBank, storedFiles, storedKeys } from './stored-bank.js';
+
+const test = suite('the stored formats of a definition');
+const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+
+test('a data folder in the first format opens whole', () =>
+  withDataDir((dataDir) => {
+    restoreFiles(storedFiles, dataDir);
+    return withCluster('format 1', { stateMachine, dataDir }, checkStoredBank);
+  }));
+
+test('in etcd, the head and each batch are refused for any other state machine', () => {
+  const name = 'bank (typed)';
+  const heads = storedKeys.filter(({ key }) => key === keys.head);
+  const batch = storedKeys.findLast(({ key }) => key.startsWith(keys.log));
+  assert.ok(batch);
+  assert.equal(encodeHead(decodeHead(heads, name), name), heads[0]?.value);
+  assert.is(decodeBatch(batch, name).batch, decodeHead(heads, name).batch);
+  for (const other of ['bank', undefined]) {
+    assert.throws(() => decodeHead(heads, other), /holds the state machine "bank \(typed\)"/);
+    assert.throws(() => decodeBatch(batch, other), /holds the state machine "bank \(typed\)"/);
+  }
+});
+
+test.run();
