@@ -1,47 +1,38 @@
 /**
- * A lock service with leases, as a state machine. It has no timer and reads no clock, since a node may apply an entry
- * days after the others. Each command brings its sender's time instead.
+ * A lock service with leases. It has no timer, since a node may apply a command days after the others. A lease has
+ * expired once a caller's clock says so. A wrong clock can end a lease early, which the fencing token makes safe.
  */
-import { enableMapSet, produce } from 'immer';
+import { defineStateMachine } from 'conclave/state-machine';
 
-enableMapSet();
-
-const encode = (value) => new TextEncoder().encode(JSON.stringify(value));
-const decode = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
-
-/** Acquires a lock, or renews the owner's lease. Result: the lock's lease, which may be another owner's. */
-export const acquire = (lock, owner, leaseMs, now = Date.now()) =>
-  encode({ type: 'acquire', lock, owner, leaseMs, now });
-/** Result: null, or the lease of another owner. */
-export const release = (lock, owner, now = Date.now()) => encode({ type: 'release', lock, owner, now });
-/** A query. Result: the lease as of the last command, or null. */
-export const leaseOf = (lock) => encode(lock);
-
-const next = produce((state, { type, lock, owner, leaseMs, now }, index) => {
-  // A sender whose clock is behind must not revive a lease.
-  state.now = Math.max(state.now, now);
-  for (const [name, { expiresAt }] of state.leases) if (expiresAt <= state.now) state.leases.delete(name);
-  const lease = state.leases.get(lock);
-  if (lease !== undefined && lease.owner !== owner) return;
-  if (type === 'release') state.leases.delete(lock);
-  // The log index is a fencing token: a resource that has seen a higher one refuses the former owner.
-  else state.leases.set(lock, { owner, token: lease?.token ?? index, expiresAt: state.now + leaseMs });
-});
-
-export default function createLocks() {
-  let state = { now: 0, leases: new Map() };
-  return {
-    apply(entry, { index }) {
-      const command = decode(entry);
-      state = next(state, command, index);
-      return state.leases.get(command.lock) ?? null;
-    },
-    query: (request) => state.leases.get(decode(request)) ?? null,
-    snapshot: () => encode([state.now, [...state.leases]]),
-    restore(snapshot) {
-      const [now, leases] = decode(snapshot);
-      state = { now, leases: new Map(leases) };
-    },
-    state: () => state,
-  };
+function activeLease(leases, lock, now) {
+  const lease = leases.get(lock);
+  return lease !== undefined && now < lease.since + lease.leaseMs ? lease : null;
 }
+
+export default defineStateMachine({
+  name: 'locks',
+  state: () => ({ leases: new Map() }),
+  commands: {
+    /** Acquires a lock, or renews the owner's lease. Returns the lock's lease, which may be another owner's. */
+    acquire({ leases }, lock, owner, leaseMs) {
+      const lease = activeLease(leases, lock, this.now);
+      if (lease !== null && lease.owner !== owner) {
+        // An owner whose clock is far ahead must not keep the lock until then.
+        lease.since = Math.min(lease.since, this.now);
+        return lease;
+      }
+      // The log index is a fencing token: a resource that has seen a higher one refuses the former owner.
+      leases.set(lock, { owner, token: lease?.token ?? this.index, since: this.now, leaseMs });
+      return leases.get(lock);
+    },
+    release({ leases }, lock, owner) {
+      if (leases.get(lock)?.owner !== owner) throw new Error(`${owner} does not hold the lock ${lock}`);
+      leases.delete(lock);
+    },
+  },
+  queries: {
+    leaseOf({ leases }, lock) {
+      return activeLease(leases, lock, this.now);
+    },
+  },
+});

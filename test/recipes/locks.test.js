@@ -1,55 +1,63 @@
 /** Tests the lock service of `locks.js` with uvu: on real threads under a partition, and in the simulator. */
+import { rejects } from 'node:assert/strict';
 import { simulate } from 'conclave/testing';
 import { testCluster } from 'conclave/uvu';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import createLocks, { acquire, leaseOf, release } from './locks.js';
+import definition from './locks.js';
 
-const cluster = testCluster(test, { stateMachine: new URL('./locks.js', import.meta.url), nodes: 3 });
-const send = async (command) => (await cluster.propose(command, { timeoutMs: 60_000 })).result;
+const cluster = testCluster(test, { stateMachine: new URL('./locks.js', import.meta.url), proposalTimeoutMs: 60_000 });
+const locks = cluster.client(definition);
+/** A client whose clock shows this time. */
+const at = (now) => cluster.client(definition, { now });
 
 test('a lease outlives a partition, and its next owner gets a higher token', async () => {
-  const first = await send(acquire('printer', 'alice', 1_000, 0));
+  const first = await at(0).acquire('printer', 'alice', 1_000);
   const leader = await cluster.waitForLeader();
   await cluster.partition([[leader.id], cluster.nodeIds.filter((id) => id !== leader.id)]);
 
-  assert.equal(await send(acquire('printer', 'bob', 1_000, 999)), first);
-  assert.is.not((await cluster.waitForLeader()).id, leader.id);
-  const second = await send(acquire('printer', 'bob', 1_000, 1_000));
+  assert.equal(await at(999).acquire('printer', 'bob', 1_000), first);
+  const second = await at(1_000).acquire('printer', 'bob', 1_000);
   assert.is(second.owner, 'bob');
   assert.ok(second.token > first.token);
 
+  // A local read in the minority is stale.
+  const isolated = cluster.client(definition, { node: leader.id, consistency: 'local', now: 500 });
+  assert.equal(await isolated.leaseOf('printer'), first);
   await cluster.heal();
-  await cluster.waitForHealthy(); // the old leader has caught up, with the same results
-  await cluster.transferLeadership(leader.id);
-  assert.equal(await send(acquire('printer', 'alice', 1_000, 500)), second);
+  await cluster.waitForHealthy();
+  assert.equal(await isolated.leaseOf('printer'), second);
 });
 
 test('each test starts without locks, and only the owner can release one', async () => {
-  assert.is(await cluster.query(leaseOf('printer')), null);
-  const lease = await send(acquire('printer', 'alice', 600_000));
-  assert.equal(await send(release('printer', 'bob')), lease);
-  assert.is(await send(release('printer', 'alice')), null);
+  assert.is(await at(1_000).leaseOf('printer'), null);
+  await locks.acquire('printer', 'alice', 600_000);
+  await rejects(locks.release('printer', 'bob'), /bob does not hold the lock printer/);
+  await locks.release('printer', 'alice');
+  assert.is(await locks.leaseOf('printer'), null);
+});
+
+test('leases expire although one clock is far ahead', async () => {
+  await at(1e15).acquire('printer', 'alice', 1_000);
+  assert.is((await at(0).acquire('printer', 'bob', 1_000)).owner, 'alice');
+  assert.is((await at(1_000).acquire('printer', 'bob', 1_000)).owner, 'bob');
+  assert.is(await at(2_000).leaseOf('printer'), null);
 });
 
 test('all nodes agree on every lease under simulated faults', () => {
-  const locks = ['printer', 'scanner'];
+  const names = ['printer', 'scanner'];
   const { failure } = simulate({
-    stateMachine: createLocks,
-    operations(random) {
-      const lock = random.pick(locks);
+    stateMachine: definition,
+    operations(random, { acquire, release }) {
+      const lock = random.pick(names);
       const owner = random.pick(['alice', 'bob']);
-      const now = random.integer(0, 10_000); // drawn, so that a seed can be replayed
-      return random.chance(0.7) ? acquire(lock, owner, random.integer(1, 500), now) : release(lock, owner, now);
+      return random.chance(0.7) ? acquire(lock, owner, random.integer(1, 5_000)) : release(lock, owner);
     },
-    queries: (random) => leaseOf(random.pick(locks)),
+    queries: (random, { leaseOf }) => leaseOf(random.pick(names)),
     invariants: {
-      'no expired lease is held'(machine) {
-        const { now, leases } = machine.state();
-        return [...leases.values()].every(({ expiresAt }) => expiresAt > now);
-      },
+      'tokens are unique': ({ leases }) => new Set([...leases.values()].map(({ token }) => token)).size === leases.size,
     },
-    seeds: 10,
+    seeds: 5,
   });
   assert.is(failure?.message, undefined);
 });

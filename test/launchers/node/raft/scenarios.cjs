@@ -6,12 +6,15 @@ const { tmpdir } = require('node:os');
 const { join } = require('node:path');
 const { pathToFileURL } = require('node:url');
 const { startCluster } = require('conclave');
+const { default: definition } = require('./diary.cjs');
 
 const stateMachine = pathToFileURL(join(__dirname, 'sum.cjs'));
+const diaryModule = pathToFileURL(join(__dirname, 'diary.cjs'));
 
 module.exports = function declare({ testCluster, test, beforeAll, beforeEach }) {
   const machine = testCluster({ stateMachine, proposalTimeoutMs: 60_000 });
   const metadata = testCluster({ brokers: 0, nodes: 3 });
+  const diary = testCluster({ stateMachine: diaryModule, nodes: 1, proposalTimeoutMs: 60_000 }).client(definition);
   const { propose } = machine;
   beforeAll(async () => void (await propose(Uint8Array.of(100))));
   beforeEach(async () => void (await propose(Uint8Array.of(1))));
@@ -19,6 +22,10 @@ module.exports = function declare({ testCluster, test, beforeAll, beforeEach }) 
   for (const name of ['first', 'second']) {
     test(`the ${name} test has an empty machine and the original members`, async () => {
       assert.equal((await propose(Uint8Array.of(2))).result, 3);
+      const entry = new Map([[name, { at: new Date(1), bytes: [Buffer.of(1), Uint8Array.of(2)] }]]);
+      // In Jest, the clone belongs to another realm.
+      assert.deepEqual(await diary.add([entry, structuredClone(new Set([{}]))]), [[entry, new Set([{}])]]);
+      await assert.rejects(diary.add(), { stack: /an entry is needed\n.*diary\.cjs:10/ });
       for (const cluster of [machine, metadata]) {
         const { nodes } = await cluster.inProcess.waitForHealthy({ timeoutMs: 60_000 });
         assert.equal(nodes.map(({ id }) => id).join(), '1,2,3');
@@ -36,6 +43,7 @@ module.exports = function declare({ testCluster, test, beforeAll, beforeEach }) 
     try {
       await (await startCluster({ stateMachine, dataDir, nodes: 1 })).stop();
       await assert.rejects(startCluster({ dataDir }), /the data folder holds sum/);
+      await assert.rejects(startCluster({ dataDir, stateMachine: diaryModule }), /diary \(typed\)/);
     } finally {
       rmSync(dataDir, { recursive: true });
     }
