@@ -77,7 +77,7 @@ async function checkClear(cluster: Cluster, partitions: number): Promise<void> {
   );
 }
 
-for (const commit of ['6713551', 'a9abee24', '00084bd7', 'cb6b2e9a', '350d706f', '64cab531'])
+for (const commit of ['6713551', 'a9abee24', '00084bd7', 'cb6b2e9a', '350d706f', '64cab531', 'dc16642a'])
   test(`all that ${commit} wrote is there, and the folder takes more`, () =>
     withDataDir(async (dataDir) => {
       const fixture = new URL(`test/upgrade/brokers-${commit}.json.gz`, repositoryRoot);
@@ -101,7 +101,7 @@ for (const commit of ['6713551', 'a9abee24', '00084bd7', 'cb6b2e9a', '350d706f',
         const [sent] = await cluster.topic('trimmed').send(['new'], WAIT);
         assert.is(sent?.offset, 20);
         if (commit === 'cb6b2e9a') await checkClear(cluster, 1);
-        if (['350d706f', '64cab531'].includes(commit)) await checkClear(cluster, 3);
+        if (['350d706f', '64cab531', 'dc16642a'].includes(commit)) await checkClear(cluster, 3);
         if (!['6713551', 'a9abee24'].includes(commit)) await checkAges(cluster);
       });
     }));
