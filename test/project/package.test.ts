@@ -182,6 +182,8 @@ export const report: SimulateReport = simulate({
 });
 export const container: Promise<StartedKafkaContainer> = new KafkaContainer('kafka').withKraft().start();
 export const servers: string[] = testCluster({ topics: ['orders'], betweenTests: 'keep' }).bootstrapServers;
+const untyped = testCluster(JSON.parse('{}'));
+export const ofEitherKind = [untyped.url, untyped.propose, (await untyped).variables];
 export const isRefusal = (error: unknown): boolean => error instanceof ClusterError && error.code === 'TopicExists';
 `;
 const kinds = [

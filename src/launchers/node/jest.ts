@@ -1,6 +1,6 @@
 /** `conclave/jest`. Jest runs hooks in the order of their declaration, so this puts ours around those of the file. */
 import { relative } from 'node:path';
-import { Fixture, HOOK_TIMEOUT_MS, type FixtureOptions } from './fixture.js';
+import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
 import { encloseConcurrentTests } from './jest-concurrent.js';
 import {
   blocksIn,
@@ -15,6 +15,7 @@ import {
 } from './jest-state.js';
 import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
+import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
 
@@ -33,11 +34,13 @@ interface EnclosedTests {
 
 const globals = globalThis as unknown as Globals;
 
+/** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
+export function testCluster(options: UntypedOptions): UntypedCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options?: TestClusterOptions): StartingCluster;
-export function testCluster(options: FixtureOptions = {}): PromiseLike<object> {
+export function testCluster(options: object = {}): PromiseLike<object> {
   const state = findState();
   const { currentDescribeBlock: own, rootDescribeBlock: root } = state;
   const fixture = new Fixture(options, testCluster);

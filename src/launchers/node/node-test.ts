@@ -3,7 +3,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { relative } from 'node:path';
 import { after, afterEach, before, beforeEach, type TestContext } from 'node:test';
 import { setImmediate } from '../../time/real-time.js';
-import { Fixture, type FixtureOptions } from './fixture.js';
+import { Fixture } from './fixture.js';
 import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
 import {
   check,
@@ -16,6 +16,7 @@ import {
 } from './node-test-state.js';
 import { warnOfOtherRunner } from './other-runner.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
+import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
 
@@ -29,11 +30,13 @@ type WasMissed = (context: unknown) => boolean;
 const ENDED_EARLY =
   ' node:test ends a file once its declared tests have ended, so await other work in a hook, not between tests.';
 
+/** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
+export function testCluster(options: UntypedOptions): UntypedCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options?: TestClusterOptions): StartingCluster;
-export function testCluster(options: FixtureOptions = {}): PromiseLike<object> {
+export function testCluster(options: object = {}): PromiseLike<object> {
   const fixture = new Fixture(options, testCluster);
   let own: Group | null = null;
   // Hooks run in their order, and the file's own `after` still needs the cluster. So the first test adds ours.

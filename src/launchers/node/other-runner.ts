@@ -19,5 +19,6 @@ export function warnOfOtherRunner(own: Group): void {
     if (own.subtests.length === 0) process.stderr.write(WARNING);
   };
   if (globalDescribe !== describe || '__vitest_worker__' in globalThis) warn();
-  else process.once('exit', warn);
+  // `node --test` also runs helper files, which have no tests.
+  else if (process.env['NODE_TEST_CONTEXT'] === undefined) process.once('exit', warn);
 }

@@ -1,11 +1,12 @@
 /** `conclave/uvu`. uvu has no global hooks, so the cluster is given to its suites. */
 import { relative } from 'node:path';
 import { invalid } from '../../errors/errors.js';
-import { Fixture, type FixtureOptions } from './fixture.js';
+import { Fixture } from './fixture.js';
 import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 import { printableError } from './uvu-errors.js';
 import { runGuarded } from './uvu-failures.js';
+import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
 
@@ -27,6 +28,8 @@ export interface UvuSuite {
 /** The fixtures of each suite that is running, by its context. */
 const fixtures = new WeakMap<UvuContext, Fixture[]>();
 
+/** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
+export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: UntypedOptions): UntypedCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(
   suites: UvuSuite | readonly UvuSuite[],
@@ -38,7 +41,7 @@ export function testCluster(
  *     const cluster = testCluster(test, { topics: ['orders'] });
  */
 export function testCluster(suites: UvuSuite | readonly UvuSuite[], options?: TestClusterOptions): StartingCluster;
-export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: FixtureOptions = {}): PromiseLike<object> {
+export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: object = {}): PromiseLike<object> {
   const all: readonly unknown[] = [suites].flat();
   if (all.length === 0 || !all.every(isSuite))
     throw invalid("Pass uvu's test, or a suite, as the first argument: testCluster(test, options).");

@@ -3,11 +3,12 @@
  * this listens to Vitest's runner. Vitest cannot be required, so the build copies this file beside the bundles.
  */
 import * as vitest from 'vitest';
-import { Fixture, HOOK_TIMEOUT_MS, type FixtureOptions } from './fixture.js';
+import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
 import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 import { check, checkEndedTasks, expectEnd, expectEvent, hasCustomRunner, noteEvent } from './vitest-events.js';
 import { checkScopedFixtures, watchScopedFixtures, type Collector } from './vitest-fixtures.js';
+import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
 
@@ -39,11 +40,13 @@ const heard = new WeakSet<Runner>();
 
 listen(prototype, 'onBeforeRunSuite', beginSuite);
 
+/** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
+export function testCluster(options: UntypedOptions): UntypedCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options?: TestClusterOptions): StartingCluster;
-export function testCluster(options: FixtureOptions = {}): PromiseLike<object> {
+export function testCluster(options: object = {}): PromiseLike<object> {
   check.expectShape('suite', getCurrentSuite(), { on: 'function' });
   checkScopedFixtures(getCurrentSuite(), vitest.test);
   const fixture = new Fixture(options, testCluster);

@@ -85,6 +85,7 @@ test('conclave/node-test warns in another runner, but not if its own tests are s
   };
   assert.ok(await warns('globalThis.describe = () => {}', "process.removeAllListeners('exit')"));
   assert.ok(await warns('', ''));
+  assert.not(await warns("process.env.NODE_TEST_CONTEXT = 'child'", ''), 'a helper file under node --test');
   assert.not(await warns("import { test } from 'node:test'", "test.skip('later')"));
 });
 
