@@ -57,7 +57,11 @@ process.on('SIGTERM', () => undefined);
 endWithReader('bench');
 const exitCode = await main(commandLine);
 for (const stream of [process.stdout, process.stderr]) await new Promise((resolve) => stream.write('', resolve));
-process.exit(signalExitCode ?? exitCode); // a timer or a socket of a load must not keep the command alive
+process.exitCode = signalExitCode ?? exitCode;
+// A timer or a socket of a load must not keep the command alive, but its `beforeExit` handlers may finish.
+if (signalExitCode !== undefined || process.listenerCount('beforeExit') === 0) process.exit();
+const exitTimer = setTimeout(() => process.exit(), TEARDOWN_MS).unref();
+process.once('beforeExit', () => clearTimeout(exitTimer));
 
 async function main(words: readonly string[]): Promise<number> {
   try {

@@ -141,4 +141,12 @@ test('the examples run, and a profile survives a killed leader', async () => {
   assert.match(stdout, /\nleader killed +3 .*BUSY TIME/s);
 });
 
+test("a load's beforeExit handler runs to its end", async () => {
+  const source = `export const operation = ${READ};
+    process.once('beforeExit', () => setTimeout(() => console.log('flushed'), 10));`;
+  const { exitCode, stdout } = await bench(save('before-exit.mjs', source)).ended;
+  assert.is(exitCode, 0);
+  assert.match(stdout, 'flushed');
+});
+
 test.run();
