@@ -23,6 +23,7 @@ const CHECK_INTERVAL_MS = 1_000;
  * service.
  */
 const NO_CLIENT = `no Kafka client connected; if the command has one, ${ADDRESS_ADVICE}`;
+const LIST_ADVICE = 'the variables hold a list of addresses, so split them at the commas, or pass --brokers 1';
 
 /**
  * Returns the exit code of the command. An interrupt during the start rejects with the error of the interrupted call.
@@ -52,7 +53,7 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     hasDied = causes.length > 0;
     if (hasDied) remark(terminal.stderr, `the cluster died while the command ran: ${causes.join('; ')}`);
     else if (end.signal === null && !served.all().some((cluster) => cluster.hasHadClients()))
-      remark(terminal.stderr, NO_CLIENT);
+      remark(terminal.stderr, served.cluster.brokerIds.length > 1 ? `${NO_CLIENT}; ${LIST_ADVICE}` : NO_CLIENT);
     await trace.end(end, hasDied, service);
     if (!hasDied) checkService(service);
   } finally {

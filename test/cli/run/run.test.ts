@@ -94,7 +94,7 @@ test('two runs side by side get empty clusters of three brokers, and end with th
   for (const { exitCode, stdout, stderr } of await Promise.all([runCommand(words), runCommand(words)])) {
     const { servers, also, topics } = JSON.parse(stdout) as { servers: string; also: string; topics: unknown };
     assert.equal([exitCode, also, topics], [7, servers, []]);
-    assert.match(stderr, /^conclave: no Kafka client connected; .*--env.*--port\n$/);
+    assert.match(stderr, /^conclave: no Kafka client connected; .*--env.*--port; .*commas.*--brokers 1\n$/);
     for (const address of servers.split(',')) ports.add(address);
   }
   assert.is(ports.size, 6);
