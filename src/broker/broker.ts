@@ -275,7 +275,7 @@ export class Broker {
       this.logs.keepOnly([...Array.from(this.#replicas.values(), ({ state }) => state), ...this.#unopened.values()]);
       for (const key of this.#unproven.keys) this.#unproven.compare(key, this.shell.now());
       const serve = (): void => {
-        this.transactionEnds.resumeAfterStart();
+        this.transactionEnds.resumeAfterStart(this.options.abortDelayMs);
         done();
       };
       this.awaitImage(() => this.#unproven.isEmpty, serve, MAX_COMPARING_MS);

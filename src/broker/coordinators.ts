@@ -2,13 +2,13 @@
  * Which broker coordinates a group or a transactional id. Their state is in the metadata, so the choice only tells
  * clients where to send their requests. All brokers that know the same metadata make the same choice.
  */
-import { chooseCoordinator, chosenCoordinatorId, isServing } from '../metadata/coordinator-choice.js';
+import { chooseCoordinator, chosenCoordinatorId, isServing, type InitialIds } from '../metadata/coordinator-choice.js';
 import { coordinatorResource, type CoordinatorKind } from '../metadata/settings/resource-settings.js';
 import { settingsKey, type BrokerInfo } from '../metadata/model.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
 
 interface CoordinatingBroker {
-  readonly options: { readonly initialIds?: readonly number[] };
+  readonly options: { readonly initialIds?: InitialIds };
   readonly image: ViewImage;
   readonly runningIds: ReadonlySet<number>;
 }
@@ -28,7 +28,7 @@ export class Coordinators {
     const { image, options, runningIds } = this.#broker;
     const chosen = image.brokers.get(this.chosenId(kind, key) ?? 0);
     if (isServing(chosen)) return chosen;
-    const { initialIds = [] } = options;
+    const initialIds: InitialIds = options.initialIds ?? [];
     const known = image.listBrokers().filter(({ id }) => initialIds.includes(id) || runningIds.has(id));
     return chooseCoordinator(key, known.filter(isServing), initialIds);
   }

@@ -5,6 +5,7 @@ import type { AuthorizationConfig } from './security/access-rules.js';
 import type { GivenTopicDefaults } from './settings/topic-defaults.js';
 import type { PeerMessage } from './replication/peer-messages.js';
 import type { CallGroups, CallStore } from '../store/broker-calls.js';
+import type { InitialIds } from '../metadata/coordinator-choice.js';
 
 export const HEARTBEATS_PER_SESSION = 4;
 
@@ -25,8 +26,10 @@ export interface BrokerOptions {
   readonly initialRebalanceDelayMs: number;
   /** How long a group's first members wait for a topic that does not exist yet. */
   readonly missingTopicWaitMs?: number;
+  /** As in Kafka, the broker aborts no timed-out transaction for this long after its start. Default: 10 s. */
+  readonly abortDelayMs?: number;
   /** The cluster has started with these brokers. They coordinate groups and transactions. */
-  readonly initialIds?: readonly number[];
+  readonly initialIds?: InitialIds;
   /** Kafka clients see broker ids reduced by this amount. */
   readonly idShift?: number;
   readonly config?: GivenLimits;

@@ -161,8 +161,8 @@ export class TransactionCompleter {
   }
 
   /** Takes over the transactions that were unfinished when this broker started. */
-  resumeAfterStart(): void {
-    this.resumeAll(FIRST_TIMEOUT_CHECK_MS);
+  resumeAfterStart(abortDelayMs = FIRST_TIMEOUT_CHECK_MS): void {
+    this.resumeAll(abortDelayMs);
   }
 
   /** Takes over the transactions that another broker may have left unfinished. Aborts none within `graceMs`. */

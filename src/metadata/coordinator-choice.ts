@@ -4,6 +4,9 @@ import type { Image } from './image.js';
 import { settingsKey, type BrokerInfo } from './model.js';
 import { coordinatorResource, type CoordinatorKind } from './settings/resource-settings.js';
 
+/** The cluster's first brokers, whether they started with its nodes or were added together afterwards. */
+export type InitialIds = Pick<readonly number[], 'includes'>;
+
 /** Whether the broker serves clients, which a draining broker still does. */
 export function isServing(info: Readonly<BrokerInfo> | undefined): boolean {
   return info?.status === 'alive' || info?.status === 'draining';
@@ -26,7 +29,7 @@ export function chosenCoordinatorId(
 export function chooseCoordinator(
   key: string,
   serving: readonly Readonly<BrokerInfo>[],
-  initialIds: readonly number[],
+  initialIds: InitialIds,
 ): Readonly<BrokerInfo> | undefined {
   const initial = serving.filter(({ id }) => initialIds.includes(id));
   const candidates = initial.length > 0 ? initial : serving;

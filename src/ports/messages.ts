@@ -131,7 +131,7 @@ export interface StateStoreConfig {
   readonly snapshotEntries: number;
   readonly brokerSessionTimeoutMs: number;
   /** The brokers that the cluster has started with. */
-  readonly initialBrokerIds?: readonly number[];
+  readonly initialBrokerIds?: Uint32Array;
   /** The memory of the cluster's `OffsetVersions`. */
   readonly offsetVersions?: SharedArrayBuffer;
   /**

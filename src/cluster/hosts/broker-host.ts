@@ -103,7 +103,9 @@ export class BrokerHost {
   async start(): Promise<void> {
     // Otherwise the end of the previous incarnation would fence this one.
     await this.#latest?.fenced;
-    const config = { ...this.#options.config, listeners: this.#listeners };
+    // Only a restart leaves a producer time to commit. A reopened folder must be readable at once.
+    const options = { ...this.#options.config.options, ...(this.#latest === undefined && { abortDelayMs: 0 }) };
+    const config = { ...this.#options.config, options, listeners: this.#listeners };
     const incarnation = new BrokerIncarnation({ ...this.#options, config });
     this.#latest = incarnation;
     await incarnation.waitUntilListening();

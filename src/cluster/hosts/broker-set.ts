@@ -154,6 +154,11 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     return ranges;
   }
 
+  /** False while a fault keeps the follower from fetching from the leader. */
+  canReplicate(leader: number, follower: number): boolean {
+    return [leader, follower].every((id) => this.hosts.get(id)?.isServing === true);
+  }
+
   /** Resolves at the first activity on any broker at or after `unixMs`. May also resolve without any. */
   activitySince(unixMs: number): Promise<void> {
     const ask = (id: number): Promise<void> => {

@@ -164,7 +164,7 @@ export class NodeHost {
         bootstrap,
         snapshotEntries: options.snapshotEntries,
         brokerSessionTimeoutMs: options.brokerSessionTimeoutMs,
-        initialBrokerIds: options.brokers.initial.map(({ id }) => id),
+        initialBrokerIds: options.brokers.initialIds,
         offsetVersions: this.#options.offsetVersions,
       },
       ports: { host: hostStore.port2, node: nodeStore.port2 },

@@ -29,6 +29,7 @@ import type { NodeHost } from './node-host.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { BrokerSetting } from '../../broker/apis/shared/broker-configs.js';
 import { BrokerSet } from './broker-set.js';
+import { addInitialId } from '../options/initial-ids.js';
 
 /** The limit for the messages that one broker keeps in memory. */
 const MAX_BYTES_IN_MEMORY = 1024 ** 3;
@@ -50,6 +51,8 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
   readonly #plans = new Map<number, { readonly index: number; readonly plan: BrokerPlan }>();
   readonly #links = new BrokerLinks();
   readonly #options: RunningBrokersOptions;
+  /** Whether any broker has registered. Those that are added before that count as initial brokers. */
+  #hasStarted = false;
 
   constructor(options: RunningBrokersOptions) {
     super(options.store, options.found);
@@ -83,6 +86,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
   /** Registers all brokers. There is no timeout here, since the cluster's start has its own deadline. */
   async register(): Promise<void> {
     await Promise.all(this.each((host) => host.register(MAX_DELAY_MS)));
+    this.#hasStarted = this.hosts.size > 0;
   }
 
   /** Call this when a new incarnation of the node has started. */
@@ -123,6 +127,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
   async #add(given?: AddedBroker): Promise<BrokerHandle> {
     const options = readOptions(given, ['id', 'port', 'rack']);
     const rack = textOption(options['rack'], 'rack');
+    const isInitial = !this.#hasStarted;
     const {
       store,
       options: { proposalTimeoutMs },
@@ -145,9 +150,11 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     );
     const plan = plans.at(index, port);
     plans.check([...others.map((other) => other.plan), plan]);
+    if (isInitial) addInitialId(this.#options.options.brokers.initialIds, id);
     const host = this.#create(index, { ...plan, id, rack: rack ?? plan.rack });
     try {
       await host.launch();
+      this.#hasStarted = true;
     } catch (error) {
       this.hosts.delete(id);
       this.#plans.delete(id);
@@ -176,6 +183,10 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
 
   link(a: number, b: number): BrokerLinkHandle {
     return this.#links.handle(this.hostOf(a), this.hostOf(b));
+  }
+
+  override canReplicate(leader: number, follower: number): boolean {
+    return super.canReplicate(leader, follower) && !this.#links.faultsBetween(leader, follower).isCut;
   }
 
   async healLinks(): Promise<void> {
@@ -232,7 +243,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
   #create(index: number, plan: BrokerPlan): BrokerHost {
     const { id, rack, listeners, texts } = plan;
     const { system, nodes, clusterId, options, store, lock } = this.#options;
-    const { settings } = options.brokers;
+    const { settings, initialIds } = options.brokers;
     const { files, brokerSessionTimeoutMs, proposalTimeoutMs } = options;
     const host = new BrokerHost({
       system,
@@ -257,6 +268,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
         options: {
           clusterId,
           ...settings,
+          initialIds,
           givenTexts: { ...texts, ...settings.givenTexts },
           id,
           folder: files === null ? `broker-${id}` : join(files.dataDir, `broker-${id}`),

@@ -35,6 +35,7 @@ import {
   STANDARD_AUTHORIZER,
 } from './shared-settings.js';
 import { warningsOfUnread } from './unread-settings.js';
+import { createInitialIds } from './initial-ids.js';
 
 /** Settings of a Kafka broker under their own names, as in `server.properties`. */
 type KafkaSettings = Readonly<Record<string, number | string | boolean | undefined>>;
@@ -117,6 +118,7 @@ type OwnToBroker = 'id' | 'clusterId' | 'folder' | 'incarnationId' | 'heartbeatE
 export interface ResolvedBrokerOptions {
   /** The brokers with which the cluster starts. */
   readonly initial: readonly BrokerPlan[];
+  readonly initialIds: Uint32Array;
   readonly plans: BrokerPlans;
   /** Every broker receives them unchanged. */
   readonly settings: Omit<RunningOptions, OwnToBroker> & { readonly clusterId?: string };
@@ -177,11 +179,13 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   if (!shared.every((each) => isDeepStrictEqual(each, shared[0]))) throw differenceOf(configs);
   const givenTexts = securityTexts(settings.authorization !== null, plans.at(0));
   const folder = folderOf(first, dataDir);
+  const abortDelayMs = Math.min(...configs.map(readAbortDelay));
   const warnings = [...warningsOfUnread(configs), ...plans.warnings];
   return {
     initial,
     plans,
-    settings: { ...settings, givenTexts, idShift, initialIds: initial.map(({ id }) => id) },
+    settings: { ...settings, givenTexts, idShift, abortDelayMs },
+    initialIds: createInitialIds(initial.map(({ id }) => id)),
     givenCounts: givenCountsOf(options, configs, settings),
     forMetadata,
     dataDir: folder,
@@ -191,6 +195,12 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
       for (const warning of warnings) (onWarning as (message: string) => void)(warning);
     },
   };
+}
+
+/** Earlier releases accepted any value, so one that is no duration is left unread, and a warning names it. */
+function readAbortDelay(settings: SettingReader): number {
+  const name = 'transaction.abort.timed.out.transaction.cleanup.interval.ms';
+  return Number(/^\d{1,10}$/.test(settings.texts.get(name) ?? '') ? settings.text(name) : findSetting(name)?.default);
 }
 
 function givenCountsOf(

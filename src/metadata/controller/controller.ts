@@ -26,11 +26,11 @@ import { operationToText } from '../operation-codec.js';
 import type { ControllerRequestFields, ControllerRequestType } from '../queries/queries.js';
 import type { HostedController, Moment } from '../../consensus/state-machine/hosted-controller.js';
 import type { NotYet } from '../../consensus/state-machine/state-machine.js';
+import type { InitialIds } from '../coordinator-choice.js';
 
 export interface ControllerOptions {
   readonly brokerSessionTimeoutMs: number;
-  /** The brokers that the cluster has started with. Without any, no timer depends on a coordinator. */
-  readonly initialBrokerIds?: readonly number[];
+  readonly initialBrokerIds?: InitialIds;
 }
 
 type ControlledMachine = Pick<MetadataMachine, 'image' | 'takeCommitters' | 'showThrough'>;
@@ -54,7 +54,7 @@ class Controller implements HostedController {
   readonly #time: ObservedTime;
   readonly #brokers: BrokerSessions;
   #groups = new GroupTimers(0);
-  readonly #coordinators: CoordinatorStates | null;
+  readonly #coordinators: CoordinatorStates;
   readonly #periodic: readonly ControllerPart[];
   #leads = false;
 
@@ -63,7 +63,7 @@ class Controller implements HostedController {
     this.#tickIntervalMs = brokerSessionTimeoutMs / TICKS_PER_SESSION;
     this.#time = new ObservedTime(2 * this.#tickIntervalMs);
     this.#brokers = new BrokerSessions(brokerSessionTimeoutMs);
-    this.#coordinators = initialBrokerIds.length === 0 ? null : new CoordinatorStates(initialBrokerIds, this.#brokers);
+    this.#coordinators = new CoordinatorStates(initialBrokerIds, this.#brokers);
     this.#periodic = [
       new PeriodicElections(
         balanceLeaders,

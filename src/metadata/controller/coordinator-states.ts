@@ -1,23 +1,24 @@
 /** What the controller knows of the brokers that coordinate Kafka's clients. */
-import { chooseCoordinator, chosenCoordinatorId, isServing } from '../coordinator-choice.js';
+import { chooseCoordinator, chosenCoordinatorId, isServing, type InitialIds } from '../coordinator-choice.js';
 import { listBrokers, type Image } from '../image.js';
 import type { BrokerInfo } from '../model.js';
 import type { BrokerSessions } from './broker-sessions.js';
 
 export class CoordinatorStates {
-  readonly #initialIds: readonly number[];
+  readonly #initialIds: InitialIds;
   readonly #sessions: Pick<BrokerSessions, 'isSilent'>;
   #seen: Image['brokers'] | null = null;
   #serving: readonly Readonly<BrokerInfo>[] = [];
+  /** Without a broker that has logs, no timer depends on a coordinator. */
+  #hasBrokers = false;
 
-  /** `initialIds`: the brokers that the cluster has started with. */
-  constructor(initialIds: readonly number[], sessions: Pick<BrokerSessions, 'isSilent'>) {
+  constructor(initialIds: InitialIds, sessions: Pick<BrokerSessions, 'isSilent'>) {
     this.#initialIds = initialIds;
     this.#sessions = sessions;
   }
 
   areAllDown(image: Image): boolean {
-    return this.#servingIn(image).length === 0;
+    return this.#servingIn(image).length === 0 && this.#hasBrokers;
   }
 
   /** Identifies the registration of the group's coordinator. Null: it has none. */
@@ -26,9 +27,9 @@ export class CoordinatorStates {
   }
 
   /** A paused coordinator takes no heartbeats, well before it is fenced. */
-  isRunning(image: Image, groupId: string, now: number): boolean {
+  isDown(image: Image, groupId: string, now: number): boolean {
     const coordinator = this.#find(image, groupId);
-    return coordinator !== undefined && !this.#sessions.isSilent(coordinator, now);
+    return coordinator === undefined ? this.#hasBrokers : this.#sessions.isSilent(coordinator, now);
   }
 
   #find(image: Image, groupId: string): Readonly<BrokerInfo> | undefined {
@@ -41,7 +42,9 @@ export class CoordinatorStates {
   #servingIn(image: Image): readonly Readonly<BrokerInfo>[] {
     if (image.brokers !== this.#seen) {
       this.#seen = image.brokers;
-      this.#serving = listBrokers(image).filter((info) => info.logs !== undefined && isServing(info));
+      const brokers = listBrokers(image).filter(({ logs }) => logs !== undefined);
+      this.#hasBrokers = brokers.length > 0;
+      this.#serving = brokers.filter(isServing);
     }
     return this.#serving;
   }

@@ -85,7 +85,7 @@ export class GroupTimers {
   /** What decided the coordinators at the last check. */
   #seenChoice: Pick<Image, 'brokers' | 'settings'> | null = null;
 
-  /** `coordinators`: null in a cluster without brokers. */
+  /** Without `coordinators`, no timer depends on a broker. */
   constructor(now: number, coordinators: CoordinatorStates | null = null) {
     this.#coordinators = coordinators;
     this.#retentionCheckedAt = now;
@@ -186,7 +186,7 @@ export class GroupTimers {
     watched.isDue = proposal !== null;
     watched.checkAt = proposal === null ? nextDeadline(watched, watched.group.members) : now + PROPOSE_AGAIN_MS;
     if (proposal === null) return [];
-    const lacksCoordinator = this.#coordinators?.isRunning(image, watched.group.groupId, now) === false;
+    const lacksCoordinator = this.#coordinators?.isDown(image, watched.group.groupId, now) === true;
     return lacksCoordinator && hasOnlyClients(watched.group) ? [] : [proposal];
   }
 

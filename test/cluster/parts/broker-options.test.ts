@@ -38,4 +38,11 @@ test("every setting starts with Kafka's default", () => {
   assert.is(brokerOptions({ config }, 'elsewhere').initial.length, 1);
 });
 
+test('the interval for aborting transactions takes effect, and a malformed one is ignored', () => {
+  const delayWith = (value: string): number | undefined =>
+    brokerOptions({ config: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': value } }).settings
+      .abortDelayMs;
+  assert.equal(['500', '', 'soon'].map(delayWith), [500, 10_000, 10_000]);
+});
+
 test.run();
