@@ -12,7 +12,6 @@
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readOptions, toArguments } from './options.js';
-import { isInFull } from './support/in-full.js';
 import { runSideBySide } from './support/side-by-side.js';
 import { killTestProcesses, NAME_FILTER, runTestFiles, summarizeFailure } from './support/test-process.js';
 import type { TestReport } from './support/test-process.js';
@@ -21,8 +20,8 @@ import { watchAndRun } from './watch.js';
 
 const compiledTests = new URL('./', import.meta.url);
 
-/** Ends a process that hangs. On an idle machine, each should take less than a third of this. */
-const timeoutMs = isInFull ? 1_800_000 : 900_000;
+/** Ends a process that hangs. On an idle machine, each should take less than a fifth of this. */
+const timeoutMs = 900_000;
 const isCi = !['', '0', 'false'].includes(process.env['CI'] ?? '');
 
 const startedAt = performance.now();

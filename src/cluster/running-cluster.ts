@@ -2,6 +2,7 @@
  * Implements the public `Cluster` object. It checks arguments and enforces deadlines, and leaves the work to
  * `ClusterHost` and the router.
  */
+import { channel } from 'node:diagnostics_channel';
 import type { ClientInfo } from '../broker/clients/client-info.js';
 import type { Finding } from '../broker/findings/findings.js';
 import type { Rebalance } from '../broker/findings/given-reasons.js';
@@ -53,7 +54,7 @@ import { connectOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
 import type { ClusterParts } from './waits/cluster-snapshot.js';
 import { memberRestorers, nextMemberChange } from './isolation/members.js';
-import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './isolation/reset.js';
+import { onRevivedNodes, resetCluster } from './isolation/reset.js';
 import { TestReports } from './report/test-reports.js';
 import type { ClusterStatus } from './status.js';
 import { createTopic, withTrace } from './helpers/topic-handle.js';
@@ -64,7 +65,11 @@ import type { AgedCluster } from './helpers/ageing.js';
 import { REAL_CLOCK } from '../time/clock.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../time/default-timeouts.js';
 import { fits } from '../text/wildcards.js';
-import { COMMITS_TIMEOUT_MS, readTestDefaults, readTestOptions, TEST_OPTION_NAMES } from './isolation/test-options.js';
+import { readTestDefaults, readTestOptions, TEST_OPTION_NAMES } from './isolation/test-options.js';
+import { COMMITS_TIMEOUT_MS, RETRY_TIMEOUT_MS } from '../time/wait-durations.js';
+
+/** Tells Conclave's own tests what each poll of a wait or a clear has waited for. */
+const BUSY_CHANNEL = channel('conclave:busy');
 
 const ERROR_GRACE_MS = 100;
 
@@ -217,13 +222,13 @@ export class RunningCluster implements Cluster {
   /** For a wait that depends on what clients do. */
   #noteWait(call: Pick<HelperCall, 'name' | 'subject'>, waiting: Promise<void>): Promise<void> {
     const explain = async (error: unknown): Promise<never> =>
-      (await import('./waits/rejected-versions.js')).nameRejectedVersions(this.#host.brokers, error);
+      (await import('./report/stuck-clients.js')).nameStuckClients(this.#host.brokers, this.#host.isolation, error);
     return this.#calls.note(call, waiting.catch(explain));
   }
 
   setTestOptions(options: TestOptions): void {
     this.#testOptions = readTestDefaults(readOptions(options, TEST_OPTION_NAMES));
-    this.#host.isolation.unmatchedGroups.forget();
+    this.#host.isolation.checkedPatterns.clear();
   }
 
   watchTest(): TestWatch {
@@ -247,6 +252,7 @@ export class RunningCluster implements Cluster {
       sleep,
       isKept,
       warn,
+      onBusy: (reasons) => BUSY_CHANNEL.publish({ cluster: this, reasons }),
       ...(waitForCommits.length > 0 && { waitForCommits }),
     };
   }

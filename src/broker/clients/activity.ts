@@ -1,12 +1,6 @@
 /** A broker's record of each connection, in the form that waits and reports receive. Times are in Unix ms. */
 import type { NamedPartition } from '../log/partition-state.js';
 
-/** A consumer that has not fetched for this long is no longer being polled. It may be idle between two tests. */
-export const POLLED_MS = 2_000;
-
-/** The Java client, librdkafka and kafka-go pause for up to a second before they repeat a request. */
-export const BACK_OFF_MS = 1_500;
-
 export interface Activity {
   readonly connections: readonly ConnectionRecord[];
   /** Earlier requests may be missing, since a broker has started later or has forgotten closed connections. */
@@ -58,6 +52,8 @@ export interface Membership {
    */
   readonly state: 'joining' | 'accepted' | 'refused' | 'evicted' | 'misplaced' | 'disconnected' | 'abandoned';
   readonly at: number;
+  /** The connection's last JoinGroup without a member id, and the member that it had learned was evicted, if any. */
+  readonly newJoin?: { readonly at: number; readonly replaces: string | null } | undefined;
 }
 
 /** A member of a classic group has received its assignment. */

@@ -391,8 +391,10 @@ export class ConnectionState {
     if (this.isRefused) return;
     const { groupId, memberId } = message as { groupId: string; memberId: string };
     const at = this.#recorder.broker.shell.unixMs();
-    const known = { groupId, memberId: givenId || memberId, clientId: header.clientId ?? '', state, at };
-    if (this.memberships.get(groupId)?.state !== state) this.#recorder.broker.activityTracker.note(at);
+    const before = this.memberships.get(groupId);
+    const newJoin = state === 'joining' && memberId === '' ? newJoinAfter(before, at) : before?.newJoin;
+    const known = { groupId, memberId: givenId || memberId, clientId: header.clientId ?? '', state, at, newJoin };
+    if (before?.state !== state) this.#recorder.broker.activityTracker.note(at);
     setNewest(this.memberships, groupId, known, MAX_GROUPS);
     this.#use('membership', groupId);
     if (api.name === 'JoinGroup') this.#noteJoin(known);
@@ -416,6 +418,12 @@ export class ConnectionState {
     this.#isUsed = true;
     (this.errors ??= new RecentErrors()).add({ at: shell.unixMs(), broker: options.id, ...error, count: 1 });
   }
+}
+
+function newJoinAfter(before: Membership | undefined, at: number): Membership['newJoin'] {
+  // The response to a JoinGroup is recorded too.
+  if (before?.memberId === '') return before.newJoin;
+  return { at, replaces: before?.state === 'evicted' || before?.state === 'joining' ? before.memberId : null };
 }
 
 function isGood({ errorCode = ErrorCode.NONE }: Outcome): boolean {

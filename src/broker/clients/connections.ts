@@ -7,13 +7,14 @@ import type { Broker } from '../broker.js';
 import type { ReceivedRequest } from '../connection/dispatch.js';
 import type { ConnectionObserver } from '../connection/observer.js';
 import { truncateString } from '../findings/truncate-string.js';
-import { BACK_OFF_MS, type Activity, type ConnectionRecord, type LastFetch, type Membership } from './activity.js';
+import type { Activity, ConnectionRecord, LastFetch, Membership } from './activity.js';
 import { keyOfClient, MAX_LEFT_CLIENTS, mergeClient, mergeClients, type ClientInfo } from './client-info.js';
 import { ConnectionState, type Origin, type Recorder } from './connection-state.js';
 import { ConsumerStarts } from './consumer-starts.js';
 import { describeFetch } from './fetch-positions.js';
 import type { PartitionKey } from '../log/partition-state.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
+import { BACK_OFF_MS } from '../../time/wait-durations.js';
 
 /**
  * A connection that closes after this much silence counts as idle: franz-go and kafka-go close one after 20 to 30 idle

@@ -12,6 +12,8 @@ export interface LogRange {
   readonly start: number;
   readonly committed: number;
   readonly written: number;
+  /** The high watermark cannot advance, since fewer replicas than `min.insync.replicas` are in sync. */
+  readonly isBelowMinIsr?: boolean;
 }
 
 export interface TouchedLog extends NamedPartition {
@@ -38,9 +40,10 @@ export function takeBrokerSnapshot(broker: Broker, connections: Connections): Br
   return { touched, activity: connections.outline(isIdleAt), lastActivityAt: broker.activityTracker.lastAt };
 }
 
-function rangeOf({ log, leadership, highWatermark }: Replica): LogRange | null {
+function rangeOf({ log, leadership, highWatermark, state }: Replica): LogRange | null {
+  const isBelowMinIsr = state.isr.length < state.minInsyncReplicas;
   return leadership?.hasReliableHighWatermark === true
-    ? { start: log.startOffset, committed: highWatermark, written: log.endOffset }
+    ? { start: log.startOffset, committed: highWatermark, written: log.endOffset, isBelowMinIsr }
     : null;
 }
 

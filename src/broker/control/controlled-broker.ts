@@ -8,7 +8,7 @@ import { APIS } from '../apis/handlers.js';
 import { findLogEnd, type LogEnd } from '../apis/list-offsets.js';
 import { listSettings, type BrokerSetting } from '../apis/shared/broker-configs.js';
 import { Broker } from '../broker.js';
-import { POLLED_MS, type Activity } from '../clients/activity.js';
+import type { Activity } from '../clients/activity.js';
 import type { ClientInfo } from '../clients/client-info.js';
 import { Connections } from '../clients/connections.js';
 import { LoneStarts } from '../clients/lone-starts.js';
@@ -30,6 +30,7 @@ import { findLogTail, type LogPosition, type LogTail } from './log-tails.js';
 import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.js';
 import { takeBrokerSnapshot, type BrokerSnapshot } from './broker-snapshot.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
+import { POLLED_MS } from '../../time/wait-durations.js';
 
 export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettings'> {
   readonly guard: ExceptionGuard;

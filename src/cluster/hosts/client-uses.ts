@@ -88,9 +88,9 @@ export class ClientUses {
     for (const [key, connection] of this.#open) if (connection.broker === id) this.#close(key, connection, 'broker');
   }
 
-  /** When this broker last stopped, in Unix ms. Undefined if it has not stopped since the last reset. */
-  lastStopOf(brokerId: number): number | undefined {
-    return this.#brokerStops.get(brokerId);
+  /** When this broker last stopped, in Unix ms. -Infinity if it has not stopped since the last reset. */
+  lastStopOf(brokerId: number): number {
+    return this.#brokerStops.get(brokerId) ?? -Infinity;
   }
 
   get hasClients(): boolean {

@@ -13,7 +13,7 @@ import { isClearable, type ClusterSnapshot } from '../waits/cluster-snapshot.js'
 import { topicsOf } from '../waits/readers.js';
 import { isAllTouched, isAsLeft, isTouched, type Clearing } from './clearing.js';
 import { createMemberSweep } from './vanished-members.js';
-import type { LastClear } from './last-clear.js';
+import type { LastClear } from './isolation-state.js';
 
 const STREAMS_TOPIC = /-(changelog|repartition)$/;
 

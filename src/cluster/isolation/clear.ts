@@ -2,7 +2,7 @@
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { remainingMs, type Deadline } from '../../store/waiting.js';
 import { warnOfUnmatchedGroups } from '../waits/committed.js';
-import { countWritten, findBusyAt } from '../waits/idle.js';
+import { findBusyAt } from '../waits/idle.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 import { getConsumers, repeatUntil, watch } from '../waits/cluster-snapshot.js';
 import { topicsOf } from '../waits/readers.js';
@@ -11,14 +11,9 @@ import { deleteMessages } from './clear-messages.js';
 import { clearMetadata } from './clear-metadata.js';
 import { inParts, isAsLeft, isTouched, late, shapeOf, within, type Clearing, type ClearRequest } from './clearing.js';
 import { planPlacement } from './placement.js';
-import { findCutOffGroups, findReadingGroups, RECONNECT_MS, waitForRejoin } from './rejoin.js';
+import { findCutOffGroups, findReadingGroups, waitForRejoin } from './rejoin.js';
 import { createMemberSweep } from './vanished-members.js';
-
-/**
- * How long groups may take to settle. Members notice a moved coordinator at their next heartbeat, and some clients
- * pause before they rejoin.
- */
-const SETTLE_MS = 15_000;
+import { ABSENCE_MS, REJOIN_MS } from '../../time/wait-durations.js';
 
 /**
  * The nodes must be running. Every step can be repeated, and the steps share one cluster snapshot until one of them
@@ -33,9 +28,8 @@ export async function clearCluster(request: ClearRequest): Promise<string[]> {
   let busy = await awaitWork(clearing, activeSince);
   const snapshot = await clearing.snapshots.get();
   const { known: former } = snapshot;
-  // Before the first test, the service's consumers may still be starting.
-  const mayHaveWork = brokers.clientUses().hasClients && countWritten(clearing, snapshot) > 0;
-  if (former.groups.size > 0 || mayHaveWork) warnOfUnmatchedGroups(clearing, snapshot);
+  // Without any group, the service's consumers may still be starting.
+  if (former.groups.size > 0) warnOfUnmatchedGroups(clearing, snapshot);
   const restored = await clearMetadata(clearing);
   const hasMoved = (await restorePlacement(clearing)) || hasRestarted;
   // A consumer that was cut off has only now received what it had missed.
@@ -88,7 +82,7 @@ async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeade
   const { brokers, deadline } = clearing;
   const { stuckGroups } = clearing.state;
   if (!brokers.clientUses().hasClients) return false;
-  const settled = within(deadline, Math.min(SETTLE_MS, remainingMs(deadline) / 2));
+  const settled = within(deadline, Math.min(REJOIN_MS, remainingMs(deadline) / 2));
   const { reshaped, shaken } = await findChanged(clearing, former);
   const hasAnyLeaderEpochChanged = haveLeadersMoved || shaken.size > 0;
   const hasLeaderEpochChanged = (topic: string): boolean => haveLeadersMoved || shaken.has(topic);
@@ -106,8 +100,9 @@ async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeade
       ...consumers.findUnsettled().keys(),
       ...(hasAnyLeaderEpochChanged ? findStrayGroups(consumers, since, hasLeaderEpochChanged) : []),
     ];
-    const isCutOff = clearing.clock.unixMs() - since < RECONNECT_MS && findCutOffGroups(clearing, consumers).length > 0;
+    const isCutOff = clearing.clock.unixMs() - since < ABSENCE_MS && findCutOffGroups(clearing, consumers).length > 0;
     const isSettled = !isCutOff && unsettled.every((groupId) => stuckGroups.has(groupId));
+    if (!isSettled) clearing.onBusy?.(['group members are rejoining']);
     hasWaited ||= !isSettled;
     return isSettled;
   });

@@ -4,14 +4,40 @@ import type { MetadataStore } from '../../store/metadata-store.js';
 import type { ClientUses } from '../hosts/client-uses.js';
 import { CommitModes } from '../waits/commit-modes.js';
 import { applyChanges, NOTHING_KNOWN, type KnownMetadata } from '../waits/known-metadata.js';
-import { UnmatchedGroups } from '../waits/unmatched-groups.js';
-import { NO_CLEAR, type LastClear } from './last-clear.js';
+
+/** The state that one clear leaves for the next test and the next clear. */
+export interface LastClear {
+  /** The metadata at the end of the clear. */
+  readonly known: KnownMetadata;
+  /** The topics and settings were as in `baseline` at this index. */
+  readonly restoredAt: number;
+  /** Used only for comparison with the next clear's baseline. */
+  readonly baseline: object | null;
+  /** The topics that stayed only because they were in use or kept. */
+  readonly extraTopics: readonly string[];
+  /** In Unix ms. */
+  readonly endedAt: number;
+  /** The numbers of the transactions that stayed open, by their ids. */
+  readonly openTransactions: ReadonlyMap<string, number>;
+}
+
+const NO_CLEAR: LastClear = {
+  known: NOTHING_KNOWN,
+  restoredAt: -1,
+  baseline: null,
+  extraTopics: [],
+  endedAt: 0,
+  openTransactions: new Map(),
+};
 
 export class IsolationState {
   readonly commitModes = new CommitModes();
-  readonly unmatchedGroups = new UnmatchedGroups();
+  /** The entries of `waitForCommits` that have matched a group, or got a warning. Groups come and go with tests. */
+  readonly checkedPatterns = new Set<string>();
   /** The groups for which a clear has waited in vain, and that have not settled since. */
   readonly stuckGroups = new Set<string>();
+  /** The groups that a warning has named for delaying a wait. */
+  readonly slowGroups = new Set<string>();
   #lastClear = NO_CLEAR;
   #known = NOTHING_KNOWN;
   readonly #store: MetadataStore;

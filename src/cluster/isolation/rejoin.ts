@@ -3,7 +3,6 @@
  * call.
  */
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
-import { POLLED_MS } from '../../broker/clients/activity.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
@@ -13,13 +12,7 @@ import { watchFetches } from '../waits/consumer-positions.js';
 import type { Consumers } from '../waits/consumers.js';
 import { getConsumers, repeatUntil, watch, type ClusterParts, type WatchedCluster } from '../waits/cluster-snapshot.js';
 import { createMemberSweep } from './vanished-members.js';
-
-/**
- * Time limit for reading the groups. Without a quorum they cannot be read, and the reset must go ahead to restore it.
- */
-const POLL_INTERVAL_MS = 500;
-/** A member that was cut off has this long to connect again. It may have ended while its broker was down. */
-export const RECONNECT_MS = 5_000;
+import { ABSENCE_MS, LOOKUP_TIMEOUT_MS, POLLED_MS } from '../../time/wait-durations.js';
 
 export async function resetAndRejoin(
   parts: ClusterParts,
@@ -51,7 +44,7 @@ export async function findReadingGroups(
 ): Promise<ReadingGroup[]> {
   let reading: ReadingGroup[] = [];
   if (!cluster.brokers.clientUses().hasClients) return reading;
-  await repeatUntil(cluster, deadlineIn(POLL_INTERVAL_MS, null, 'groups', cluster.clock), async () => {
+  await repeatUntil(cluster, deadlineIn(LOOKUP_TIMEOUT_MS, null, 'groups', cluster.clock), async () => {
     const consumers = await getConsumers(cluster);
     const { unixMs } = consumers.facts;
     const groups = consumers.facts.groups.filter(isWanted ?? (() => true));
@@ -109,7 +102,7 @@ export async function waitForRejoin(
     findMissing: watchFetches({ brokers, state, groups: store.groups, clock }, each.groupId),
   }));
   if (watches.length === 0) return;
-  const reconnectedAt = clock.now() + RECONNECT_MS;
+  const reconnectedAt = clock.now() + ABSENCE_MS;
   const mayReturn = (consumers: Consumers, groupId: string, hasUnheard: boolean): boolean =>
     clock.now() < reconnectedAt && (hasUnheard || seeksCoordinator(cluster, consumers, groupId));
   const sweep = createMemberSweep(cluster);

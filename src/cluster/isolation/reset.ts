@@ -8,9 +8,7 @@ import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { Cluster, NodeHandle } from '../cluster.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import type { BaselineContent } from './baseline.js';
-
-/** No further attempt begins after this time. */
-export const RETRY_TIMEOUT_MS = 60_000;
+import { RETRY_TIMEOUT_MS } from '../../time/wait-durations.js';
 
 export async function resetCluster(
   cluster: Cluster,

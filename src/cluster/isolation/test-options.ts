@@ -2,12 +2,10 @@
 import { invalid } from '../../errors/errors.js';
 import { integer, MAX_DELAY_MS } from '../../store/start-options.js';
 import type { TestOptions } from '../cluster.js';
+import { QUIET_MS } from '../../time/wait-durations.js';
 
 export const TEST_OPTION_NAMES = ['quietMs', 'keptTopics', 'waitForCommits'];
-/** The default `idleTimeoutMs` of a clear that waits for commits. Two such waits fit into a launcher's hook. */
-export const COMMITS_TIMEOUT_MS = 20_000;
 
-const QUIET_MS = 100;
 const MAX_NAMES = 1_000;
 const TOPIC_PATTERN = /^[\w.*-]{1,249}$/;
 

@@ -2,9 +2,7 @@
 import { ClusterError } from '../../errors/errors.js';
 import type { Consumers } from '../waits/consumers.js';
 import type { WatchedCluster } from '../waits/cluster-snapshot.js';
-
-/** How long a member may be silent. Longer than the usual heartbeat interval, and than a client's reconnect backoff. */
-const SILENCE_MS = 6_000;
+import { SILENCE_MS } from '../../time/wait-durations.js';
 
 /**
  * Call the returned function with each snapshot of one wait. It removes a member at once if its client has closed the

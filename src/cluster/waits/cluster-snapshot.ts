@@ -23,6 +23,7 @@ export interface ClusterParts {
   /** The option `waitForCommits`. Absent if it names no group. */
   readonly waitForCommits?: readonly string[];
   readonly warn?: (message: string) => void;
+  readonly onBusy?: (reasons: readonly string[]) => void;
   /** May end early, and always ends at the deadline. Rejects once the cluster has stopped. */
   readonly sleep: (ms: number, deadline: Deadline) => Promise<void>;
 }
@@ -51,28 +52,21 @@ export interface ClusterSnapshot {
 }
 
 /** The snapshot that the steps of one call share. */
-export class SnapshotCache {
-  readonly #cluster: ClusterParts;
-  #snapshot: Promise<ClusterSnapshot> | null = null;
-
-  constructor(cluster: ClusterParts) {
-    this.#cluster = cluster;
-  }
-
+export interface SnapshotCache {
   /** Returns the cached snapshot, or takes one. The metadata is read only after `written` settles. */
-  get(written?: Promise<unknown>): Promise<ClusterSnapshot> {
-    return (this.#snapshot ??= takeSnapshot(this.#cluster, written));
-  }
-
+  get(written?: Promise<unknown>): Promise<ClusterSnapshot>;
   /** Call this after every wait or write. */
-  invalidate(): void {
-    this.#snapshot = null;
-  }
+  invalidate(): void;
 }
 
 /** Call this once for each clear or wait. */
 export function watch<Parts extends ClusterParts>(cluster: Parts): Parts & WatchedCluster {
-  return { ...cluster, snapshots: new SnapshotCache(cluster) };
+  let snapshot: Promise<ClusterSnapshot> | null = null;
+  const snapshots: SnapshotCache = {
+    get: (written) => (snapshot ??= takeSnapshot(cluster, written)),
+    invalidate: () => (snapshot = null),
+  };
+  return { ...cluster, snapshots };
 }
 
 async function takeSnapshot(cluster: ClusterParts, written?: Promise<unknown>): Promise<ClusterSnapshot> {
@@ -90,7 +84,8 @@ async function takeSnapshot(cluster: ClusterParts, written?: Promise<unknown>): 
     : await brokers.takeSnapshot(known.changedAt);
   const touchedTopics = known.changedAt > state.lastClear.restoredAt ? null : logs.touchedTopics;
   const consumers = consumersOf(brokers, known, activity, clock.unixMs());
-  state.commitModes.update(consumers, (topic) => isClearable(cluster, topic));
+  const hadOutage = known.brokers.some(({ id }) => brokers.clientUses().lastStopOf(id) > state.lastClear.endedAt);
+  state.commitModes.update(consumers, (topic) => isClearable(cluster, topic), hadOutage);
   return { beganMs, known, consumers, rangeOf, touchedTopics, lastActivityAt };
 }
 

@@ -2,21 +2,23 @@
  * Finds the groups that commit as they process messages. Their lag shows work in flight, whereas the lag of a group
  * that commits on a timer shows nothing. No request says which kind a group is, so there is one rule: a group counts
  * once its first commit or two commits in a row were prompt, or once it has committed the messages of one fetch one by
- * one. It then counts for as long as it exists. Pure.
+ * one. It stops counting once its commits keep a fixed interval, whenever their messages arrive. Pure.
  */
 import type { Activity, Commit, PartitionRecord, Span } from '../../broker/clients/activity.js';
 import { groupBy } from '../../collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
+import { NOTICEABLE_MS, PROMPT_MS } from '../../time/wait-durations.js';
 
-/** A commit this soon after a delivery or a write counts as prompt: it is taken to mark the end of that work. */
-const PROMPT_MS = 75;
+/** This many commits at a fixed interval can show a timer. */
+const TIMER_COMMITS = 5;
 
 interface CommitMode {
-  /** Never returns to false. */
   commitsAsItWorks: boolean;
   /** Whether the last commit was late. A timer is prompt now and then by chance, but rarely twice in a row. */
   wasLate: boolean;
+  /** The latest commits that a timer may have sent, and how long after its messages each came. */
+  recent: readonly { readonly at: number; readonly delayMs: number }[];
   /** The time of the last commit that was evaluated. */
   checkedAt: number;
   /**
@@ -25,6 +27,8 @@ interface CommitMode {
    */
   hasCaughtUp: boolean;
 }
+
+const UNKNOWN: CommitMode = { commitsAsItWorks: false, wasLate: false, recent: [], checkedAt: 0, hasCaughtUp: false };
 
 interface SeenCommit extends Commit {
   /** The previous commit, if it was recorded. */
@@ -43,8 +47,13 @@ export class CommitModes {
     return commitMode.hasCaughtUp ? 1 : 2;
   }
 
+  /** Whether the group's next commit can show a timer. */
+  mayHaveTimer(groupId: string): boolean {
+    return isPeriodic(this.#commitModeOf(groupId), TIMER_COMMITS - 1);
+  }
+
   /** Evaluates new commits. `counts`: whether a write to this topic can be a sign of work. */
-  update({ facts: { groups, activity } }: Consumers, counts: (topic: string) => boolean): void {
+  update({ facts: { groups, activity } }: Consumers, counts: (topic: string) => boolean, hadOutage = false): void {
     const present = new Set(groups.map(({ groupId }) => groupId));
     const isNew = ({ groupId, firstAt }: Commit): boolean =>
       present.has(groupId) && firstAt > this.#commitModeOf(groupId).checkedAt;
@@ -60,8 +69,10 @@ export class CommitModes {
         if (advancing.length === 0) continue;
         const hasWritten = writtenAt.some((time) => time <= at && at - time <= PROMPT_MS);
         const isLate = !isPrompt(advancing, at, hasWritten);
-        commitMode.commitsAsItWorks ||= advancing.some(isStep) || !(isLate || commitMode.wasLate);
+        commitMode.commitsAsItWorks ||=
+          advancing.some((each) => isStep(each, hadOutage)) || !(isLate || commitMode.wasLate);
         commitMode.wasLate = isLate;
+        checkForTimer(commitMode, advancing, at);
         commitMode.hasCaughtUp ||= advancing.some(({ offset, deliveries }) =>
           deliveries.some(({ to }) => to === offset),
         );
@@ -79,8 +90,7 @@ export class CommitModes {
   }
 
   #commitModeOf(groupId: string): CommitMode {
-    const known = this.#commitModes.get(groupId);
-    const commitMode = known ?? { commitsAsItWorks: false, wasLate: false, checkedAt: 0, hasCaughtUp: false };
+    const commitMode = this.#commitModes.get(groupId) ?? { ...UNKNOWN };
     this.#commitModes.set(groupId, commitMode);
     return commitMode;
   }
@@ -107,9 +117,33 @@ function coveredBy({ offset, former, deliveries }: SeenCommit): Span[] {
 }
 
 /** Whether the commit covers just one more message, which the consumer already held at its previous commit. */
-function isStep(commit: SeenCommit): boolean {
-  const { offset, former } = commit;
-  return former?.offset === offset - 1 && coveredBy(commit).some(({ lastAt }) => lastAt <= former.firstAt);
+function isStep(commit: SeenCommit, hadOutage: boolean): boolean {
+  const { offset, former, deliveries } = commit;
+  if (former?.offset !== offset - 1) return false;
+  // A timer's commit that an outage or an earlier test has delayed can follow a later fetch, but it splits none.
+  const mayBeDelayed = hadOutage || !deliveries.some(({ from }) => from < former.offset);
+  return coveredBy(commit).some(({ from, to, lastAt }) => lastAt <= former.firstAt && (to - from > 1 || !mayBeDelayed));
+}
+
+/** Steady work is periodic too, but its commits follow their messages by a constant delay, or work off a backlog. */
+function checkForTimer(commitMode: CommitMode, commits: readonly SeenCommit[], at: number): void {
+  const deliveredAt = commits.flatMap(coveredBy).reduce((first, span) => Math.min(first, span.firstAt), at);
+  const continues = commitMode.wasLate && deliveredAt >= (commitMode.recent.at(-1)?.at ?? 0);
+  commitMode.recent = [...(continues ? commitMode.recent : []), { at, delayMs: at - deliveredAt }].slice(
+    -TIMER_COMMITS,
+  );
+  const delays = commitMode.recent.slice(1).map(({ delayMs }) => delayMs);
+  const isIndependent = Math.max(...delays) - Math.min(...delays) > NOTICEABLE_MS / 4;
+  if (isIndependent && isPeriodic(commitMode, TIMER_COMMITS)) commitMode.commitsAsItWorks = false;
+}
+
+/** Whether the last commits lie whole intervals apart. A timer skips the commit if nothing is new. */
+function isPeriodic({ recent }: CommitMode, count: number): boolean {
+  const times = recent.slice(-count).map(({ at }) => at);
+  const gaps = times.slice(1).map((at, index) => at - (times[index] ?? 0));
+  const intervalMs = Math.min(...gaps);
+  const isOnTime = (gap: number): boolean => Math.abs(gap - Math.round(gap / intervalMs) * intervalMs) <= PROMPT_MS / 2;
+  return times.length === count && intervalMs > NOTICEABLE_MS - PROMPT_MS && gaps.every(isOnTime);
 }
 
 /**

@@ -8,14 +8,16 @@
 import type { LogTail } from '../../broker/control/log-tails.js';
 import { groupBy } from '../../collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
+import { printableJson } from '../../text/printable.js';
 import { fits } from '../../text/wildcards.js';
 import { counted } from '../../text/words.js';
 import { isClearable, type ClusterParts, type ClusterSnapshot } from './cluster-snapshot.js';
 import type { KnownGroup, KnownMetadata, KnownPartition } from './known-metadata.js';
 import { Readers, topicsOf, type MemberReader } from './readers.js';
 import { describeUncommitted, findUncommitted } from './uncommitted.js';
-import { describeGroups } from './unmatched-groups.js';
 import { findUnnoticedTopics } from './unnoticed-topics.js';
+
+const MAX_LISTED = 10;
 
 /** A partition in which a group's offset is before the log end offset. */
 interface Lag extends KnownPartition {
@@ -71,11 +73,26 @@ function hasMessages(cluster: ClusterParts, { known, rangeOf }: ClusterSnapshot,
   return isClearable(cluster, topic) && ranges.some((range) => range !== null && range.start < range.written);
 }
 
+/** A wait for an entry that matches no group ends at once. `*` alone cannot be misspelt. */
 export function warnOfUnmatchedGroups(cluster: ClusterParts, snapshot: ClusterSnapshot): void {
-  const { waitForCommits, state, warn } = cluster;
-  if (waitForCommits === undefined) return;
-  const groupIds = new Set([...snapshot.known.groups.keys(), ...listConnected(cluster, snapshot)]);
-  for (const warning of state.unmatchedGroups.check(waitForCommits, [...groupIds])) warn?.(warning);
+  const { waitForCommits = [], state, warn } = cluster;
+  for (const pattern of waitForCommits) {
+    if (pattern === '*' || state.checkedPatterns.has(pattern)) continue;
+    state.checkedPatterns.add(pattern);
+    const groupIds = [...new Set([...snapshot.known.groups.keys(), ...listConnected(cluster, snapshot)])];
+    if (groupIds.some((groupId) => fits(pattern, groupId))) continue;
+    warn?.(
+      `No group matches ${printableJson(pattern)} in waitForCommits (${describeGroups(groupIds)}). ` +
+        'Conclave did not wait for it, so output can be missing or reach the next test. ' +
+        'If its service starts later, call waitForConsumers() then. Otherwise check the spelling.',
+    );
+  }
+}
+
+function describeGroups(groupIds: readonly string[]): string {
+  if (groupIds.length === 0) return 'no group exists';
+  const more = groupIds.length > MAX_LISTED ? ` and ${groupIds.length - MAX_LISTED} more` : '';
+  return `existing groups: ${groupIds.toSorted().slice(0, MAX_LISTED).map(printableJson).join(', ')}${more}`;
 }
 
 function listConnected({ brokers }: ClusterParts, { consumers }: ClusterSnapshot): string[] {

@@ -10,9 +10,16 @@ import type { GroupApi } from '../../store/group-calls.js';
 import type { Consumers } from './consumers.js';
 import { consumersOf, type ClusterParts } from './cluster-snapshot.js';
 import { Readers } from './readers.js';
+import { ASSIGNMENT_TIMEOUT_MS } from '../../time/wait-durations.js';
 
-/** How long the leader of a group has to notice new partitions by itself. */
-const ASSIGNMENT_TIMEOUT_MS = 1_000;
+/** The positions that are proven within one generation of a group. */
+interface Positions {
+  readonly group: GroupDescription;
+  /** The members had their assignments by this time at the latest. */
+  readonly seenAt: number;
+  /** The ids of the partitions that were fetched. A single Fetch need not name all partitions of its consumer. */
+  readonly taken: Set<string>;
+}
 
 /** The returned function takes the member count and the partition ids, and returns what is still missing, or null. */
 export function watchFetches(
@@ -25,14 +32,19 @@ export function watchFetches(
     const group = await groups.describe(groupId);
     if (group?.state !== 'Stable' || group.members.length !== members) return 'the group is rebalancing';
     if (group.type === 'share') return findUnstarted(groups, group, partitions);
-    if (positions?.holdFor(group) !== true) positions = new Positions(group, clock.unixMs());
-    if (positions.isOverdue(partitions, clock.unixMs())) await rebalance(group);
+    if (positions === null || !isSameGeneration(positions.group, group))
+      positions = { group, seenAt: clock.unixMs(), taken: new Set() };
+    const { seenAt, taken } = positions;
+    const readers = readersOf(group);
+    const isOverdue = clock.unixMs() - seenAt > ASSIGNMENT_TIMEOUT_MS && partitions.some((id) => !readers.has(id));
+    if (isOverdue) await rebalance(group);
     // The groups are read last, so that every member whose fetch was seen is counted.
     const activity = await brokers.activity();
-    return positions.findMissing(
-      partitions,
-      consumersOf(brokers, await state.readMetadata(), activity, clock.unixMs()),
-    );
+    const consumers = consumersOf(brokers, await state.readMetadata(), activity, clock.unixMs());
+    if (!consumers.facts.groups.some((each) => isSameGeneration(group, each))) return 'the group is rebalancing';
+    addProvenPositions(positions, consumers);
+    const missing = partitions.find((id) => !taken.has(id));
+    return missing === undefined ? null : whyMissing(missing, readers);
   };
 }
 
@@ -74,46 +86,18 @@ export function createRebalancer(groups: GroupApi): (group: GroupDescription) =>
   };
 }
 
-/** The positions that are proven within one generation of a group. */
-class Positions {
-  readonly #group: GroupDescription;
-  /** The members had their assignments by this time at the latest. */
-  readonly #seenAt: number;
-  /** The ids of the partitions that were fetched. A single Fetch need not name all partitions of its consumer. */
-  readonly #taken = new Set<string>();
+function isSameGeneration(known: GroupDescription, { groupId, state, generation, leader }: GroupDescription): boolean {
+  return groupId === known.groupId && state === 'Stable' && generation === known.generation && leader === known.leader;
+}
 
-  constructor(group: GroupDescription, seenAt: number) {
-    this.#seenAt = seenAt;
-    this.#group = group;
-  }
-
-  holdFor({ groupId, state, generation, leader }: GroupDescription): boolean {
-    const known = this.#group;
-    return (
-      groupId === known.groupId && state === 'Stable' && generation === known.generation && leader === known.leader
-    );
-  }
-
-  /** Whether one of these partitions has been without a member for too long. */
-  isOverdue(partitions: readonly string[], unixMs: number): boolean {
-    const readers = readersOf(this.#group);
-    return unixMs - this.#seenAt > ASSIGNMENT_TIMEOUT_MS && partitions.some((id) => !readers.has(id));
-  }
-
-  /** Null once every partition has a position. */
-  findMissing(partitions: readonly string[], consumers: Consumers): string | null {
-    const { groups, activity } = consumers.facts;
-    if (!groups.some((group) => this.holdFor(group))) return 'the group is rebalancing';
-    const { groupId, generation } = this.#group;
-    const syncs = activity.connections.flatMap(({ lastSync }) => (lastSync?.generation === generation ? lastSync : []));
-    const assignedAt = new Map(syncs.map(({ memberId, at }) => [memberId, at]));
-    const readers = new Readers(consumers);
-    for (const member of readers.members.filter(({ group }) => group.groupId === groupId)) {
-      const since = assignedAt.get(member.memberId) ?? this.#seenAt;
-      if (readers.provenFor(member, ({ validAt }) => validAt) >= since)
-        this.#taken.add(partitionId(member.topic, member.partition));
-    }
-    const missing = partitions.find((id) => !this.#taken.has(id));
-    return missing === undefined ? null : whyMissing(missing, readersOf(this.#group));
+function addProvenPositions({ group: { groupId, generation }, seenAt, taken }: Positions, consumers: Consumers): void {
+  const { connections } = consumers.facts.activity;
+  const syncs = connections.flatMap(({ lastSync }) => (lastSync?.generation === generation ? lastSync : []));
+  const assignedAt = new Map(syncs.map(({ memberId, at }) => [memberId, at]));
+  const readers = new Readers(consumers);
+  for (const member of readers.members.filter(({ group }) => group.groupId === groupId)) {
+    const since = assignedAt.get(member.memberId) ?? seenAt;
+    if (readers.provenFor(member, ({ validAt }) => validAt) >= since)
+      taken.add(partitionId(member.topic, member.partition));
   }
 }

@@ -3,13 +3,7 @@ import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import type { Activity, Membership } from '../../broker/clients/activity.js';
 import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
 import { isSettled } from '../../metadata/groups/readers.js';
-
-/**
- * How long a removed member may take to rejoin: it learns of its removal at its next heartbeat, and may pause first.
- */
-const RETURN_MS = 15_000;
-/** How long a consumer that is being polled may take to rejoin after a reset or another error. */
-const REACTION_MS = 1_500;
+import { BACK_OFF_MS, REJOIN_MS } from '../../time/wait-durations.js';
 
 export interface ConsumerFacts {
   readonly unixMs: number;
@@ -110,7 +104,7 @@ export class Consumers {
 
   /** Like `findUnsettled`, for connected clients that are not in their group but are expected to join it. */
   findReturning(): Map<string, string> {
-    const { groups, unixMs } = this.facts;
+    const { groups, activity, unixMs } = this.facts;
     const count = groups.reduce((sum, { members }) => sum + members.length, 0);
     if (this.doubtful.length === 0 && count === this.#latest.size) return new Map();
     const known = new Set(
@@ -119,12 +113,14 @@ export class Consumers {
     const members = [...this.#latest].filter(([key, { state }]) => state === 'accepted' && known.has(key));
     const accepted = new Set(members.map(([, { groupId, clientId }]) => keyOf(groupId, clientId)));
     const found = new Map<string, string>();
-    for (const [key, { groupId, clientId, state, at }] of this.#latest) {
+    const joined = new Set(activity.connections.flatMap(({ memberships }) => memberships));
+    for (const [key, member] of this.#latest) {
+      const { groupId, clientId, state, at } = member;
       // The requests of an abandoned member are refused, and its client then gives up the next id too.
       const reacts = state === 'refused' || state === 'abandoned';
-      const isExpected = state !== 'disconnected' && unixMs - at < (reacts ? REACTION_MS : RETURN_MS);
+      const isExpected = state !== 'disconnected' && unixMs - at < (reacts ? BACK_OFF_MS : REJOIN_MS);
       // The client has continued at the new coordinator, under another member id.
-      const hasMovedOn = state === 'misplaced' && accepted.has(keyOf(groupId, clientId));
+      const hasMovedOn = state === 'misplaced' ? accepted.has(keyOf(groupId, clientId)) : takeSuccessor(joined, member);
       if (isExpected && !hasMovedOn && (state === 'abandoned' || !known.has(key)))
         found.set(groupId, `client ${clientId} is about to join group ${groupId}`);
     }
@@ -151,6 +147,16 @@ export class Consumers {
   lastFetchOf(clientId: string): number {
     return this.#fetchedAt.get(clientId) ?? 0;
   }
+}
+
+/** Whether a removed member has joined again. Members can share a client id, so each join counts for only one. */
+function takeSuccessor(joined: Set<Membership>, { groupId, memberId, clientId, state, at }: Membership): boolean {
+  if (state !== 'evicted') return false;
+  const alike = [...joined].filter((each) => each.groupId === groupId && each.clientId === clientId);
+  const successor =
+    alike.find(({ newJoin }) => newJoin?.replaces === memberId) ??
+    alike.find(({ newJoin }) => newJoin?.replaces === null && newJoin.at > at);
+  return successor !== undefined && joined.delete(successor);
 }
 
 /** Whether the member is a Kafka client. Members without a `client` have joined through the store API. */

@@ -1,8 +1,9 @@
 /** `waitForGroup()` and `waitForConsumers()`, for any cluster. Loaded by the first call. */
 import { invalid } from '../../errors/errors.js';
+import { warn } from '../../errors/warn.js';
 import type { FoundTopic, KafkaClient } from '../../kafka/client/client.js';
 import { unlessGone } from '../../kafka/client/collecting.js';
-import { findEnd, findStart, readPartition } from '../../kafka/client/reading.js';
+import { findEnd, findStart, hasBlockedMessages, readPartition } from '../../kafka/client/reading.js';
 import { MAX_GROUP_MEMBERS } from '../../metadata/limits.js';
 import { partitionId } from '../../metadata/model.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
@@ -14,9 +15,7 @@ import type { ConsumersWait } from '../cluster.js';
 import { waitWithClient, type GroupFacts, type PositionWatch, type HelperContext } from '../helpers/helper-client.js';
 import { topicNotFound } from '../helpers/topic-calls.js';
 import type { GroupWait } from '../helpers/topic-messages.js';
-
-/** How long a stable group has to subscribe to a topic that did not exist. A pattern may match it only now. */
-const SUBSCRIPTION_TIMEOUT_MS = 5_000;
+import { SUBSCRIPTION_TIMEOUT_MS } from '../../time/wait-durations.js';
 
 /** Resolves once the group has committed offsets past all messages of its topics. */
 export async function waitForGroup(
@@ -35,28 +34,31 @@ export async function waitForGroup(
     const withOffsets = wanted === undefined ? await cluster.readOffsets(client, groupId) : [];
     const names = new Set(wanted ?? [...group.topics, ...withOffsets.map(({ topic }) => topic)]);
     if (names.size === 0) return 'the group has no topics yet';
-    const topics = new Map<string, FoundTopic | null>();
-    for (const topic of names) topics.set(topic, await client.findTopic(topic));
+    const topics = await findTopics(client, names);
     // The offsets are read after the ids, so that those of a deleted topic cannot count for a new one.
     const offsets = await cluster.readOffsets(client, groupId);
     const committed = new Map(offsets.map(({ topic, partition, offset }) => [partitionId(topic, partition), offset]));
+    const blocked: string[] = [];
     for (const [topic, found] of topics) {
-      if (found === null) continue;
-      const unread = await unlessGone(client, topic, found.id, () => findUnread(client, topic, found, committed));
+      const unread = await unlessGone(client, topic, found.id, () =>
+        findUnread(client, topic, found, { committed, blocked }),
+      );
       if (unread === null) return `topic "${topic}" was deleted`;
       if (unread !== '') return `${unread}${whyUnread(group, topic)}`;
     }
+    if (blocked.length > 0)
+      warn(`waitForGroup() did not wait for the messages behind an open transaction in ${blocked[0]}. End it first.`);
     return null;
   });
   await (cluster.explain?.({ kind: 'commits', groupId }, waiting) ?? waiting);
 }
 
-/** Returns '' if the group has read all of the topic. */
+/** Returns '' if the group has read all of the topic. Adds to `blocked` where a transaction hides messages. */
 async function findUnread(
   client: KafkaClient,
   topic: string,
   { id: topicId, leaders }: FoundTopic,
-  committed: ReadonlyMap<string, number>,
+  { committed, blocked }: { readonly committed: ReadonlyMap<string, number>; readonly blocked: string[] },
 ): Promise<string> {
   for (const partition of leaders.keys()) {
     const topicPartition = { topic, partition, topicId };
@@ -66,6 +68,7 @@ async function findUnread(
       if (messages.length > 0)
         return `partition ${partition} of topic "${topic}" has uncommitted messages from offset ${from}`;
     }
+    if (await hasBlockedMessages(client, topicPartition, from)) blocked.push(`topic "${topic}"`);
   }
   return '';
 }
@@ -160,6 +163,15 @@ async function listPartitions(
     for (const partition of found.leaders.keys()) listed.partitions.push(partitionId(topic, partition));
   }
   return listed;
+}
+
+async function findTopics(client: KafkaClient, names: Iterable<string>): Promise<Map<string, FoundTopic>> {
+  const topics = new Map<string, FoundTopic>();
+  for (const name of names) {
+    const found = await client.findTopic(name);
+    if (found !== null) topics.set(name, found);
+  }
+  return topics;
 }
 
 async function findMissing(client: KafkaClient, topics: readonly string[]): Promise<string[]> {

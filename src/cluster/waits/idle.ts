@@ -1,10 +1,11 @@
 /** `cluster.waitForIdle()`: polls consumers, groups and transactions until all are quiet. Loaded by the first call. */
 import { ClusterError } from '../../errors/errors.js';
+import type { LogRange } from '../../broker/control/broker-snapshot.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
-import type { Deadline } from '../../store/waiting.js';
+import { remainingMs, timeoutMessage, type Deadline } from '../../store/waiting.js';
 import type { ConsumerFacts } from './consumers.js';
-import { findUnread, topicsRead, type PartitionRange } from './unread.js';
+import { findUnread, topicsRead } from './unread.js';
 import {
   isClearable,
   repeatUntil,
@@ -15,16 +16,14 @@ import {
 } from './cluster-snapshot.js';
 import { findUncommittedGroups, warnOfUnmatchedGroups } from './committed.js';
 import { waitForReplication } from './replication.js';
-import { describeUncommitted, findUncommitted } from './uncommitted.js';
-import { printable } from '../../text/printable.js';
-import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
-import { timeoutMessage } from '../../store/waiting.js';
+import { describeUncommitted, findUncommitted, type Uncommitted } from './uncommitted.js';
+import { printable, printableJson } from '../../text/printable.js';
+import type { LookUp } from '../../broker/clients/activity.js';
+import { BACK_OFF_MS, LONGEST_WORK_MS, NOTICEABLE_MS, STREAMS_LINGER_MS } from '../../time/wait-durations.js';
 
 const MAX_NAMED = 5;
-/** By default, messages that stay uncommitted for this long count as skipped, as some programs do after a failure. */
-const LONGEST_WORK_MS = 10_000;
-/** What Kafka Streams puts into the client id of each consumer, and the default `linger.ms` of its producers. */
-const STREAMS = { mark: '-StreamThread-', lingerMs: 100 };
+/** What Kafka Streams puts into the client id of each consumer. */
+const STREAMS_MARK = '-StreamThread-';
 
 export interface Idleness {
   readonly quietMs: number;
@@ -64,15 +63,19 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   ];
   let quiet: { readonly endsMs: number; readonly written: number } | null = null;
   // Lag matters only once it outlasts the quiet period, so a commit within that period adds no delay.
-  let hasLagOutlasted = false;
+  const laggingSince = new Map<string, number>();
   const isQuiet = async (): Promise<boolean> => {
     const snapshot = await cluster.snapshots.get();
     const written = countWritten(cluster, snapshot);
-    const { waiting, working } = isExact
-      ? await findBusyByCommits(cluster, snapshot, idleness.waitsForAbsent)
+    const waiting = isExact
+      ? await findUncommittedGroups(cluster, snapshot, idleness.waitsForAbsent)
       : findBusy(cluster, snapshot, idleness.activeSince);
-    const found = hasLagOutlasted ? [...waiting, ...working] : waiting;
+    const working = isExact ? [] : findWorking(cluster, snapshot);
+    const lagging = laggingSince.size > 0 ? working : [];
+    const found = [...waiting, ...findOpenTransactions(cluster, snapshot), ...lagging.map(describeUncommitted)];
+    noteLag(cluster, lagging, laggingSince);
     if (found.length > 0) {
+      cluster.onBusy?.(found);
       [busy, quiet, notBeforeMs] = [found, null, snapshot.beganMs];
       return false;
     }
@@ -82,18 +85,36 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
       quiet = { endsMs: Math.max(notBeforeMs, lastActivityMs(cluster, snapshot)) + quietMs, written };
     }
     if (snapshot.beganMs < quiet.endsMs) return false;
-    hasLagOutlasted ||= working.length > 0;
-    if (working.length > 0) busy = working;
+    noteLag(cluster, working, laggingSince);
+    if (working.length > 0) busy = working.map(describeUncommitted);
     return working.length === 0;
   };
   const unchangedForMs = (): number | undefined =>
     quiet === null ? undefined : Math.max(0, quiet.endsMs - clock.now());
-  const isIdle = await repeatUntil(cluster, deadline, isQuiet, unchangedForMs);
-  if (isIdle) return [];
-  return firstOf(busy);
+  if (!(await repeatUntil(cluster, deadline, isQuiet, unchangedForMs))) return firstOf(busy);
+  // Tests that wait for a timer fall into step with it, which looks like steady work. A pause shifts the next test.
+  if ([...laggingSince.keys()].some((groupId) => cluster.state.commitModes.mayHaveTimer(groupId))) {
+    await cluster.sleep(Math.min(NOTICEABLE_MS, remainingMs(deadline)) / 2, deadline);
+    cluster.snapshots.invalidate();
+  }
+  return [];
 }
 
-export function countWritten(cluster: WatchedCluster, { consumers }: ClusterSnapshot): number {
+/** Records since when each group has delayed this wait, and warns once of a noticeable delay. */
+function noteLag({ clock, state, warn }: ClusterParts, lags: readonly Uncommitted[], since: Map<string, number>): void {
+  for (const { groupId } of lags.map(({ group }) => group)) {
+    const sinceMs = since.get(groupId) ?? clock.now();
+    since.set(groupId, sinceMs);
+    if (clock.now() - sinceMs <= NOTICEABLE_MS || state.slowGroups.has(groupId)) continue;
+    state.slowGroups.add(groupId);
+    warn?.(
+      `Group ${printableJson(groupId)} has delayed a wait by over a second, since it seems to commit as it works. ` +
+        'If it does, name it in waitForCommits. If it commits on a timer, the delays end after about five commits.',
+    );
+  }
+}
+
+function countWritten(cluster: WatchedCluster, { consumers }: ClusterSnapshot): number {
   return consumers.facts.activity.written.reduce(
     (sum, [topic, count]) => sum + (isClearable(cluster, topic) ? count : 0),
     0,
@@ -109,14 +130,14 @@ function lastActivityMs(cluster: WatchedCluster, { known, lastActivityAt, consum
   const modifiedAt = known.lastModified > state.lastClear.endedAt ? known.lastModified : 0;
   // A time truncated to milliseconds may be up to 1 ms too early.
   const timeOf = (at: number): number => clock.now() - Math.max(0, clock.unixMs() - at - 1);
-  const lingersUntil = timeOf(lastDeliveryToStreams(cluster, consumers.facts)) + STREAMS.lingerMs;
+  const lingersUntil = timeOf(lastDeliveryToStreams(cluster, consumers.facts)) + STREAMS_LINGER_MS;
   return Math.max(timeOf(Math.max(lastActivityAt, modifiedAt)), lingersUntil);
 }
 
 /** In Unix ms. 0 if there was none. */
 function lastDeliveryToStreams(cluster: WatchedCluster, { activity }: ConsumerFacts): number {
   return activity.connections
-    .filter(({ clientId }) => clientId.includes(STREAMS.mark))
+    .filter(({ clientId }) => clientId.includes(STREAMS_MARK))
     .flatMap(({ partitions }) => partitions.filter(({ topic }) => isClearable(cluster, topic)))
     .reduce((latest, { delivered }) => Math.max(latest, delivered.at(-1)?.lastAt ?? 0), 0);
 }
@@ -130,36 +151,20 @@ function firstOf(sentences: readonly string[]): string[] {
   return sentences.length > MAX_NAMED ? [...first, `and ${sentences.length - MAX_NAMED} more`] : first;
 }
 
-/** Descriptions of what keeps the cluster from being idle. */
-interface Busy {
-  readonly waiting: string[];
-  /** The groups that commit as they process messages, and whose commits lag. */
-  readonly working: string[];
-}
-
-async function findBusyByCommits(
-  cluster: WatchedCluster,
-  snapshot: ClusterSnapshot,
-  waitsForAbsent: boolean,
-): Promise<Busy> {
-  const groups = await findUncommittedGroups(cluster, snapshot, waitsForAbsent);
-  return { waiting: [...groups, ...findOpenTransactions(cluster, snapshot)], working: [] };
-}
-
-function findBusy(cluster: WatchedCluster, snapshot: ClusterSnapshot, activeSince: number): Busy {
-  const { known, consumers } = snapshot;
+function findBusy(cluster: WatchedCluster, snapshot: ClusterSnapshot, activeSince: number): string[] {
+  const { known, consumers, rangeOf } = snapshot;
   const unsettled = consumers.findUnsettled();
-  if (unsettled.size > 0) return { waiting: [...unsettled.values()], working: [] };
+  if (unsettled.size > 0) return [...unsettled.values()];
   const read = [...(snapshot.touchedTopics ?? topicsRead(consumers))].filter((topic) => isClearable(cluster, topic));
-  const ranges = new Map(read.map((topic) => [topic, rangesOf(snapshot, topic)]));
-  const waiting = [
-    ...findOpenTransactions(cluster, snapshot),
+  const rangesOf = (topic: string): Map<number, LogRange | null> =>
+    new Map(known.topics.get(topic)?.partitions.map((each) => [each.partition, rangeOf(each)]));
+  const ranges = new Map(read.map((topic) => [topic, rangesOf(topic)]));
+  return [
     ...findUnwritten(cluster, consumers.facts),
     ...findReconnecting(cluster, snapshot),
     ...findLookingUp(cluster, snapshot),
     ...findUnread({ consumers, ranges, known, activeSince }),
   ];
-  return { waiting, working: findWorking(cluster, snapshot) };
 }
 
 function findOpenTransactions(cluster: WatchedCluster, { known, consumers }: ClusterSnapshot): string[] {
@@ -181,7 +186,8 @@ function isAtWork(cluster: WatchedCluster, { activity }: ConsumerFacts, transact
   );
 }
 
-function findWorking(cluster: WatchedCluster, { consumers, known }: ClusterSnapshot): string[] {
+/** The lag of the groups that commit as they process messages. */
+function findWorking(cluster: WatchedCluster, { consumers, known }: ClusterSnapshot): Uncommitted[] {
   const { commitModes } = cluster.state;
   const { groups, unixMs } = consumers.facts;
   if (groups.every(({ groupId }) => commitModes.leastLagOf(groupId) === Infinity)) return [];
@@ -189,8 +195,7 @@ function findWorking(cluster: WatchedCluster, { consumers, known }: ClusterSnaps
     ({ topic, group, from, to }) => isClearable(cluster, topic) && to - from >= commitModes.leastLagOf(group.groupId),
   );
   const moving = new Set(lagging.filter(({ movedAt }) => unixMs - movedAt < LONGEST_WORK_MS).map(({ group }) => group));
-  const working = lagging.filter(({ group }) => moving.has(group));
-  return working.map(describeUncommitted);
+  return lagging.filter(({ group }) => moving.has(group));
 }
 
 function findUnwritten(cluster: WatchedCluster, { activity, unixMs }: ConsumerFacts): string[] {
@@ -215,11 +220,22 @@ function findReconnecting(cluster: WatchedCluster, { known, consumers: { facts }
   const uses = cluster.brokers.clientUses();
   const interrupted = known.brokers.filter(({ id, registeredAt }) => {
     const stoppedAt = uses.lastStopOf(id);
-    return stoppedAt !== undefined && facts.unixMs - Math.max(stoppedAt, registeredAt) < BACK_OFF_MS;
+    return stoppedAt > -Infinity && facts.unixMs - Math.max(stoppedAt, registeredAt) < BACK_OFF_MS;
   });
   if (interrupted.length === 0 || facts.groups.length === 0) return [];
-  if (![...uses.all().output].some((topic) => isClearable(cluster, topic))) return [];
-  return interrupted.map(({ id }) => `a producer may retry a write, since broker ${id} has just stopped or restarted`);
+  const { output, transactionalId } = uses.all();
+  const topics = [...output].filter((topic) => isClearable(cluster, topic));
+  const partitions = topics.flatMap((topic) => known.topics.get(topic)?.partitions ?? []);
+  const leaders = partitions.flatMap(({ topic, partition, leader, leaderEpoch, replicas }) => {
+    const before = cluster.state.lastClear.known.topics.get(topic)?.partitions[partition];
+    // Epochs begin at 1. After an election in this test, any replica may have been the leader.
+    return leaderEpoch === (before?.leaderEpoch ?? 1) ? leader : replicas;
+  });
+  // Any broker may have coordinated a transaction.
+  const needed = interrupted.filter(
+    ({ id }) => leaders.includes(id) || (topics.length > 0 && transactionalId.size > 0),
+  );
+  return needed.map(({ id }) => `a producer may retry a write, since broker ${id} has just stopped or restarted`);
 }
 
 /**
@@ -237,19 +253,9 @@ function findLookingUp(cluster: WatchedCluster, { known, consumers: { facts } }:
   });
 }
 
-function rangesOf({ known, rangeOf }: ClusterSnapshot, topic: string): (PartitionRange | null)[] {
-  const found = known.topics.get(topic);
-  const ranges = new Array<PartitionRange | null>(found?.info.numPartitions ?? 0).fill(null);
-  for (const each of found?.partitions ?? []) {
-    const range = rangeOf(each);
-    ranges[each.partition] = range && { topic, partition: each.partition, start: range.start, end: range.written };
-  }
-  return ranges;
-}
-
 async function describeWriters(cluster: WatchedCluster, quietMs: number): Promise<string> {
   const { brokers, clock } = cluster;
-  const since = clock.unixMs() - Math.max(quietMs, 1_000);
+  const since = clock.unixMs() - Math.max(quietMs, NOTICEABLE_MS);
   const writers = (await brokers.clients())
     .map((client) => ({ ...client, writes: client.writes.filter((topic) => isClearable(cluster, topic)) }))
     .filter(({ writes, lastRequest }) => writes.length > 0 && (lastRequest?.at ?? 0) >= since);

@@ -1,12 +1,15 @@
 /** Waits until written messages are readable. With `acks=1`, a service commits its input before its output is. */
 import type { Deadline } from '../../store/waiting.js';
 import { isClearable, repeatUntil, type ClusterSnapshot, type WatchedCluster } from './cluster-snapshot.js';
+import { NOTICEABLE_MS } from '../../time/wait-durations.js';
 import type { KnownPartition } from './known-metadata.js';
 
 /** A partition whose high watermark is below its log end offset. */
 interface Unreplicated extends KnownPartition {
   readonly highWatermark: number;
   readonly end: number;
+  /** A fault keeps the high watermark from advancing. */
+  readonly isBlocked: boolean;
 }
 
 /**
@@ -17,15 +20,18 @@ export async function waitForReplication(cluster: WatchedCluster, deadline: Dead
   let behind = findUnreplicated(cluster, await cluster.snapshots.get());
   if (behind.length === 0) return [];
   const ends = new Map(behind.map(({ key, end }) => [key, end]));
-  await repeatUntil(cluster, deadline, async () => {
+  const givesUpMs = cluster.clock.now() + NOTICEABLE_MS;
+  const isOver = await repeatUntil(cluster, deadline, async () => {
     const all = findUnreplicated(cluster, await cluster.snapshots.get());
     behind = all.filter(({ key, highWatermark }) => highWatermark < (ends.get(key) ?? 0));
-    return behind.length === 0;
+    return behind.every(({ isBlocked }) => isBlocked && cluster.clock.now() > givesUpMs);
   });
-  return behind.map(
+  const descriptions = behind.map(
     ({ topic, partition, highWatermark }) =>
       `partition ${partition} of topic ${topic} is not replicated from offset ${highWatermark}, so consumers cannot read those messages`,
   );
+  if (isOver && behind.length > 0) cluster.warn?.(`waitForIdle() has ended during a fault: ${descriptions[0]}.`);
+  return isOver ? [] : descriptions;
 }
 
 function findUnreplicated(cluster: WatchedCluster, { known, rangeOf, touchedTopics }: ClusterSnapshot): Unreplicated[] {
@@ -34,6 +40,8 @@ function findUnreplicated(cluster: WatchedCluster, { known, rangeOf, touchedTopi
   return partitions.flatMap((each) => {
     const range = rangeOf(each);
     if (range === null || range.committed >= range.written) return [];
-    return { ...each, highWatermark: range.committed, end: range.written };
+    const isBlocked =
+      range.isBelowMinIsr === true || !each.isr.every((id) => cluster.brokers.canReplicate(each.leader, id));
+    return { ...each, highWatermark: range.committed, end: range.written, isBlocked };
   });
 }

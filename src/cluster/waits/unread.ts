@@ -2,7 +2,7 @@
  * Finds the connected consumers that have not fetched all messages. A fetch at the end of a partition proves that a
  * consumer has, and so does a commit. Pure.
  */
-import type { NamedPartition } from '../../broker/log/partition-state.js';
+import type { LogRange } from '../../broker/control/broker-snapshot.js';
 import { groupBy } from '../../collections/group-by.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readPartitionsOf } from '../../metadata/groups/readers.js';
@@ -10,28 +10,12 @@ import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
 import { groupsReading, Readers, topicsOf, type Fetcher, type Reader } from './readers.js';
 import type { KnownMetadata } from './known-metadata.js';
-
-/** A consumer without a group that has not asked for a partition for this long counts as no longer reading it. */
-const LONE_READER_MS = 5_000;
-/**
- * A shorter limit for a fetcher with the client id of a member that lacks the partition: it may be that member, which
- * has just revoked it.
- */
-const NAMESAKE_MS = 500;
-
-export interface PartitionRange extends NamedPartition {
-  readonly start: number;
-  /** The leader's log end offset. */
-  readonly end: number;
-}
+import { ABSENCE_MS, NAMESAKE_MS } from '../../time/wait-durations.js';
 
 export interface ReadFacts {
   readonly consumers: Consumers;
-  /**
-   * By topic and partition, for all topics that may have unread messages. Null if the partition has no leader that
-   * responds.
-   */
-  readonly ranges: ReadonlyMap<string, readonly (PartitionRange | null)[]>;
+  /** By topic and partition, for all topics that may have unread messages. Null: no leader responds. */
+  readonly ranges: ReadonlyMap<string, ReadonlyMap<number, LogRange | null>>;
   readonly known: KnownMetadata;
   /** Members that have not fetched since this time in Unix ms are not waited for. */
   readonly activeSince: number;
@@ -54,7 +38,7 @@ export function topicsRead(consumers: Consumers): Set<string> {
 export function findUnread(facts: ReadFacts): string[] {
   const { consumers } = facts;
   const mayBeUnread = [...facts.ranges].flatMap(([topic, ranges]) =>
-    ranges.some((range) => range === null || range.start < range.end) ? topic : [],
+    [...ranges.values()].some((range) => range === null || range.start < range.written) ? topic : [],
   );
   const groups = groupsReading(consumers, mayBeUnread).filter((group) => consumers.presentIn(group).length > 0);
   const readers = new Readers(consumers, groups);
@@ -97,12 +81,12 @@ function isActive({ consumers, activeSince }: ReadFacts, { clientId, group }: Na
 
 function findUnassigned({ ranges }: ReadFacts, group: GroupDescription): string[] {
   const assigned = new Set(Array.from(readPartitionsOf(group), (each) => partitionId(each.topic, each.partition)));
-  const all = [...topicsOf(group)].flatMap((topic) => ranges.get(topic) ?? []);
-  return all.flatMap((range) => {
-    if (range === null || range.start >= range.end || assigned.has(partitionId(range.topic, range.partition)))
-      return [];
-    return `group ${group.groupId} has not assigned partition ${range.partition} of topic ${range.topic}, which has messages`;
-  });
+  return [...topicsOf(group)].flatMap((topic) =>
+    [...(ranges.get(topic) ?? [])].flatMap(([partition, range]) => {
+      if (range === null || range.start >= range.written || assigned.has(partitionId(topic, partition))) return [];
+      return `group ${group.groupId} has not assigned partition ${partition} of topic ${topic}, which has messages`;
+    }),
+  );
 }
 
 function findUnreadWithoutGroup(facts: ReadFacts, readers: Readers): string[] {
@@ -118,7 +102,7 @@ function findUnreadWithoutGroup(facts: ReadFacts, readers: Readers): string[] {
     return byClient.get(fetcher.clientId)?.some(({ memberId }) => !owners.has(memberId)) ?? false;
   };
   const isReading = (fetcher: Fetcher): boolean =>
-    unixMs - fetcher.at < NAMESAKE_MS || (unixMs - fetcher.at < LONE_READER_MS && !mayHaveGivenUp(fetcher));
+    unixMs - fetcher.at < NAMESAKE_MS || (unixMs - fetcher.at < ABSENCE_MS && !mayHaveGivenUp(fetcher));
   // A position at a former leader counts only until the consumer has found the new one.
   const hasMovedOn = (fetcher: Fetcher): boolean =>
     !fetcher.isServed && readers.fetchersLike(fetcher).some((other) => other.isServed && isReading(other));
@@ -132,11 +116,11 @@ function describeUnread(
   { clientId, group, topic, partition }: NamedReader,
   taken: number,
 ): string[] {
-  const range = ranges.get(topic)?.[partition];
+  const range = ranges.get(topic)?.get(partition);
   const who = group === undefined ? `client ${clientId}` : `client ${clientId} of group ${group.groupId}`;
   const where = `partition ${partition} of topic ${topic}`;
   if (range === undefined) return [];
   if (range === null) return [`${who} reads ${where}, which has no leader that responds`];
   const from = Math.max(taken, range.start);
-  return from >= range.end ? [] : [`${who} has not fetched ${where} from offset ${from} to ${range.end - 1}`];
+  return from >= range.written ? [] : [`${who} has not fetched ${where} from offset ${from} to ${range.written - 1}`];
 }

@@ -128,6 +128,23 @@ export async function* readUncommitted(
   }
 }
 
+/** Whether an open transaction hides messages at or after `from` that belong to no open transaction. */
+export async function hasBlockedMessages(
+  client: KafkaClient,
+  topicPartition: TopicPartition,
+  from: number,
+): Promise<boolean> {
+  // In this order, a message that is written meanwhile is not taken for a hidden one.
+  const highWatermark = await findHighWatermark(client, topicPartition);
+  const start = Math.max(from, await findEnd(client, topicPartition));
+  const writers = new Set<number>();
+  for await (const { header } of readUncommitted(client, topicPartition, start, highWatermark)) {
+    if (!header.isTransactional || (header.isControl && writers.has(header.producerId))) return true;
+    if (!header.isControl) writers.add(header.producerId);
+  }
+  return false;
+}
+
 async function fetchFrom(
   client: KafkaClient,
   topicPartition: TopicPartition,

@@ -2,8 +2,10 @@
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
+import { recordWaits } from '../../support/recorded-waits.js';
 import type { Words } from '../line-process.js';
 import { LEFTOVERS, WAIT, type Leftover } from './leftovers.js';
+import { assertNoLastingDelay } from './lasting-delays.js';
 import { startService, type ServiceProcess } from './service-process.js';
 import type { Service } from './services.js';
 
@@ -19,6 +21,8 @@ export interface TestTime {
   readonly clearMs: number;
   /** From the start of clear() until the bills are checked. */
   readonly testMs: number;
+  /** What its clear() and waitForIdle() have waited for. */
+  readonly waitedFor: readonly string[];
 }
 
 interface Life {
@@ -29,11 +33,7 @@ interface Life {
 
 const AS_LAUNCHERS = { nodes: 1, brokers: { count: 3, strict: true, eager: true } };
 const PARTITIONS = 3;
-/**
- * A wait can take a group that commits on a timer for one that commits as it works: see `isolation.md`. Each test then
- * lasts until the next commit, which is 5 seconds away.
- */
-const DEADLINE_MS = { start: 300_000, perTest: 6_000 };
+const DEADLINE_MS = 840_000;
 
 async function createTopics(cluster: Cluster, { outsideBaseline }: Service): Promise<void> {
   const create = (name: string): Promise<unknown> =>
@@ -70,11 +70,14 @@ function assertUndisturbed({ service, running }: Life, test: number, found: Left
 
 async function runTest(life: Life, test: number, found: Leftover | undefined): Promise<TestTime> {
   const startedAt = performance.now();
-  if (test > 0) await clearAfter(life.cluster, found);
-  const clearMs = performance.now() - startedAt;
-  await assertBilled(life, test);
+  let clearMs = 0;
+  const waitedFor = await recordWaits(life.cluster, async () => {
+    if (test > 0) await clearAfter(life.cluster, found);
+    clearMs = performance.now() - startedAt;
+    await assertBilled(life, test);
+  });
   assertUndisturbed(life, test, found);
-  return { found, clearMs, testMs: performance.now() - startedAt };
+  return { found, clearMs, testMs: performance.now() - startedAt, waitedFor };
 }
 
 async function runTests(life: Life, plan: Plan): Promise<TestTime[]> {
@@ -94,6 +97,7 @@ async function runTests(life: Life, plan: Plan): Promise<TestTime[]> {
     const partition = (turn + Math.floor(turn / LEFTOVERS.length)) % PARTITIONS;
     await found?.leave({ cluster, service: running, partition });
   }
+  assertNoLastingDelay(life.service, times);
   return times;
 }
 
@@ -109,5 +113,5 @@ export async function liveThrough(words: Words, service: Service, plan: Plan): P
       running.kill();
     }
   };
-  return withCluster('a living service', AS_LAUNCHERS, live, DEADLINE_MS.start + plan.tests * DEADLINE_MS.perTest);
+  return withCluster('a living service', AS_LAUNCHERS, live, DEADLINE_MS);
 }

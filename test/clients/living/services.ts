@@ -19,6 +19,8 @@ export interface Service {
   readonly outsideBaseline?: 'orders' | 'bills';
   /** The errors by which the client reports that a broker has died. */
   readonly deadBrokerErrors?: RegExp;
+  /** Absent: the client commits on a timer. */
+  readonly commitsAsItWorks?: true;
 }
 
 const SARAMA = { module: 'github.com/IBM/sarama', version: 'v1.62.0' };
@@ -51,6 +53,7 @@ export const SERVICES = {
     find: async () => inPython('with-aiokafka.py', await installWithPip('aiokafka==0.15.0')),
   },
   kafkajs: {
+    commitsAsItWorks: true,
     // Its consumer counts lost connections until the next rebalance, and restarts itself after the sixth.
     deadBrokerErrors: /KafkaJSNumberOfRetriesExceeded/,
     find: async () => [process.execPath, sourceOf('kafkajs.js')],
@@ -65,6 +68,7 @@ export const SERVICES = {
     outsideBaseline: 'orders',
   },
   'kafka-go': {
+    commitsAsItWorks: true,
     find: () => inGo('kafka-go', KAFKA_GO),
     // The group returns to its restarted coordinator, and a commit looks for no other.
     deadBrokerErrors: new RegExp(`${LOST_CONNECTION_IN_GO.source}|committing message: .*Not Coordinator`),

@@ -11,7 +11,7 @@ import { liveThrough, type TestTime } from './driver.js';
 import { SERVICES } from './services.js';
 
 const test = suite('a living service');
-const PLAN = { tests: isInFull ? 200 : 12, carelessEvery: 5 };
+const PLAN = { tests: isInFull ? 200 : 15, carelessEvery: 5 };
 
 const inMs = (times: readonly number[]): string => `${Math.round(median(times))} ms`;
 
@@ -29,9 +29,14 @@ test.before(() => {
 for (const name of Object.keys(SERVICES)) {
   test(`${name}: each of ${PLAN.tests} tests gets exactly its own bills`, async () => {
     const times = await must(lives.get(name), 'a life');
-    const ofTests = times.map(({ testMs }) => testMs);
+    const firstDeath = times.findIndex(({ found }) => found?.killsBroker);
+    const [before, after] = [times.slice(0, firstDeath), times.slice(firstDeath)].map((part) =>
+      inMs(part.filter(({ found }) => found === undefined).map(({ testMs }) => testMs)),
+    );
     const ofClears = times.filter(({ found }) => found?.killsBroker).map(({ clearMs }) => clearMs);
-    console.log(`${name}: a test takes ${inMs(ofTests)}, and a clear() after a dead broker ${inMs(ofClears)}`);
+    console.log(
+      `${name}: a test takes ${before} before the first dead broker and ${after} after it, and a clear() that restarts one ${inMs(ofClears)}`,
+    );
   });
 }
 

@@ -252,11 +252,14 @@ withClient('the wait follows a cycle of services to its end', async (cluster) =>
 withClient('a name or pattern that never matched gets one warning, which lists the groups', async (cluster, client) => {
   await client.join('billing', 'one');
   await commit(cluster, client, 2);
+  cluster.setTestOptions({});
   const warnings = await warningsOf(async () => {
     await cluster.waitForIdle({ waitForCommits: ['bill*', 'invoic*'] });
     await cluster.clear({ waitForCommits: ['billing', 'biling', 'invoic*'] });
     await cluster.reset();
     await cluster.waitForIdle({ waitForCommits: ['bill*'] });
+    await cluster.waitForIdle(ALL);
+    await cluster.topic('orders').send('c');
     await cluster.clear({ waitForCommits: ['starting'] });
   });
   assert.equal(
@@ -346,5 +349,31 @@ for (const [name, clear] of Object.entries(LEFT_OPEN)) {
     assert.equal(await cluster.topic('orders').messages({ contains: 'abandon' }), []);
   });
 }
+
+withClient(
+  'waitForGroup() warns of messages behind an open transaction, but not of its own',
+  async (cluster, client) => {
+    await commit(cluster, client, 2);
+    await transact(cluster, 'abandon');
+    assert.equal(await warningsOf(() => cluster.waitForGroup('billing')), []);
+    await cluster.topic('orders').send('c');
+    assert.match(
+      (await warningsOf(() => cluster.waitForGroup('billing'))).join(),
+      'open transaction in topic "orders"',
+    );
+  },
+);
+
+withClient('a guess that delays a wait for over a second gets one warning', async (cluster, client) => {
+  await client.join('slow', 'one');
+  await cluster.topic('orders').send(['c', 'd']);
+  for (const offset of [0, 4]) await client.fetch(offset);
+  for (const offset of [1, 2]) await commit(cluster, client, offset, 'slow');
+  const warningsOfWait = (): Promise<string[]> =>
+    warningsOf(() => codeOf(cluster.waitForIdle({ quietMs: 0, timeoutMs: 1_300 })));
+  const isWarned = async (): Promise<boolean> => /"slow".*waitForCommits/.test((await warningsOfWait()).join());
+  await eventually(isWarned, 'a warning');
+  assert.equal(await warningsOfWait(), []);
+});
 
 test.run();

@@ -15,4 +15,24 @@ test('a member that has learned of its eviction is expected for 15 s, and one af
   assert.equal(found, [true, false, false]);
 });
 
+test('each new join stands for one evicted member with its client id', () => {
+  const shop = { groupId: 'billing', clientId: 'shop' };
+  const isExpected = (evictedIds: string[], newJoin: { at: number; replaces: string | null }): boolean => {
+    const memberships = [
+      ...evictedIds.map((memberId) => ({ ...shop, memberId, state: 'evicted', at: 10 })),
+      { ...shop, memberId: 'new', state: 'accepted', at: 30, newJoin },
+    ];
+    const activity = { connections: [{ memberships }], fetchedAt: [] } as never;
+    const groups = [{ groupId: 'billing', state: 'Stable', members: [{ memberId: 'new' }] }] as never;
+    return (
+      new Consumers({ unixMs: 40, groups, activity, disconnected: [], hasClient: () => true }).findReturning().size > 0
+    );
+  };
+  assert.not(isExpected(['one'], { at: 20, replaces: null }));
+  assert.not(isExpected(['one'], { at: 5, replaces: 'one' }));
+  assert.ok(isExpected(['one'], { at: 5, replaces: null }), 'an older member');
+  assert.ok(isExpected(['one'], { at: 20, replaces: 'two' }), 'the successor of another member');
+  assert.ok(isExpected(['one', 'two'], { at: 20, replaces: null }));
+});
+
 test.run();
