@@ -107,7 +107,7 @@ const parts = {
   'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },
   'launchers/node': {
     may: ['cli', 'index', 'cluster/helpers', 'cluster/start-cluster', 'typed/methods'],
-    types: ['cluster/cluster', 'service'],
+    types: ['cluster/cluster', 'cluster/replicas/machine-failures', 'service'],
   },
   build: {},
 };
@@ -220,6 +220,7 @@ const folders = [
       'broker',
       'kafka/protocol',
       'registry',
+      'typed/node-id',
     ].map(pathOf),
     comment: 'The rest lives in the host thread.',
   }),

@@ -154,9 +154,9 @@ export class StateStore implements StateStoreControl {
 }
 
 /** The snapshot has passed its checksum, so the user must not be sent to repair or wipe the folder. */
-function refuseStart(file: string, { message, method, index }: StateMachineError): never {
+function refuseStart(file: string, { message, method, index, cause }: StateMachineError): never {
   const advice = `The snapshot ${file} is intact. Correct restore(), so that it reads what snapshot() wrote.`;
-  throw new ClusterError('InvalidArgument', `${asSentence(message)} ${advice}`, { method, index, file });
+  throw new ClusterError('InvalidArgument', `${asSentence(message)} ${advice}`, { method, index, file }, { cause });
 }
 
 /** Starts with the newest snapshot, if the node has one. */

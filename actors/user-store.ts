@@ -6,7 +6,9 @@ import { loadUserMachine } from '../src/consensus/state-machine/load-user-machin
 import { MachineRecord, withRecord } from '../src/consensus/state-machine/machine-record.js';
 import { must } from '../src/errors/assert.js';
 import { serveActor } from '../src/runtime/serve.js';
+import { locateSyntaxError } from '../src/runtime/syntax-error.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
+import { setCurrentNodeId } from '../src/typed/node-id.js';
 import { StateStore } from './state-store.js';
 
 /** How often an idle thread shows the host that it is not blocked. */
@@ -14,7 +16,11 @@ const PROGRESS_INTERVAL_MS = 1_000;
 
 export default function userStore(task: ActorTask<'metadata-store'>): Promise<ActorOutcome> {
   return serveActor(task, async (context) => {
-    const machine = await loadUserMachine(must(context.config.stateMachine, "the user's module"));
+    const { stateMachine, files } = context.config;
+    if (files !== null) setCurrentNodeId(files.identity.member.id);
+    // Other runtimes than Node may lack this function.
+    (process as Partial<NodeJS.Process>).setSourceMapsEnabled?.(true);
+    const machine = await loadUserMachine(must(stateMachine, "the user's module")).catch(locateSyntaxError);
     const record = new MachineRecord(context.config.record);
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
     return new StateStore(context, {

@@ -7,6 +7,7 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { coloursFor } from '../../src/cli/output/screen.js';
 import { table } from '../../src/cli/output/tables.js';
+import { attachToThreads } from '../../src/runtime/inspected-threads.js';
 import { sum } from '../report/figure.js';
 
 export interface ActorProfile {
@@ -21,14 +22,6 @@ export interface ActorProfile {
 const KEPT_FUNCTIONS = 50;
 const SHOWN_FUNCTIONS = 6;
 const MAX_NAME_LENGTH = 60;
-/** A thread that has not responded by then is left out of the profile. */
-const RESPONSE_TIMEOUT_MS = 10_000;
-
-interface Thread {
-  readonly actor: string;
-  /** Sends a command of the inspector's protocol. The response of a thread that has ended is undefined. */
-  readonly send: (method: string) => Promise<unknown>;
-}
 
 export class Profiler {
   /** By actor, and then by function. */
@@ -38,14 +31,15 @@ export class Profiler {
     const session = new Session();
     session.connect();
     try {
-      const host: Thread = { actor: 'host', send: (method) => session.post(method) };
-      const threads = [host, ...(await attachWorkers(session))];
-      const sendToAll = (method: string): Promise<unknown[]> => Promise.all(threads.map(({ send }) => send(method)));
+      const workers = await attachToThreads(session);
+      const actors = ['host', ...workers.map(({ name }) => actorOf(name))];
+      const sendToAll = (method: string): Promise<unknown[]> =>
+        Promise.all([session.post(method), ...workers.map(async ({ send }) => (await send(method)).result)]);
       await sendToAll('Profiler.enable');
       await sendToAll('Profiler.start');
       const result = await work();
       const stopped = (await sendToAll('Profiler.stop')) as (Protocol.StopReturnType | undefined)[];
-      for (const [index, { actor }] of threads.entries()) {
+      for (const [index, actor] of actors.entries()) {
         const profile = stopped[index]?.profile;
         if (profile !== undefined) this.#add(actor, profile);
       }
@@ -78,37 +72,9 @@ export class Profiler {
   }
 }
 
-async function attachWorkers(session: Session): Promise<Thread[]> {
-  /** The title of each worker thread, by session id. */
-  const workers = new Map<string, string>();
-  const pending = new Map<string, (result?: unknown) => void>();
-  session.on('NodeWorker.attachedToWorker', ({ params }) => workers.set(params.sessionId, params.workerInfo.title));
-  session.on('NodeWorker.detachedFromWorker', ({ params }) => {
-    workers.delete(params.sessionId);
-    pending.get(params.sessionId)?.();
-  });
-  session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => {
-    const { id, result } = JSON.parse(params.message) as { id?: number; result?: unknown };
-    if (id !== undefined) pending.get(params.sessionId)?.(result);
-  });
-  await session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
-  const send = async (sessionId: string, method: string): Promise<unknown> => {
-    if (!workers.has(sessionId)) return undefined;
-    const response = new Promise((resolve) => {
-      pending.set(sessionId, resolve);
-      setTimeout(resolve, RESPONSE_TIMEOUT_MS).unref();
-    });
-    await session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id: 1, method }) });
-    const result = await response;
-    if (result === undefined) workers.delete(sessionId);
-    return result;
-  };
-  return Array.from(workers, ([id, title]) => ({ actor: actorOf(title), send: (method) => send(id, method) }));
-}
-
-/** Node's title is the thread's name, such as `raft-node (node 1)`, in some versions after `[worker 3]`. */
-function actorOf(title: string): string {
-  return /^(?:\[worker \d+\] )?([a-z]+(?:-[a-z]+)*)(?: \(|$)/.exec(title)?.[1] ?? 'other';
+/** A thread of Conclave is named like `raft-node` or `raft-node (node 1)`. */
+function actorOf(threadName: string): string {
+  return /^([a-z-]+)( \(|$)/.exec(threadName)?.[1] ?? 'other';
 }
 
 function nameOf({ functionName, url, lineNumber, columnNumber }: Protocol.ProfileNode['callFrame']): string {

@@ -5,7 +5,7 @@
 import { ClusterError, invalid, messageOf } from '../errors/errors.js';
 import { contentOf } from '../offline/entry-content.js';
 import { readFlag, readOptions, type Wait } from '../store/options.js';
-import { integer } from '../store/start-options.js';
+import { MAX_DELAY_MS, integer } from '../store/start-options.js';
 import { callerDeadline, endsBy, remainingMs, type Deadline } from '../store/waiting.js';
 import { stepMs } from './hosts/cluster-folder.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
@@ -37,7 +37,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       if (node.instance !== null) throw invalid(`Node ${node.id} is running. Kill or stop it first.`);
       try {
         host.restartNode(node, isWiped);
-        await endsBy(node.serving(remainingMs(deadline)), deadline);
+        await endsBy(node.serving(MAX_DELAY_MS), deadline);
       } catch (error) {
         throw withRecoveryAdvice(error, node.id, host.membership.lostForGood());
       }
@@ -54,7 +54,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
     async takeSnapshot(given) {
       const deadline = wait(given, `a snapshot of node ${node.id}`);
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
-      const taken = node.running().store.within(remainingMs(deadline)).takeSnapshot().catch(withCode);
+      const taken = node.running().store.within(MAX_DELAY_MS).takeSnapshot().catch(withCode);
       return { index: await endsBy(taken, deadline) };
     },
     async entries(given) {
@@ -74,7 +74,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const deadline = wait(given, `a dump of node ${node.id}`, ['state']);
       const withState = readFlag(given, 'state', true);
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
-      const response = node.running().store.within(remainingMs(deadline)).dump(withState).catch(withCode);
+      const response = node.running().store.within(MAX_DELAY_MS).dump(withState).catch(withCode);
       const { appliedIndex, stateHash, state } = await endsBy(response, deadline);
       return { appliedIndex, stateHash, state };
     },
@@ -83,7 +83,9 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
 
 /** The `snapshot()` of a user's state machine may fail. Its error then arrives from the thread without a code. */
 function withCode(error: unknown): never {
-  throw error instanceof ClusterError ? error : invalid(messageOf(error));
+  throw error instanceof ClusterError
+    ? error
+    : new ClusterError('InvalidArgument', messageOf(error), {}, { cause: error });
 }
 
 function describeEntry(

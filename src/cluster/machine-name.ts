@@ -1,15 +1,19 @@
 /** The name that ties stored data to a user's state machine, so that one never reads another's data. */
-import { invalid } from '../errors/errors.js';
+import { ClusterError, invalid } from '../errors/errors.js';
 import { exportsOf } from '../input/module-exports.js';
 import { importNatively } from '../runtime/native-import.js';
+import { locateSyntaxError } from '../runtime/syntax-error.js';
 import { endsBy, type Deadline } from '../store/waiting.js';
 import { isDefinition } from '../typed/methods.js';
 
 /** `when`: why the name is needed, for the error. A function's built-in name is no export: it is not enumerable. */
 export async function readMachineName(module: string, deadline: Deadline, when: string): Promise<string> {
-  const loading = importNatively(module).catch((error: unknown) => {
-    throw invalid(`Cannot load the stateMachine module ${module}: ${String(error)}`);
-  });
+  const loading = importNatively(module)
+    .catch(locateSyntaxError)
+    .catch((cause: unknown) => {
+      const message = `Cannot load the stateMachine module ${module}: ${String(cause)}`;
+      throw new ClusterError('InvalidArgument', message, {}, { cause });
+    });
   const { default: create, name } = exportsOf(await endsBy(loading, deadline));
   // A definition cannot read the entries of a state machine with bytes, even if it has taken over its name.
   if (isDefinition(create)) return `${create.name} (typed)`;

@@ -5,6 +5,7 @@
  */
 import type { RaftStatus } from '../consensus/raft/status.js';
 import { ClusterError } from '../errors/errors.js';
+import { throwAtCaller } from '../errors/user-frames.js';
 import { openHostLogger } from '../runtime/logger.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';
@@ -18,12 +19,38 @@ import type { Cluster } from './cluster.js';
 import type { NodeHost } from './hosts/node-host.js';
 import { DEFAULT_NODES, resolveOptions, type ClusterOptions, type ResolvedOptions } from './options/options.js';
 import { noteStart } from './own-cluster-note.js';
+import { compareLastResults } from './replicas/compare-last-results.js';
+import type { MachineFailure } from './replicas/machine-failures.js';
 import { RunningCluster } from './running-cluster.js';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */
 export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
   noteStart();
-  return new RunningCluster(await startHost(options));
+  const host = await startHost(options);
+  host.replicas?.failures.warnOfCrashes();
+  return new RunningCluster(host);
+}
+
+/** A cluster with a user's state machine, for a test fixture, which reports its failures itself. */
+export interface CheckedCluster {
+  readonly cluster: Cluster;
+  readonly listFailures: () => readonly MachineFailure[];
+  /** Lets the followers apply the last entries, so that the list is complete. */
+  readonly catchUp: () => Promise<void>;
+}
+
+export async function startCheckedCluster(options: ClusterOptions): Promise<CheckedCluster> {
+  noteStart();
+  const host = await startHost(options);
+  return {
+    cluster: new RunningCluster(host),
+    listFailures: () => host.replicas?.failures.list() ?? [],
+    async catchUp() {
+      const leader = host.router.leader();
+      if (leader === null) host.replicas?.compare();
+      else await compareLastResults(host.sources, host.changes, leader.id);
+    },
+  };
 }
 
 /** Like `startCluster`, but returns the host instead of the public object. */
@@ -45,7 +72,7 @@ async function startBy(deadline: StartDeadline, resolved: ResolvedOptions): Prom
   } catch (error) {
     await host.stop();
     // Reports the cause, such as a user's module that cannot be loaded, and not its consequence.
-    throw host.system.crash() ?? error;
+    throwAtCaller(host.system.crash() ?? error);
   }
   return host;
 }

@@ -51,7 +51,21 @@ export interface ErrorValue {
   readonly code: ErrorCode;
   readonly message: string;
   readonly details?: Readonly<Record<string, unknown>>;
+  /** What a user's state machine has thrown, which becomes the `cause`. */
+  readonly thrown?: ThrownError;
 }
+
+/** Any error as plain data. */
+export interface ThrownError {
+  readonly name: string;
+  readonly message: string;
+  readonly stack: string;
+  readonly code?: string;
+  readonly cause?: ThrownError;
+}
+
+/** Causes can form a cycle. */
+const MAX_CAUSES = 5;
 
 /** Codes which promise that the call has had no effect, and that it may succeed later. */
 const RETRYABLE: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
@@ -106,8 +120,8 @@ export function invalid(message: string, details?: ErrorValue['details']): Clust
   return new ClusterError('InvalidArgument', message, details);
 }
 
-export function toClusterError(value: ErrorValue): ClusterError {
-  return new ClusterError(value.code, value.message, value.details);
+export function toClusterError({ code, message, details, thrown }: ErrorValue): ClusterError {
+  return new ClusterError(code, message, details, thrown && { cause: fromThrownError(thrown) });
 }
 
 export function toErrorValue({ code, message, details }: ClusterError): ErrorValue {
@@ -116,5 +130,33 @@ export function toErrorValue({ code, message, details }: ClusterError): ErrorVal
 
 /** The message of anything that was thrown. */
 export function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
+  return isError(thrown) ? thrown.message : String(thrown);
+}
+
+/** Under Jest, `instanceof Error` is false for the errors of Node and of other threads. */
+export function isError(value: unknown): value is Error {
+  return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
+}
+
+/** An error, its cause, and so on. Empty for any other value. */
+export function causesOf(thrown: unknown): Error[] {
+  const errors: Error[] = [];
+  for (let error = thrown; isError(error) && errors.length < MAX_CAUSES; error = error.cause) errors.push(error);
+  return errors;
+}
+
+export function toThrownError(thrown: unknown, depth = 1): ThrownError {
+  const error: Error & { code?: unknown } = isError(thrown) ? thrown : new Error(String(thrown));
+  const { name, message, stack, code, cause } = error;
+  return {
+    name,
+    message,
+    stack: String(stack),
+    ...(typeof code === 'string' && { code }),
+    ...(isError(cause) && depth < MAX_CAUSES && { cause: toThrownError(cause, depth + 1) }),
+  };
+}
+
+export function fromThrownError({ message, cause, ...fields }: ThrownError): Error {
+  return Object.assign(new Error(message, cause && { cause: fromThrownError(cause) }), fields);
 }

@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
 import { readMachineName } from '../cluster/machine-name.js';
+import { CallSites } from '../store/call-sites.js';
 import { Router } from '../store/router.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { timeoutMessage, Changes, checkDeadline, endsBy, StartDeadline, stepTimeoutMs } from '../store/waiting.js';
@@ -15,7 +16,7 @@ import { refuseMalformed } from '../metadata/apply.js';
 import { createRandom } from '../random/random.js';
 import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
-import { openHostLogger, type HostLogger } from '../runtime/logger.js';
+import { hostTrace, openHostLogger, type HostLogger } from '../runtime/logger.js';
 import type { ActorEnd } from '../runtime/task.js';
 import { NEWEST_RULES } from '../versions/rules.js';
 import { sealRules } from '../consensus/state-machine/envelope.js';
@@ -73,7 +74,13 @@ export class EtcdHost {
     const contents = machineName === null ? { firstRules: sealRules(NEWEST_RULES) } : { stateMachine: machineName };
     this.#options = options;
     const random = createRandom(Math.floor(Math.random() * 2 ** 32));
-    this.router = new Router({ proposalTimeoutMs, random, refuseMalformed });
+    this.router = new Router({
+      proposalTimeoutMs,
+      random,
+      refuseMalformed,
+      callSites: new CallSites(),
+      trace: hostTrace(logger),
+    });
     this.#system = createActorSystem(logger);
     const hostLog = new MessageChannel();
     const hostStore = new MessageChannel();

@@ -257,9 +257,9 @@ function unlessEnded(name: string, ended: Promise<ActorEnd>): UnlessEnded {
       };
       const notify = (end: ActorEnd): void => {
         settled();
-        reject(
-          new ClusterError('Stopped', `${capitalized(name)} ended (${end.kind}) before it responded to "${what}".`),
-        );
+        const message = `${capitalized(name)} ended (${end.kind}) before it responded to "${what}".`;
+        if (end.kind !== 'crashed') reject(new ClusterError('Stopped', message));
+        else reject(new ClusterError('Stopped', `${message} ${end.message}`, {}, { cause: end.cause }));
       };
       const expire = (): void => {
         settled();

@@ -48,6 +48,12 @@ export function isTracing(logger: HostLogger | null): boolean {
   return logger?.level === 'trace';
 }
 
+/** Writes the host's lines about single operations. Undefined unless the level is `trace`. */
+export function hostTrace(logger: HostLogger | null): ((details: object, message: string) => void) | undefined {
+  const lines = isTracing(logger) ? logger?.child({ actor: 'host' }) : undefined;
+  return lines?.trace.bind(lines);
+}
+
 /** Writes the records that an actor posts, with the actor's log fields. */
 export function forwardRecords(logger: HostLogger, port: MessagePort): void {
   port.on('message', (record: LogRecord) => logger[record.level](record.details, record.message));

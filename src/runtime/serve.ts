@@ -4,7 +4,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { expose } from 'comlink';
-import { ClusterError, toErrorValue } from '../errors/errors.js';
+import { ClusterError, toErrorValue, toThrownError } from '../errors/errors.js';
 import { setImmediate } from '../time/real-time.js';
 import type { ActorKind, Actors } from './actor-table.js';
 import { endpointOf } from './control-endpoint.js';
@@ -37,7 +37,8 @@ export async function serveActor<Kind extends ActorKind>(
   try {
     return await new Promise<ActorOutcome>((resolve, reject) => {
       const fail = (error: unknown): void => {
-        if (error instanceof ClusterError) resolve(toErrorValue(error));
+        if (error instanceof ClusterError)
+          resolve({ ...toErrorValue(error), ...(error.cause !== undefined && { thrown: toThrownError(error.cause) }) });
         else reject(error instanceof Error ? error : new Error(String(error)));
       };
       const context: ActorContext<Kind> = {

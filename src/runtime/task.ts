@@ -2,8 +2,9 @@
  * What the host passes to a thread when it starts an actor. Types only. One task is one incarnation of an actor.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { ErrorValue } from '../errors/errors.js';
+import type { ErrorValue, ThrownError } from '../errors/errors.js';
 import type { ActorKind, Actors } from './actor-table.js';
+import type { OutputChannel } from './thread-output.js';
 
 export type ActorPorts<Kind extends ActorKind> = Readonly<Record<Actors[Kind]['ports'], MessagePort>>;
 
@@ -26,6 +27,8 @@ export interface ThreadTask extends ActorTask {
   readonly codeCacheFolder: string | null;
   /** Another actor may follow in this thread. */
   readonly isReusable: boolean;
+  /** Only for a thread that runs a user's module. */
+  readonly output: OutputChannel | undefined;
 }
 
 /** The result of an actor: the error that it reported, or null if it was stopped. Bugs make the promise reject. */
@@ -40,8 +43,6 @@ export interface ThreadEnd {
   /** The thread is reusable, and its actor has stopped and released everything. */
   readonly isClean: boolean;
 }
-
-export type ThrownError = { readonly [Name in 'name' | 'message' | 'stack' | 'code']: string | undefined };
 
 /** Why an actor ended: it was stopped, killed like kill -9, reported an error, or crashed because of a bug. */
 export type ActorEnd =

@@ -7,12 +7,15 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { Piscina } from 'piscina';
+import { fromThrownError, isError } from '../errors/errors.js';
 import type { ActorKind } from './actor-table.js';
+import { watchForBreakpoints } from './breakpoints.js';
 import { findCodeCacheFolder } from './code-cache-folder.js';
 import { IdleThreads } from './idle-threads.js';
 import type { ActorEnd, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
 import { threadOptions } from './thread-flags.js';
 import { withThreadName } from './thread-name.js';
+import { receiveOutput } from './thread-output.js';
 
 interface RunOptions {
   /** What the actor belongs to, such as `node 1`. */
@@ -61,7 +64,9 @@ const idleThreads = new IdleThreads<Thread>();
 
 /** Runs an actor in a thread of its own, which is an idle one if the options allow that. */
 export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
-  const { ports, runsUserModule } = options;
+  const { runsUserModule } = options;
+  const output = runsUserModule ? receiveOutput() : undefined;
+  const ports = output === undefined ? options.ports : [...options.ports, output.channel.port];
   let isReusable = options.reusesThreads && !runsUserModule;
   const key = isReusable ? `${task.kind} ${describeEnvironment()}` : '';
   // A thread cannot be renamed, and a reused one may belong to another node or broker.
@@ -69,12 +74,13 @@ export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
   const thread = idleThreads.take(key) ?? new Thread(task.kind, name, runsUserModule);
   let state: 'running' | 'killed' | 'idle' = 'running';
   const bundle = `${folder}${runsUserModule ? 'user-store' : task.kind}.cjs`;
-  const threadTask = { ...task, bundle, codeCacheFolder, isReusable };
-  const ended = thread.run(threadTask, options).then(async (end): Promise<ActorEnd> => {
+  const threadTask = { ...task, bundle, codeCacheFolder, isReusable, output: output?.channel };
+  const ended = thread.run(threadTask, { ...options, ports }).then(async (end): Promise<ActorEnd> => {
     if (isReusable && state === 'running' && thread.isClean) {
       state = 'idle';
       idleThreads.add(key, thread);
     } else await thread.end();
+    output?.close();
     for (const port of ports) port.close(); // those that never reached the thread
     return state === 'killed' ? { kind: 'killed' } : end;
   });
@@ -137,7 +143,7 @@ class Thread {
   }
 
   /** Resolves when the actor has ended. Never rejects. */
-  async run(task: ThreadTask, { ports, onOnline }: RunOptions): Promise<ActorEnd> {
+  async run(task: ThreadTask, { ports, onOnline, runsUserModule }: RunOptions): Promise<ActorEnd> {
     this.isClean = false;
     this.hasTakenTask = false;
     const ended = new Promise<ActorEnd>((resolve) => (this.#reportEnd = resolve));
@@ -151,6 +157,7 @@ class Thread {
       return crashed(error);
     }
     this.#worker ??= this.#watchWorker()?.once('online', onOnline);
+    if (runsUserModule && this.#worker !== undefined) watchForBreakpoints(this.#worker, this.#name);
     const taken = started.then(
       () => {
         this.hasTakenTask = true;
@@ -207,11 +214,11 @@ function lostPartner(error: unknown): boolean {
 
 function endOf(outcome: ThreadOutcome): ActorEnd {
   if (outcome === null) return { kind: 'stopped' };
-  return 'thrown' in outcome ? crashed(Object.assign(new Error(), outcome.thrown)) : { kind: 'failed', error: outcome };
+  return 'thrown' in outcome ? crashed(fromThrownError(outcome.thrown)) : { kind: 'failed', error: outcome };
 }
 
 function crashed(thrown: unknown): ActorEnd {
-  const cause = thrown instanceof Error ? thrown : new Error(String(thrown));
+  const cause = isError(thrown) ? thrown : new Error(String(thrown));
   // Further lines only list the modules that required a missing one.
   return { kind: 'crashed', message: cause.message.split('\n', 1)[0] ?? '', cause };
 }

@@ -1,9 +1,11 @@
 /** The entry point of every thread: runs one actor at a time, and posts that actor's end to the host. */
 import { parentPort } from 'node:worker_threads';
 import { must } from '../errors/assert.js';
+import { toThrownError } from '../errors/errors.js';
 import { setImmediate } from '../time/real-time.js';
 import { createBundleLoader } from './code-cache.js';
 import type { ActorOutcome, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
+import { sendOutput } from './thread-output.js';
 
 interface ActorModule {
   readonly default: (task: ActorTask) => Promise<ActorOutcome>;
@@ -20,6 +22,7 @@ let actorModule: ActorModule | undefined;
 /** Returns at once, since piscina keeps the host's process alive while a task runs. */
 export default function startActor(task: ThreadTask): void {
   const host = must(parentPort, 'a thread has a parent');
+  if (task.output !== undefined) sendOutput(task.output);
   const resources = task.isReusable ? listResources() : null;
   void runActor(task).then(async (outcome) => {
     const isClean = outcome === null && resources !== null && (await hasReleasedAll(resources));
@@ -34,8 +37,7 @@ async function runActor(task: ThreadTask): Promise<ThreadOutcome> {
     return await actorModule.default(task);
   } catch (error) {
     // An error loses its code if it is posted as it is.
-    const thrown: NodeJS.ErrnoException = error instanceof Error ? error : new Error(String(error));
-    return { thrown: { name: thrown.name, message: thrown.message, stack: thrown.stack, code: thrown.code } };
+    return { thrown: toThrownError(error) };
   }
 }
 

@@ -1,9 +1,11 @@
 /** The typed clients of a defined state machine. Each method call becomes a proposal or a query with bytes. */
 import { ClusterError, invalid, messageOf } from '../errors/errors.js';
 import { isObject } from '../input/objects.js';
+import { performance } from '../time/real-time.js';
 import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
 import type { Description, Failure, Format, Outcome } from '../typed/format.js';
 import { createMethods, FORMAT, handlersOf } from '../typed/methods.js';
+import { CallSites } from './call-sites.js';
 import { readOptions, type CallOptions, type ReadOptions } from './options.js';
 import type { NodeOption, Proposer } from './proposer.js';
 
@@ -23,6 +25,7 @@ const NOT_DEFINED =
 
 export class MachineClients {
   readonly #proposer: Proposer;
+  readonly #callSites = new CallSites();
   /** The definition that the replicas run. A command that it lacks would end them, so it must not reach the log. */
   #running: Description | null = null;
   /** The calls that wait for that description, in the order in which they must be sent. */
@@ -48,7 +51,10 @@ export class MachineClients {
       if (running.commands.includes(name)) return await this.#command(client, name, bytes);
       throw invalid(`The running definition of "${running.name}" has no command "${name}". Is its module out of date?`);
     };
-    return createMethods(handlers, call) as StateMachineClient<Definition>;
+    const methods = createMethods(handlers, (name, args) =>
+      this.#callSites.attach(call(name, args), performance.now()),
+    );
+    return methods as StateMachineClient<Definition>;
   }
 
   async #query({ format, options }: Client, query: string, request: Uint8Array): Promise<unknown> {
@@ -104,12 +110,8 @@ function encode({ format }: Client, name: string, args: unknown[], now: number):
   }
 }
 
-/** Its stack begins in the user's command or query, and continues with the caller, since uvu prints no `cause`. */
 function toError({ frames = '', ...failure }: Failure, details: ClusterError['details']): ClusterError {
   const { name, message } = failure;
   const cause = Object.assign(new Error(message), failure, { stack: `${name}: ${message}\n${frames}` });
-  const error = new ClusterError('InvalidArgument', message, details, { cause });
-  Error.captureStackTrace(error, toError);
-  if (frames !== '') error.stack = String(error.stack).replace(/\n(?= +at )/, () => `\n${frames}\n`);
-  return error;
+  return new ClusterError('InvalidArgument', message, details, { cause });
 }

@@ -50,9 +50,17 @@ export function leaderLostForGood(): ClusterError {
 }
 
 /** `ended`: the error that the call would have without this explanation. Its code and details stay. */
-export function machineFailed(failure: StateMachineError, ended = new ClusterError('NoLeader', '')): ClusterError {
+export function machineFailed(
+  failure: StateMachineError,
+  ended = new ClusterError('NoLeader', ''),
+  nodeId?: number,
+): ClusterError {
   const { message, method, index, cause } = failure;
-  const text = `${asSentence(message)} That has ended a majority of the nodes. Fix the state machine, and start them again.`;
+  const effect =
+    nodeId === undefined
+      ? 'That has ended a majority of the nodes. Fix the state machine, and start them again.'
+      : `That has ended node ${nodeId}.`;
+  const text = `${asSentence(message)} ${effect}`;
   return new ClusterError(ended.code, text, { ...ended.details, method, index }, { cause });
 }
 

@@ -11,6 +11,7 @@ import type { ClusterError } from '../errors/errors.js';
 import { packPayloads, payloadAt, type PackedPayloads } from '../consensus/raft/entries.js';
 import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import { openEnvelope, sealEnvelope, sealOpening } from '../consensus/state-machine/envelope.js';
+import { uuidOfSession } from '../consensus/state-machine/request-id.js';
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
 import type { AbortWatch, ResultForm, Interruption } from './call.js';
 import { ResultMeter, FailureCounts } from './client-metrics.js';
@@ -30,7 +31,13 @@ import {
   type PendingWriteOptions,
 } from './write.js';
 
+export type Trace = (details: object, message: string) => void;
+
+/** Adds the reason to the error of a write whose outcome is unknown. */
+type Explain = (error: ClusterError) => ClusterError;
+
 export interface ProposalsHost {
+  readonly trace?: Trace | undefined;
   readonly aborts: AbortWatch;
   /** Null: none known. */
   leaderId(): number | null;
@@ -127,9 +134,10 @@ export class Proposals {
   }
 
   /** Call this when a node's threads have ended. Writes that are bound to this node will get no response. */
-  nodeEnded(nodeId: number): void {
+  nodeEnded(nodeId: number, crash: StateMachineError | null): void {
     this.#list.visit((write) => {
-      if (write.writer.nodeId === nodeId && write.timesSent > 0) this.interrupt(write, 'Stopped');
+      if (write.writer.nodeId !== nodeId || write.timesSent === 0 || write.opensSession) return;
+      this.#expire(write, 'Stopped', (ended) => (crash === null ? ended : machineFailed(crash, ended, nodeId)));
     });
   }
 
@@ -166,11 +174,11 @@ export class Proposals {
   }
 
   /** Ends all writes, since no response can arrive any more. `certain`: the error for writes that were never sent. */
-  endAll(certain: () => ClusterError, machineError?: StateMachineError): void {
+  endAll(certain: () => ClusterError, explain?: Explain): void {
     this.#list.visit((write) => {
       if (write.opensSession) this.#settle(write);
       else if (write.timesSent === 0) this.#fail(write, certain());
-      else this.#expire(write, 'Stopped', machineError);
+      else this.#expire(write, 'Stopped', explain);
     });
   }
 
@@ -221,6 +229,7 @@ export class Proposals {
         this.#window.take(sent, length);
         bytes += length;
         batch.push(write.payload);
+        this.#host.trace?.({ ...traceFieldsOf(write), to: target.nodeId }, 'proposal sent');
       }
       write = write.next;
     }
@@ -241,6 +250,7 @@ export class Proposals {
   }
 
   #take(write: Write, index: number, result: unknown, refusal: ResultRun['refusal']): void {
+    this.#host.trace?.({ ...traceFieldsOf(write), index }, 'result received');
     this.#window.giveBack(write.batch, write.payload.length);
     if (write.settled) {
       this.#expired.delete(write);
@@ -283,13 +293,13 @@ export class Proposals {
     if (moved.signal !== undefined) this.#host.aborts.add(moved.signal, moved);
   }
 
-  #expire(write: Write, cause: Interruption, machineError?: StateMachineError): void {
+  #expire(write: Write, cause: Interruption, explain?: Explain): void {
     this.#detach(write);
     write.session.addUnknown(write.sequence);
     if (this.#window.holds(write.batch)) this.#expired.add(write);
     else this.#forget(write);
     const error = withStall(outcomeUnknown(write, cause), cause, this.#host.describeStall?.());
-    write.reject(this.failures.counted(machineError === undefined ? error : machineFailed(machineError, error)));
+    write.reject(this.failures.counted(explain?.(error) ?? error));
   }
 
   #fail(write: Write, error: ClusterError): void {
@@ -314,4 +324,8 @@ export class Proposals {
     pending.delete(write.sequence);
     if (pending.size === 0) this.#sessions.delete(id);
   }
+}
+
+function traceFieldsOf({ session, sequence, options }: Write): object {
+  return { session: uuidOfSession(session.id), sequence, requestId: options.requestId };
 }

@@ -12,11 +12,12 @@ import { unpackResults } from './packed-results.js';
 import type { Encoding } from './encode-operation.js';
 import { nextTick, performance, setImmediate } from '../time/real-time.js';
 import { AbortWatch, type ResultForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
+import type { CallSites, OnSuccess } from './call-sites.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
 import { leaderLostForGood, machineFailed, neverSent, stopped, withStall } from './outcomes.js';
 import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
 import type { CallArguments } from './options.js';
-import { Proposals } from './proposals.js';
+import { Proposals, type Trace } from './proposals.js';
 import { Reads } from './reads.js';
 import type { Read, ReadLane, ReadLink } from './reads.js';
 import { Subscriptions } from './subscriptions.js';
@@ -29,6 +30,13 @@ export interface RouterOptions extends Encoding {
   readonly proposalTimeoutMs: number;
   /** Names a method of the user's state machine that has not returned, if there is one. */
   readonly describeStall?: () => string | null;
+  /** The failure of the user's state machine that has ended this node, if any. */
+  readonly crashOf?: (nodeId: number) => StateMachineError | null;
+  /** Absent in a broker, whose errors no user sees. */
+  readonly callSites?: CallSites;
+  readonly onWritten?: OnSuccess;
+  /** Absent unless the log level is `trace`. */
+  readonly trace?: Trace | undefined;
 }
 
 export interface Leader {
@@ -69,6 +77,7 @@ export class Router {
       leaderId: () => this.#leaderLink?.id ?? null,
       neverSent: (cause: Interruption) => this.neverSent(cause),
       describeStall: options.describeStall,
+      trace: options.trace,
       route: (lane: ReadLane) => this.#route(lane),
       scheduleFlush: () => this.#scheduleFlush(),
     };
@@ -136,7 +145,10 @@ export class Router {
   setMachineError(error: StateMachineError | null): void {
     this.#machineError = error;
     if (error === null || this.#ended !== null) return;
-    this.#proposals.endAll(() => machineFailed(error), error);
+    this.#proposals.endAll(
+      () => machineFailed(error),
+      (ended) => machineFailed(error, ended),
+    );
     this.#reads.endAll(() => machineFailed(error), false);
   }
 
@@ -154,22 +166,22 @@ export class Router {
   /** Settles with the value that `form` makes of the response, or rejects with a ClusterError. */
   propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: ResultForm<Write>): Promise<unknown> {
     const refusal = this.#refusal(call, false);
-    if (refusal !== null) return Promise.reject(refusal);
+    if (refusal !== null) return this.#withCallSite(Promise.reject(refusal), call);
     const outcome = this.#proposals.submit(writer, command, call, form);
     this.#deadlines.add(call.deadline);
-    return outcome;
+    return this.#withCallSite(outcome, call, this.options.onWritten);
   }
 
   /** `nodeId`: only this node is asked. */
   read(nodeId: number | null, request: unknown, call: CallArguments, form: ResultForm<Read>): Promise<unknown> {
     const refusal = this.#refusal(call, call.local);
-    if (refusal !== null) return Promise.reject(refusal);
+    if (refusal !== null) return this.#withCallSite(Promise.reject(refusal), call);
     const { calledAtMs, deadline, signal, local } = call;
     const options = { calledAtMs, deadline, signal, form };
     const lane = { nodeId, local, toController: isControllerRequest(request) };
     const outcome = this.#reads.submit(this.#reads.laneOf(lane), request, options);
     this.#deadlines.add(deadline);
-    return outcome;
+    return this.#withCallSite(outcome, call);
   }
 
   /** An index up to which a linearizable read has seen everything. */
@@ -208,6 +220,10 @@ export class Router {
     this.#links.clear();
     this.#leaderLink = null;
     this.#target = null;
+  }
+
+  #withCallSite(outcome: Promise<unknown>, call: CallArguments, onSuccess?: OnSuccess): Promise<unknown> {
+    return this.options.callSites?.attach(outcome, call.calledAtMs, onSuccess) ?? outcome;
   }
 
   #refusal(call: CallArguments, local: boolean): ClusterError | null {
@@ -314,7 +330,7 @@ export class Router {
     link.close();
     this.#links.delete(link.id);
     this.#followLeader();
-    this.#proposals.nodeEnded(link.id);
+    this.#proposals.nodeEnded(link.id, this.options.crashOf?.(link.id) ?? null);
     this.#reads.linkEnded(link);
   }
 }

@@ -6,6 +6,7 @@ import { readCallArguments, unreadable, type Wait } from './options.js';
 import { MAX_DELAY_MS } from './start-options.js';
 import { Allowance } from '../time/allowance.js';
 import { ClusterError, type ErrorCode } from '../errors/errors.js';
+import { throwAtCaller } from '../errors/user-frames.js';
 import { REAL_CLOCK, type Clock } from '../time/clock.js';
 import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
 import { asSentence } from '../text/words.js';
@@ -141,7 +142,7 @@ export function timeoutMessage({ limit, what, advice }: Deadline, found: readonl
 /** Settles with the promise, unless the wait must end first. */
 export function endsBy<T>(promise: Promise<T>, deadline: Deadline): Promise<T> {
   const { signal, clock = REAL_CLOCK } = deadline;
-  return new Promise((resolve, reject) => {
+  return new Promise<T>((resolve, reject) => {
     const end = (): void => reject(overdue(deadline));
     // The deadline may have been extended in the meantime.
     const check = (): void => {
@@ -159,7 +160,7 @@ export function endsBy<T>(promise: Promise<T>, deadline: Deadline): Promise<T> {
       cancel();
       signal?.removeEventListener('abort', end);
     });
-  });
+  }).catch(throwAtCaller);
 }
 
 /** Announces changes, and wakes everyone who waits for one. */

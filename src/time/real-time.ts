@@ -23,7 +23,26 @@ export const Date = { now: (real(globalThis, 'Date').prototype.constructor as Da
 /** Sinon puts its fake on the object, in front of the method of its class. */
 const now =
   (Object.getPrototypeOf(nodePerformance) as { now?: () => number }).now ?? Reflect.get(nodePerformance, 'now');
-export const performance = { now: now.bind(nodePerformance), timeOrigin: nodePerformance.timeOrigin };
+const realNow = now.bind(nodePerformance);
+const clockStops = new Set<object>();
+let stoppedAt: number | null = null;
+let skippedMs = 0;
+export const performance = {
+  now: (): number => (stoppedAt ?? realNow()) - skippedMs,
+  timeOrigin: nodePerformance.timeOrigin,
+};
+
+/** Stops `performance.now()`, and so every deadline of this thread, until the result is called. */
+export function stopClock(): () => void {
+  const stop = {};
+  clockStops.add(stop);
+  const since = (stoppedAt ??= realNow());
+  return () => {
+    if (!clockStops.delete(stop) || clockStops.size > 0) return;
+    skippedMs += realNow() - since;
+    stoppedAt = null;
+  };
+}
 
 /** Node's servers call `process.nextTick` to start and to close, and Sinon replaces that too. For short work only. */
 export async function withRealTicks<Result>(work: () => Promise<Result>): Promise<Result> {

@@ -15,6 +15,7 @@ import { FORMAT } from './methods.js';
 import { DefinedReplica } from './replica.js';
 
 export type { CommandContext, QueryContext, StateMachineClient, StateMachineDefinition } from './definition.js';
+export { currentNodeId } from './node-id.js';
 
 /** Defines a state machine by its state, commands and queries. Make the result the default export of its module. */
 export function defineStateMachine<State extends object, Commands extends object, Queries extends object = object>(

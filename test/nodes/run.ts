@@ -12,6 +12,7 @@ const SHORT = [
   'test/runtime/actor-system',
   'test/runtime/thread-flags',
   'test/runtime/reuse',
+  'test/cluster/replicas/debugging',
   'test/cluster/brokers/start-cost',
   'test/cluster/helpers/topic',
   'test/cli/command-line',

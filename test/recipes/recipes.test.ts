@@ -76,7 +76,7 @@ if (isInFull)
       const scenarios = ['--rootDir', 'test/launchers/node', '--testMatch', '**/node/in-jest.cjs', '--transform', '{}'];
       await checkScenarios([jest, ...scenarios], /^Tests: +2 failed, 3 passed, 5 total$/m);
       const raft = ['--rootDir', 'test/launchers/node/raft', '--testMatch', '**/in-jest.cjs', '--transform', '{}'];
-      await checkRaftScenarios([jest, ...raft, '--testTimeout=120000'], /^Tests: +1 failed, 3 passed, 4 total$/m);
+      await checkRaftScenarios([jest, ...raft, '--testTimeout=120000'], /^Tests: +3 failed, 4 passed, 7 total$/m);
     } finally {
       rmSync(folder, { recursive: true });
     }

@@ -3,7 +3,7 @@ import { testCluster } from 'conclave/uvu';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 
-const cluster = testCluster(test, { brokers: 0, nodes: 3 });
+const cluster = testCluster(test, { brokers: 0, nodes: 3, keepRegisteredBrokers: false });
 
 test.before(() => cluster.inProcess.store().registerBroker({ id: 1, addr: '127.0.0.1:9092' }));
 

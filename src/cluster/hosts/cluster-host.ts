@@ -3,6 +3,7 @@
  * leaders and members. It connects the ports of actors, and never relays their messages.
  */
 import { createHostStore } from '../../store/routed-store.js';
+import { CallSites } from '../../store/call-sites.js';
 import { MetadataCalls } from '../../store/metadata-calls.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { Router } from '../../store/router.js';
@@ -12,7 +13,7 @@ import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { refuseMalformed } from '../../metadata/apply.js';
 import { createRandom } from '../../random/random.js';
 import { createActorSystem, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
-import type { HostLogger } from '../../runtime/logger.js';
+import { hostTrace, type HostLogger } from '../../runtime/logger.js';
 import type { ClusterStorage } from './cluster-storage.js';
 import { EventFeed, eventLog } from '../events.js';
 import { gatherStatus, STATUS_TIMEOUT_MS, type StatusSources } from '../metrics/gather.js';
@@ -75,7 +76,16 @@ export class ClusterHost {
     });
     const { proposalTimeoutMs, seed } = options;
     const describeStall = (): string | null => this.replicas?.describeStall() ?? null;
-    this.router = new Router({ proposalTimeoutMs, random: createRandom(seed), refuseMalformed, describeStall });
+    this.router = new Router({
+      proposalTimeoutMs,
+      random: createRandom(seed),
+      refuseMalformed,
+      describeStall,
+      crashOf: (id) => this.nodes.get(id)?.machineError ?? null,
+      callSites: new CallSites(),
+      onWritten: (result, site) => this.replicas?.failures.noteProposal((result as { index: number }).index, site),
+      trace: hostTrace(logger),
+    });
     const metadata = options.stateMachine === null ? new MetadataCalls(this.router, null) : null;
     this.registry = new RegistryHost(this.system, options, {
       attachRegistry: () => this.brokers.attachRegistry(),
@@ -190,6 +200,7 @@ export class ClusterHost {
         this.router.setMachineError(null);
         this.events.emit('node', { node: id, change: 'started' });
       },
+      onCrash: (summary, error) => this.replicas?.failures.addCrash(id, summary, error),
       onEnd: (instance, stopReason) => {
         this.router.detachNode(id, instance.hello.instanceId);
         this.membership.forget(id);

@@ -47,6 +47,8 @@ export interface NodeHostOptions {
   readonly offsetVersions: SharedArrayBuffer;
   /** Called when a new incarnation starts, with its data ports. Its links must then be attached. */
   onStart(instance: NodeInstance, nodePort: MessagePort, storePort: MessagePort): void;
+  /** Called when the user's code has ended the node. `summary`: what the status says of it. */
+  onCrash(summary: string, error: StateMachineError): void;
   /** Called when the node's threads have ended, for whatever reason. */
   onEnd(instance: NodeInstance, stopReason: NonNullable<NodeStatus['stopReason']>): void;
 }
@@ -133,8 +135,15 @@ export class NodeHost {
 
   /** The running incarnation. Throws `Stopped` if there is none. */
   running(): NodeInstance {
-    if (this.#instance === null) throw new ClusterError('Stopped', `Node ${this.id} is stopped (${this.#stopReason}).`);
-    return this.#instance;
+    if (this.#instance !== null) return this.#instance;
+    const message = `Node ${this.id} is stopped (${this.#stopReason}).`;
+    if (this.#machineError === null) throw new ClusterError('Stopped', message);
+    throw new ClusterError(
+      'Stopped',
+      `${message} ${this.#machineError.message}`,
+      {},
+      { cause: this.#machineError.cause },
+    );
   }
 
   /**
@@ -202,10 +211,7 @@ export class NodeHost {
     this.#refusal = null;
     this.#machineError = null;
     this.#options.onStart(instance, hostNode.port1, hostStore.port1);
-    void store.ended.then((end) => {
-      if (end.kind === 'crashed' && record !== undefined)
-        this.#machineError = toStateMachineError(end.cause, record.lastIndex);
-    });
+    if (record !== undefined) void store.ended.then((end) => this.#noteMachineEnd(end, record));
     void instance.ended.then((end) => this.#end(instance, end));
     return instance;
   }
@@ -336,6 +342,16 @@ export class NodeHost {
         .catch(() => null),
     ]);
     return { ...known, raft, store };
+  }
+
+  #noteMachineEnd(end: ActorEnd, { lastIndex }: MachineRecord): void {
+    if (end.kind === 'crashed') {
+      this.#machineError = toStateMachineError(end.cause, lastIndex);
+      this.#options.onCrash(end.message, this.#machineError);
+    } else if (end.kind === 'failed' && end.error.details?.['method'] === 'restore') {
+      const error = Object.assign(toClusterError(end.error), end.error.details);
+      this.#options.onCrash(error.message, toStateMachineError(error, lastIndex));
+    }
   }
 
   #end(instance: NodeInstance, end: ActorEnd): void {

@@ -1,9 +1,9 @@
 /** Reads the records of a user's state machine on all nodes, to notice replicas that diverge or are blocked. */
 import type { MachineRecord } from '../../consensus/state-machine/machine-record.js';
 import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
-import { warn } from '../../errors/warn.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { BLOCKED_AFTER_MS } from '../status.js';
+import { MachineFailures } from './machine-failures.js';
 import { describeDivergence, ResultComparison, type Divergence } from './result-comparison.js';
 
 const INTERVAL_MS = 250;
@@ -21,6 +21,7 @@ interface Replica {
 }
 
 export class ReplicaMonitor {
+  readonly failures = new MachineFailures();
   readonly #replicas = new Map<MonitoredNode, Replica>();
   readonly #comparison = new ResultComparison();
   readonly #comparesResults: boolean;
@@ -30,9 +31,10 @@ export class ReplicaMonitor {
     this.#comparesResults = comparesResults;
   }
 
-  /** The highest log index that `compare` has seen. */
+  /** The highest log index for which any node has had a result. */
   get lastIndex(): number {
-    return this.#comparison.lastIndex;
+    const running = Array.from(this.#replicas.values(), ({ record }) => record.lastIndex);
+    return Math.max(this.#comparison.lastIndex, ...running);
   }
 
   attach(node: MonitoredNode, record: MachineRecord): void {
@@ -58,7 +60,7 @@ export class ReplicaMonitor {
       this.#readResults();
     }
     const { divergence } = this.#comparison;
-    if (before === null && divergence !== null) warnOf(divergence);
+    if (before === null && divergence !== null) this.failures.addDivergence(explain(divergence), divergence.index);
     return divergence;
   }
 
@@ -103,10 +105,10 @@ export class ReplicaMonitor {
   }
 }
 
-function warnOf(divergence: Divergence): void {
-  warn(
+function explain(divergence: Divergence): string {
+  return (
     `The state machine's ${describeDivergence(divergence)}. Make apply() deterministic (no clocks, timers or random ` +
-      'numbers), and check that snapshot() and restore() cover the whole state. If the results differ on ' +
-      'purpose, set compareResults: false.',
+    'numbers), and check that snapshot() and restore() cover the whole state. If the results differ on ' +
+    'purpose, set compareResults: false.'
   );
 }

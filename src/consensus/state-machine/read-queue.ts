@@ -3,7 +3,7 @@
  * parked until the record that it needs has changed. There is no clock here: callers enforce their own deadlines, and
  * say when they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
  */
-import { messageOf, type ErrorValue } from '../../errors/errors.js';
+import { toThrownError, messageOf, type ErrorValue } from '../../errors/errors.js';
 import {
   nameOfParked,
   type AnsweredReads,
@@ -182,7 +182,9 @@ export class ReadQueue {
       // A user's own machine may throw here. Only this read fails.
       const named = error instanceof MethodFailure ? error.at(this.#options.appliedIndex()) : null;
       const message = named?.message ?? `The query failed: ${messageOf(error)}`;
-      return { error: { code: 'InvalidArgument', message } };
+      return {
+        error: { code: 'InvalidArgument', message, ...(named !== null && { thrown: toThrownError(named.cause) }) },
+      };
     }
   }
 }

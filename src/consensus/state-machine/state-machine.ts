@@ -2,7 +2,7 @@
  * What a cluster replicates: the public `StateMachine`, and the interface through which the metadata-store actor hosts
  * one. Knows neither Raft nor metadata.
  */
-import { messageOf } from '../../errors/errors.js';
+import { isError, messageOf } from '../../errors/errors.js';
 
 /**
  * A user's own state machine. Every node applies the same entries in the same order, and must reach the same state. All
@@ -36,6 +36,8 @@ export class MethodFailure extends Error {
     const { method, message, cause } = this;
     const where = method === 'apply' ? `on entry ${index}` : `at log index ${index}`;
     const error = new Error(`The state machine's ${method}() failed ${where}: ${message}`, { cause });
+    // The response to a control call has the stack, but no cause.
+    if (isError(cause)) error.stack = `Error: ${error.message}${/\n\s+at .*/s.exec(String(cause.stack))?.[0] ?? ''}`;
     return Object.assign(error, { method, index });
   }
 }
@@ -54,7 +56,7 @@ export function toStateMachineError(cause: Error, index: number): StateMachineEr
 }
 
 function isStateMachineError(error: unknown): error is StateMachineError {
-  return error instanceof Error && 'method' in error && 'index' in error;
+  return isError(error) && 'method' in error && 'index' in error;
 }
 
 /** Names the log index in the failure of a user's method. Other errors stay as they are. */

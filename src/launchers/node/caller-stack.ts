@@ -1,5 +1,6 @@
 /** Makes errors point at the line of the test that has called us, and not into Conclave. */
 import { types } from 'node:util';
+import { withUserFrames } from '../../errors/user-frames.js';
 import { callBound, withoutAddedArguments } from './arguments.js';
 
 type Callable = (...given: never[]) => unknown;
@@ -9,11 +10,7 @@ export function blameCallerOf(entry: Callable): (error: unknown) => never {
   const site = new Error('');
   Error.captureStackTrace(site, entry);
   return (error) => {
-    if (types.isNativeError(error)) {
-      const frames = (site.stack ?? '').split('\n').slice(1);
-      error.stack = [`${error.name}: ${error.message}`, ...frames].join('\n');
-    }
-    throw error;
+    throw types.isNativeError(error) ? withUserFrames(error, site) : error;
   };
 }
 

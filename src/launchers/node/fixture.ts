@@ -1,5 +1,6 @@
 /** Manages a cluster's lifecycle across the tests of a file, whichever runner calls the hooks. */
 import { ClusterError } from '../../errors/errors.js';
+import { warnWithFrames } from '../../errors/user-frames.js';
 import { blameCallerOf } from './caller-stack.js';
 import { Isolation, type Hooks } from './isolation.js';
 import { KafkaCluster } from './kafka-cluster.js';
@@ -21,6 +22,8 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   readonly #isolation: Isolation;
   /** The start-up promise of each running test. There are several with subtests or concurrent tests. */
   readonly #running = new Map<object, Promise<void>>();
+  /** The running tests that may still see a failure of the cluster. */
+  readonly #unchecked = new Set<object>();
 
   /** `entry`: the function that the test file has called. */
   constructor(options: FixtureOptions, entry: () => unknown) {
@@ -72,7 +75,30 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
     };
     const begun = this.#running.get(test) ?? begin();
     this.#running.set(test, begun);
+    this.#unchecked.add(test);
     return begun;
+  }
+
+  /**
+   * Call this before `endTest`, and fail the test with the result, if there is one. Tests that overlap share their
+   * cluster, so the last of them gets it.
+   */
+  async takeFailure(test: object): Promise<Error | undefined> {
+    const isLast = this.#unchecked.delete(test) && this.#unchecked.size === 0;
+    return isLast ? this.#managed.takeFailure?.() : undefined;
+  }
+
+  /** Replaces `takeFailure` where no hook can fail a test. The test's own error comes first. */
+  async runChecked(test: object, body: () => unknown): Promise<void> {
+    try {
+      await body();
+    } catch (error) {
+      const failure = await this.takeFailure(test);
+      if (failure !== undefined) warnWithFrames(failure);
+      throw error;
+    }
+    const failure = await this.takeFailure(test);
+    if (failure !== undefined) throw failure;
   }
 
   /** The lines to show with a failed test. It never rejects, since that would hide the test's own error. */
@@ -100,6 +126,7 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   /** For a test whose hooks may be skipped. */
   async forgetTest(test: object): Promise<void> {
     this.#running.delete(test);
+    this.#unchecked.delete(test);
     this.#isolation.forgetTest(test);
     if (this.#running.size === 0) this.#managed.limitWaits?.(Infinity);
     await this.#managed.announceEnd?.(test);

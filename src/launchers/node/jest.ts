@@ -99,7 +99,10 @@ function encloseTests(fixture: Fixture, state: CircusState, waits: readonly Hook
     const ended = running;
     running = null;
     // After a failed `beforeAll`, Jest calls only the hooks after a test.
-    if (ended !== null) await fixture.endTest(ended);
+    if (ended === null) return;
+    const failure = await fixture.takeFailure(ended);
+    await fixture.endTest(ended);
+    if (failure !== undefined) throw failure;
   });
   root.hooks = [...waits, begin, ...root.hooks, end];
   return {

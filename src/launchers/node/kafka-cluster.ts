@@ -9,6 +9,7 @@ import { Client } from './client.js';
 import type { Hooks } from './isolation.js';
 import { launchHere } from './launch.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
+import { needsTracking, RegisteredBrokers } from './registered-brokers.js';
 import { TestCluster, type TestClusterOptions } from './test-cluster.js';
 
 const REPORT_TIMEOUT_MS = 20_000;
@@ -29,6 +30,7 @@ export class KafkaCluster implements ManagedCluster {
   readonly #owner: ClusterOwner;
   #acquiring: Promise<Acquired> | null = null;
   #acquired: Acquired | null = null;
+  #registered: RegisteredBrokers | null = null;
   /** Whether a test has made a call, or has accessed `inProcess`. */
   #wasUsed = false;
   #formerVariables: NodeJS.ProcessEnv = {};
@@ -55,15 +57,26 @@ export class KafkaCluster implements ManagedCluster {
     return this.#acquiring;
   }
 
-  empty(): Promise<void> {
-    return this.#mark(this.#isUntouched() ? 'keep' : (this.#options.betweenTests ?? 'clear'));
+  async empty(): Promise<void> {
+    const { betweenTests = 'clear', keepRegisteredBrokers } = this.#options;
+    if (this.#isUntouched()) return this.#mark('keep');
+    const emptied = this.#mark(betweenTests);
+    if (this.#registered !== null && keepRegisteredBrokers === false) {
+      // The first round brings the Raft nodes back. The set-up's topics may need their brokers, and so a second one.
+      await emptied.catch(() => undefined);
+      if (await this.#registered.restore()) return this.#mark(betweenTests);
+    }
+    await emptied;
+    if (keepRegisteredBrokers === undefined) await this.#registered?.warnOfLeftovers();
   }
 
   async watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
     if (this.#options.betweenTests === 'keep') return () => Promise.resolve();
+    const keepBrokers = await this.#registered?.watchChanges(hooks).catch(() => undefined);
     const begun = await this.#ownClient.call<{ id: number }>('POST /v1/set-ups', [], {}).catch(() => null);
     const end = async (): Promise<void> => {
       if (this.#isUntouched()) return;
+      await keepBrokers?.();
       if (begun !== null)
         await this.#ownClient.call('POST /v1/set-ups/{}/end', [begun.id], { isTeardown: hooks === 'teardown' });
       // An older command lacks the route.
@@ -114,13 +127,15 @@ export class KafkaCluster implements ManagedCluster {
   }
 
   async #launch(): Promise<Acquired> {
-    const { betweenTests = 'clear', ...options } = this.#options;
+    const { betweenTests = 'clear', keepRegisteredBrokers: _, ...options } = this.#options;
+    const tracksBrokers = needsTracking(this.#options);
     checkBetweenTests(betweenTests);
     if (betweenTests === 'reset' && (options.keptTopics?.length ?? 0) > 0)
       throw invalid("A reset also empties keptTopics. Set betweenTests to 'clear', or pass them to waitForIdle().");
     const acquired = await launchHere(options);
     this.#formerVariables = setVariables(acquired.launched.variables);
     this.#acquired = acquired;
+    if (tracksBrokers && acquired.cluster !== null) this.#registered = new RegisteredBrokers(acquired.cluster.store());
     // A failed `beforeAll` gets a report too.
     await this.#mark('keep');
     this.#owner.noteStart(await this.watchChanges('set-up'));

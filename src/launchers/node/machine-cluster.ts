@@ -2,11 +2,14 @@
  * The cluster of `testCluster({ stateMachine })`. A user's state machine has no operation that empties it, so each test
  * gets a new cluster, behind a handle that stays the same.
  */
+import type { CheckedCluster } from '../../cluster/start-cluster.js';
 import { invalid, messageOf } from '../../errors/errors.js';
+import { warnWithFrames } from '../../errors/user-frames.js';
 import type { Cluster, ClusterOptions, ClusterStatus } from '../../index.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { createMethods, handlersOf } from '../../typed/methods.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
+import { UnseenFailures } from './unseen-failures.js';
 
 export interface MachineTestClusterOptions extends Omit<
   ClusterOptions,
@@ -48,6 +51,10 @@ const KEEP_ALIVE_MS = 120_000;
 const NOT_STARTED =
   'The cluster has not started yet. Use it in a test or a hook, or write: const cluster = await testCluster(options)';
 
+interface Started extends CheckedCluster {
+  readonly unseen: UnseenFailures;
+}
+
 export class MachineCluster implements ManagedCluster {
   readonly #options: MachineTestClusterOptions;
   readonly #owner: ClusterOwner;
@@ -55,7 +62,7 @@ export class MachineCluster implements ManagedCluster {
   /** Never rejects. */
   #replacing: Promise<unknown> = Promise.resolve();
   /** During a replacement this is still the old cluster, so that late calls of a test do not reach the next one. */
-  #cluster: Cluster | null = null;
+  #started: Started | null = null;
   #wasUsed = false;
   readonly #keepAliveTimers = new Map<object, NodeJS.Timeout>();
 
@@ -70,7 +77,7 @@ export class MachineCluster implements ManagedCluster {
       if (name === 'inProcess') return this.createHandle();
       if (name === 'client') return (...given: unknown[]) => this.#createClient(given);
       if (ASYNC_METHODS.has(name)) return (...given: unknown[]) => this.#whenStarted(() => this.#call(name, given));
-      const value: unknown = Reflect.get(this.#current(), name);
+      const value: unknown = Reflect.get(this.#current().cluster, name);
       return typeof value === 'function' ? (...given: unknown[]) => this.#call(name, given) : value;
     };
     return new Proxy({}, { get });
@@ -103,9 +110,15 @@ export class MachineCluster implements ManagedCluster {
     this.#keepAliveTimers.delete(test);
   }
 
+  async takeFailure(): Promise<Error | undefined> {
+    const started = this.#started;
+    await started?.catchUp();
+    return started?.unseen.take()?.toError();
+  }
+
   async explain(): Promise<string[]> {
-    if (this.#cluster === null) return [];
-    return this.#cluster
+    if (this.#started === null) return [];
+    return this.#started.cluster
       .status()
       .then(reportOf, (error: unknown) => [`Conclave cannot report on this test: ${messageOf(error)}`]);
   }
@@ -115,31 +128,40 @@ export class MachineCluster implements ManagedCluster {
     this.#starting.catch(() => undefined);
     for (const timer of this.#keepAliveTimers.values()) clearTimeout(timer);
     await this.#replacing;
-    await this.#cluster?.stop();
+    await this.#stopCurrent();
   }
 
   /** Each call goes to the cluster of the running test, so a file can create its client once. */
   #createClient(given: unknown[]): object {
     const current = (): Record<string, (...args: unknown[]) => unknown> => this.#call('client', given) as never;
-    return createMethods(handlersOf(given[0]), (name, args) => this.#whenStarted(() => current()[name]?.(...args)));
+    const call = (name: string, args: unknown[]): unknown =>
+      this.#current().unseen.observe('client', current()[name]?.(...args));
+    return createMethods(handlersOf(given[0]), (name, args) => this.#whenStarted(() => call(name, args)));
   }
 
-  #current(): Cluster {
-    if (this.#cluster === null) throw invalid(NOT_STARTED);
-    return this.#cluster;
+  #current(): Started {
+    if (this.#started === null) throw invalid(NOT_STARTED);
+    return this.#started;
   }
 
   #call(name: PropertyKey, given: unknown[]): unknown {
-    const cluster = this.#current();
+    const { cluster, unseen } = this.#current();
     this.#wasUsed = true;
-    return Reflect.apply(Reflect.get(cluster, name) as () => unknown, cluster, given);
+    return unseen.observe(name, Reflect.apply(Reflect.get(cluster, name) as () => unknown, cluster, given));
   }
 
   /** Calls synchronously if it can, since the caller may reuse the bytes of an entry. */
   async #whenStarted(call: () => unknown): Promise<unknown> {
-    const pending = this.#cluster === null ? this.start() : this.#owner.catchUp();
+    const pending = this.#started === null ? this.start() : this.#owner.catchUp();
     if (pending !== null) await pending;
     return await call();
+  }
+
+  /** A crash in a set-up or a teardown has no test to fail. */
+  async #stopCurrent(): Promise<void> {
+    await this.#started?.cluster.stop();
+    const failure = this.#started?.unseen.take();
+    if (failure !== undefined && failure.node !== null) warnWithFrames(failure.toError());
   }
 
   #replace(): Promise<void> {
@@ -153,11 +175,12 @@ export class MachineCluster implements ManagedCluster {
     checkBetweenTests(betweenTests);
     if ((options as ClusterOptions).dataDir !== undefined)
       throw invalid('testCluster() takes no dataDir, since each test starts empty. Use startCluster() to keep data.');
-    const { startCluster } = await import('../../cluster/start-cluster.js');
+    const { startCheckedCluster } = await import('../../cluster/start-cluster.js');
     // The old machines end first, since they may hold files or ports.
-    await this.#cluster?.stop();
-    this.#cluster = await startCluster({ reuseThreads: true, ...options });
-    this.#cluster.unref();
+    await this.#stopCurrent();
+    const checked = await startCheckedCluster({ reuseThreads: true, ...options });
+    checked.cluster.unref();
+    this.#started = { ...checked, unseen: new UnseenFailures(checked.listFailures) };
     this.#wasUsed = false;
   }
 }

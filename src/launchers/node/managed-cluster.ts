@@ -9,6 +9,8 @@ export interface ManagedCluster extends Steps {
   limitWaits?(longestMs: number): void;
   announceTest?(test: object, name: string): Promise<void> | void;
   announceEnd?(test: object): Promise<void> | void;
+  /** Resolves with an error that must fail the test although the test has not seen it. It never rejects. */
+  takeFailure?(): Promise<Error | undefined>;
   /** The lines to show with a failed test. It never rejects, since that would hide the test's own error. */
   explain(name: string): Promise<string[]>;
   /** Later calls fail with `reason`. */

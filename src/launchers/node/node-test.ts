@@ -71,8 +71,13 @@ export function testCluster(options: object = {}): PromiseLike<object> {
   afterEach(async (context) => {
     const test = context as Test;
     test.after(async () => {
+      const failure = await fixture.takeFailure(test);
       await (own !== null && hasBegunLastTest(own) ? fixture.endLastTest(test) : fixture.endTest(test));
       if (own === null || (test.fullName === test.name && mayDeclareMore(own))) await fixture.expectSetUp();
+      if (failure === undefined) return;
+      if (test.passed) throw failure;
+      // Node shows only the first error of a test.
+      test.diagnostic(String(failure.stack));
     });
     if (test.passed) return;
     for (const line of await fixture.explain(nameOf(test))) test.diagnostic(line);

@@ -8,6 +8,8 @@ import { describe, printableError } from './uvu-errors.js';
 
 type Handler = (context: unknown) => unknown;
 
+type Enclose = (body: () => unknown) => Promise<void>;
+
 interface Test {
   readonly name: string;
   handler: Handler;
@@ -20,16 +22,16 @@ interface SuiteState extends Record<'before' | 'bEach' | 'aEach' | 'after', Hand
 }
 
 const check = new RunnerCheck(() => `uvu ${installedVersionOf('uvu')}`, 'uvu 0.5');
-/** A suite may have several clusters. */
-const guarded = new WeakSet<SuiteState>();
+/** What encloses the tests of each suite. A suite may have several clusters. */
+const guarded = new WeakMap<SuiteState, Enclose>();
 let hasFailed = false;
 
-/** `run`: the suite's own `run`, which queues its tests. */
-export function runGuarded(run: () => void): void {
+/** `run`: the suite's own `run`, which queues its tests. `enclose` runs the body of each test. */
+export function runGuarded(run: () => void, enclose: Enclose): void {
   const suite = captureState(run);
-  if (guarded.has(suite)) return;
-  guarded.add(suite);
-  guard(suite);
+  const inner = guarded.get(suite);
+  guarded.set(suite, inner === undefined ? enclose : (body) => enclose(() => inner(body)));
+  if (inner === undefined) guard(suite);
 }
 
 /** The state leaves uvu's closure only when `run` binds it to the runner, so `bind` is replaced during that call. */
@@ -74,7 +76,8 @@ function guard(suite: SuiteState): void {
   for (const test of [...suite.tests, ...suite.only]) {
     check.expectShape('test', test, { handler: 'any' });
     const original = { ...test };
-    test.handler = noting((context) => original.handler(context), `The test "${test.name}" has failed.`);
+    const enclosed: Handler = (context) => guarded.get(suite)?.(() => original.handler(context));
+    test.handler = noting(enclosed, `The test "${test.name}" has failed.`);
   }
   suite.before = notingAll(suite.before, 'before');
   suite.bEach = notingAll(suite.bEach, 'before.each');

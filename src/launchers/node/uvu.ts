@@ -104,7 +104,7 @@ function addHooks(suite: UvuSuite, fixture: Fixture, end: () => Promise<void>): 
       await fixture.endHooks(suite);
       await end();
     });
-    runGuarded(run);
+    runGuarded(run, (body) => fixture.runChecked(test, body));
   };
   suite.after(async (context) => {
     fixtures.delete(context);

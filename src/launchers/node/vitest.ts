@@ -62,7 +62,7 @@ export function testCluster(options: object = {}): PromiseLike<object> {
   }, HOOK_TIMEOUT_MS);
   vitest.beforeEach(async ({ task, onTestFinished }) => {
     if (isHeard()) checkEvents(task);
-    else onTestFinished(() => finish(fixture, task, true).then(() => fixture.expectSetUp()), HOOK_TIMEOUT_MS);
+    else onTestFinished(() => finish(fixture, task, () => true).then(() => fixture.expectSetUp()), HOOK_TIMEOUT_MS);
     await begin(fixture, task);
   }, HOOK_TIMEOUT_MS);
   vitest.afterAll(() => (isHeard() ? checkEndedTasks() : fixture.stop()), HOOK_TIMEOUT_MS);
@@ -193,7 +193,7 @@ async function beginTry(test: Test): Promise<void> {
     (result?.state === 'fail' && Boolean(retry));
   const finishAll = (): Promise<void> => {
     noteEvent(test, 'onFinished');
-    return forEach(fixturesAround(test), (each) => finish(each, test, isOver(test)));
+    return forEach(fixturesAround(test), (each) => finish(each, test, isOver));
   };
   // The first `onFinished` hook runs last.
   (test.onFinished ??= []).unshift(finishAll);
@@ -203,14 +203,20 @@ function begin(fixture: Fixture, test: Test): Promise<void> {
   return fixture.beginTest(test, nameOf(test), test.suite ?? test.file, test.timeout);
 }
 
-async function finish(fixture: Fixture, test: Test, isOver: boolean): Promise<void> {
+async function finish(fixture: Fixture, test: Test, isOver: (test: Test) => boolean): Promise<void> {
+  const failure = await fixture.takeFailure(test);
+  if (failure !== undefined && test.result !== undefined) {
+    const { name, message, stack = '' } = failure;
+    test.result.state = 'fail';
+    (test.result.errors ??= []).push({ name, message, stack });
+  }
   if (test.result?.state === 'fail') {
     for (const error of test.result.errors ?? []) if (error.stack) error.stack = error.stack.replace(OWN_FRAME, '');
     const report = (await fixture.explain(nameOf(test))).join('\n');
     // Vitest prints the name before the message.
     test.result.errors?.push({ name: 'Conclave', message: report.replace(/^Conclave: /, ''), stack: report });
   }
-  if (isOver) await fixture.endTest(test);
+  if (isOver(test)) await fixture.endTest(test);
 }
 
 function nameOf({ file, suite, name }: Test): string {

@@ -1,19 +1,19 @@
 /**
- * A correct state machine under seeded faults is never reported as diverged or blocked, and becomes healthy again.
- * @long Each run has two faults on real threads. The full form has 200 runs, ten on each cluster.
+ * A correct state machine under seeded faults never fails its test, is never reported as diverged or blocked, and
+ * becomes healthy again.
+ * @long Each run has two faults on real threads. The full form has 200 runs.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
 import type { Cluster } from '../../../src/index.js';
 import { createRandom, drawInteger } from '../../../src/random/random.js';
-import { withCluster } from '../../support/clusters.js';
+import { asOneTest } from '../../support/fixtures.js';
 import { isInFull } from '../../support/in-full.js';
+import { warningsOf } from '../../support/warnings.js';
 import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.js';
-import { divergenceWarnings } from './warnings.js';
 
 const RUNS = isInFull ? 200 : 10;
-const RUNS_PER_CLUSTER = 10;
 const OPTIONS = { stateMachine, snapshotEntries: 70, trailingEntries: 10, proposalTimeoutMs: 60_000 };
 
 /** Begins a fault at one node, and returns the call that ends it. */
@@ -73,14 +73,9 @@ async function run(cluster: Cluster, seed: number): Promise<void> {
 
 const test = suite('replicas: no false alarm');
 
-for (let first = 1; first <= RUNS; first += RUNS_PER_CLUSTER) {
-  const name = `seeds ${first} to ${first + RUNS_PER_CLUSTER - 1}`;
-  test(name, async () => {
-    const warnings = await divergenceWarnings(() =>
-      withCluster(name, { ...OPTIONS, seed: first }, async (cluster) => {
-        for (let seed = first; seed < first + RUNS_PER_CLUSTER; seed += 1) await run(cluster, seed);
-      }),
-    );
+for (let seed = 1; seed <= RUNS; seed += 1) {
+  test(`seed ${seed}`, async () => {
+    const warnings = await warningsOf(() => asOneTest({ ...OPTIONS, seed }, (cluster) => run(cluster, seed)));
     assert.equal(warnings, []);
   });
 }

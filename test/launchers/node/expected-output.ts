@@ -35,5 +35,10 @@ export async function checkScenarios(words: readonly string[], summary: RegExp):
 export async function checkRaftScenarios(words: readonly string[], summary: RegExp): Promise<void> {
   const command = ['NO_COLOR=1', process.execPath, ...words];
   const output = await runProgram(fileURLToPath(repositoryRoot), 'env', command).then(() => 'it passed', String);
-  for (const pattern of [summary, /on purpose/, /Node 2 +stopped/]) assert.match(output, pattern, output);
+  const unseen = [
+    /Node 3 has crashed.*a planted crash/,
+    /sum\.cjs:10\b/,
+    /ClusterError.*diverged|^ +The state machine's replicas have diverged/m,
+  ];
+  for (const pattern of [summary, /on purpose/, /Node 2 +stopped/, ...unseen]) assert.match(output, pattern, output);
 }

@@ -1,4 +1,4 @@
-/** Tests of Raft clusters for every runner. Each leaves faults and other members behind, and the last one fails. */
+/** Tests of Raft clusters for every runner. Some leave faults and other members behind, and three fail. */
 /* oxlint-disable typescript/no-require-imports -- Jest loads it as CommonJS */
 const assert = require('node:assert/strict');
 const { mkdtempSync, rmSync } = require('node:fs');
@@ -37,6 +37,15 @@ module.exports = function declare({ testCluster, test, beforeAll, beforeEach }) 
       }
     });
   }
+
+  test('an unseen crash fails', async () => void (await propose(Uint8Array.of(1, 3, 1))));
+
+  test('an unseen divergence fails', async () => void (await propose(Uint8Array.of(1, 3))));
+
+  test('a divergence that was seen passes', async () => {
+    await propose(Uint8Array.of(1, 3));
+    await assert.rejects(machine.waitForHealthy(), /diverged/);
+  });
 
   test('a machine has a data folder', async () => {
     const dataDir = mkdtempSync(join(tmpdir(), 'conclave-sum-'));

@@ -1,0 +1,66 @@
+/** The crashes and the divergence of a user's state machine. A majority hides both from its callers. */
+import { ClusterError } from '../../errors/errors.js';
+import { warnWithFrames, withUserFrames } from '../../errors/user-frames.js';
+import { warn } from '../../errors/warn.js';
+import type { StateMachineError } from '../../consensus/state-machine/state-machine.js';
+
+export interface MachineFailure {
+  /** The same for all nodes that one mistake has ended. */
+  readonly key: string;
+  /** The node that has crashed. Null for a divergence. */
+  readonly node: number | null;
+  /** The words with which a status or the error of a call reports it. */
+  readonly summary: string;
+  /** Its stack has the state machine's lines, and the call that proposed the entry. */
+  readonly toError: () => ClusterError;
+}
+
+const MAX_SITES = 1_000;
+
+export class MachineFailures {
+  /** The latest failure of each kind on each node. */
+  readonly #failures = new Map<string, MachineFailure>();
+  readonly #warnedKeys = new Set<string>();
+  /** The stacks of the latest proposals, by log index. */
+  readonly #sites = new Map<number, Error>();
+  #warnsOfCrashes = false;
+
+  list(): MachineFailure[] {
+    return [...this.#failures.values()];
+  }
+
+  noteProposal(index: number, site: Error): void {
+    const [oldest = index] = this.#sites.set(index, site).keys();
+    if (this.#sites.size > MAX_SITES) this.#sites.delete(oldest);
+  }
+
+  addCrash(node: number, summary: string, { message, method, index, cause }: StateMachineError): void {
+    const key = method === 'apply' ? `apply ${index}` : String(method);
+    const error = new ClusterError(
+      'Stopped',
+      `Node ${node} has crashed. ${message}`,
+      { node, method, index },
+      { cause },
+    );
+    const toError = (): ClusterError => withUserFrames(error, method === 'apply' ? this.#sites.get(index) : undefined);
+    this.#failures.set(`${key} ${node}`, { key, node, summary, toError });
+    if (this.#warnsOfCrashes) this.warnOfCrashes();
+  }
+
+  addDivergence(message: string, index: number): void {
+    const error = new ClusterError('InvalidArgument', message, { index });
+    const toError = (): ClusterError => withUserFrames(error, this.#sites.get(index));
+    this.#failures.set('divergence', { key: 'divergence', node: null, summary: 'replicas have diverged', toError });
+    warn(message);
+  }
+
+  /** Warns once of each crash, also of later ones. A failed start and a test fixture report them as errors instead. */
+  warnOfCrashes(): void {
+    this.#warnsOfCrashes = true;
+    for (const { key, node, toError } of this.#failures.values()) {
+      if (node === null || this.#warnedKeys.has(key)) continue;
+      this.#warnedKeys.add(key);
+      warnWithFrames(toError());
+    }
+  }
+}

@@ -1,0 +1,61 @@
+/**
+ * Gives errors a stack of the user's own lines: first those in a state machine, then the one that made the call. Test
+ * runners show the first frame, and some print no `cause`.
+ */
+import { sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { causesOf, ClusterError } from './errors.js';
+import { warn } from './warn.js';
+
+const OWN_FOLDERS = ['dist/src', 'dist/threads', 'dist/commonjs', 'dist/library', 'src', 'actors'];
+const ROOT_URL = new URL('../../../', import.meta.url).href;
+const SITE_FRAMES = 16;
+let ownPaths: readonly string[] | undefined;
+
+/** The current stack. Conclave's own frames could fill V8's default limit. */
+export function captureSite(): Error {
+  const limit = Error.stackTraceLimit;
+  Reflect.set(Error, 'stackTraceLimit', SITE_FRAMES);
+  const site = new Error();
+  Reflect.set(Error, 'stackTraceLimit', limit);
+  return site;
+}
+
+/** The frames of an error and of its causes, innermost first, without those of Conclave and Node. */
+function userFramesOf(error: unknown): string[] {
+  const frames = causesOf(error).toReversed().flatMap(framesOf);
+  return [...new Set(frames)].filter(isUserFrame);
+}
+
+function framesOf({ stack }: Error): string[] {
+  const [first = '', ...lines] = String(stack).split('\n');
+  // Node writes the location of a syntax error above its message.
+  const location = /^(file:|\/|\w:\\).*:\d+$/.test(first) ? [`    at ${first}:1`] : [];
+  return [...location, ...lines.filter((line) => /^\s+at .*:\d+/.test(line))];
+}
+
+function isUserFrame(frame: string): boolean {
+  const roots = (): string[] => [ROOT_URL, fileURLToPath(ROOT_URL).replaceAll(sep, '/')];
+  ownPaths ??= roots().flatMap((root) => OWN_FOLDERS.map((folder) => `${root}${folder}/`));
+  const line = frame.replaceAll(sep, '/');
+  return !/[ (]node:/.test(line) && !ownPaths.some((path) => line.includes(path));
+}
+
+/** Replaces the stack with the user's frames of the error's cause and of `site`, if there are any. */
+export function withUserFrames<Thrown extends Error>(error: Thrown, site?: Error): Thrown {
+  const frames = [...userFramesOf(error.cause), ...userFramesOf(site)];
+  if (frames.length > 0) error.stack = [`${error.name}: ${error.message}`, ...frames].join('\n');
+  return error;
+}
+
+/**
+ * For the `catch` of a call's promise. V8 adds the functions that await it to a new stack, so `site` is needed
+ * only for callers that do not. Other errors than `ClusterError` are bugs, and keep their stack.
+ */
+export function throwAtCaller(error: unknown, site = captureSite()): never {
+  throw error instanceof ClusterError ? withUserFrames(error, site) : error;
+}
+
+export function warnWithFrames(error: Error): void {
+  warn([error.message, ...userFramesOf(error)].join('\n'));
+}

@@ -1,0 +1,33 @@
+/** Makes the error of a write or read show the line of its call, although it arises in a message handler or timer. */
+import { captureSite, throwAtCaller } from '../errors/user-frames.js';
+
+/**
+ * Capturing a stack takes some microseconds, so this limit keeps its cost below one percent. Further calls get the line
+ * of their `await`, which is looked up only if they fail.
+ */
+const CAPTURES_PER_WINDOW = 100;
+const WINDOW_MS = 100;
+
+/** Receives the result of a call whose stack was captured. */
+export type OnSuccess = (result: unknown, site: Error) => void;
+
+export class CallSites {
+  #windowEndsAt = 0;
+  #captures = 0;
+
+  /** Call this while the caller is on the stack. */
+  attach<Result>(outcome: Promise<Result>, calledAtMs: number, onSuccess?: OnSuccess): Promise<Result> {
+    if (calledAtMs >= this.#windowEndsAt) {
+      this.#windowEndsAt = calledAtMs + WINDOW_MS;
+      this.#captures = 0;
+    }
+    if (this.#captures === CAPTURES_PER_WINDOW) return outcome.catch(throwAtCaller);
+    this.#captures += 1;
+    const site = captureSite();
+    const succeed = (result: Result): Result => {
+      onSuccess?.(result, site);
+      return result;
+    };
+    return outcome.then(succeed, (error: unknown) => throwAtCaller(error, site));
+  }
+}

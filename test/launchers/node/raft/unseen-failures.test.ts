@@ -1,0 +1,75 @@
+/**
+ * Which failures of a state machine fail a test of `testCluster()`.
+ * @long Each test starts a cluster.
+ */
+import { rejects } from 'node:assert/strict';
+import { pathToFileURL } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { eventually } from '../../../support/deadline.js';
+import { asOneTest } from '../../../support/fixtures.js';
+import { inRepository } from '../../programs.js';
+
+const test = suite('unseen failures');
+const OPTIONS = {
+  stateMachine: pathToFileURL(inRepository('test/launchers/node/raft/sum.cjs')),
+  proposalTimeoutMs: 60_000,
+};
+const CRASH = Uint8Array.of(1, 3, 1);
+const DIVERGE = Uint8Array.of(1, 3);
+
+test('a divergence shows the call that caused it, and an earlier status does not excuse it', () =>
+  rejects(
+    asOneTest(OPTIONS, async function diverge(cluster) {
+      await cluster.status();
+      await cluster.propose(DIVERGE);
+    }),
+    { stack: /replicas have diverged.*\n +at diverge / },
+  ));
+
+test('compareResults: false excuses a divergence, but no crash', async () => {
+  const options = { ...OPTIONS, compareResults: false };
+  await asOneTest(options, (cluster) => cluster.propose(DIVERGE));
+  await rejects(
+    asOneTest(options, (cluster) => cluster.propose(CRASH)),
+    /Node 3 has crashed/,
+  );
+});
+
+test('a crash that a status has shown passes', async () => {
+  await asOneTest(OPTIONS, async (cluster) => {
+    await cluster.propose(CRASH);
+    await eventually(async () => (await cluster.status()).problems.join().includes('planted'), 'the crash');
+  });
+  await asOneTest(OPTIONS, async (cluster) => {
+    await cluster.propose(CRASH);
+    await eventually(async () => (await cluster.node(3).status()).role === 'stopped', 'the crash');
+  });
+});
+
+test('an event counts only once the test has read it', async () => {
+  await asOneTest(OPTIONS, async (cluster) => {
+    const events = cluster.events();
+    await cluster.propose(CRASH);
+    for await (const { change, node } of events) {
+      if (change !== 'stopped') continue;
+      assert.is(node, 3);
+      break;
+    }
+  });
+  await rejects(
+    asOneTest(OPTIONS, (cluster) => (cluster.events(), cluster.propose(CRASH))),
+    /has crashed/,
+  );
+});
+
+test('a rejected call counts only if it reports the crash', async () => {
+  await asOneTest({ ...OPTIONS, nodes: 1 }, (cluster) => rejects(cluster.propose(Uint8Array.of(1, 1, 1)), /planted/));
+  const unrelated = asOneTest(OPTIONS, async (cluster) => {
+    await cluster.propose(CRASH);
+    await rejects(cluster.propose(CRASH, { node: 9 }), { code: 'NodeNotFound' });
+  });
+  await rejects(unrelated, /has crashed/);
+});
+
+test.run();
