@@ -24,6 +24,7 @@ const FURTHER = [
   'test/metadata/snapshot',
   'test/simulation/parts',
   'test/cluster/user-state-machine',
+  'test/typed/',
   'test/cluster/hosts/many-clusters',
   'test/cluster/metrics/logs',
   'test/kafka/protocol/',

@@ -81,6 +81,23 @@ installed(
   },
 );
 
+installed('a definition runs in threads and in the simulator, from either kind of module', async () => {
+  const definition = "defineStateMachine({ name: 'a', state: () => ({ sum: 1n }), commands: { add: (s) => ++s.sum } })";
+  await program('a.mjs', `import { defineStateMachine } from 'conclave/state-machine'; export default ${definition};`);
+  await program('a.cjs', `module.exports = require('conclave/state-machine').${definition};`);
+  const text = `
+    import { startCluster } from 'conclave';
+    import { simulate } from 'conclave/testing';
+    for (const file of ['./a.mjs', './a.cjs']) {
+      const { default: stateMachine } = await import(file);
+      const cluster = await startCluster({ nodes: 1, stateMachine: new URL(file, import.meta.url), dataDir: 'sums' });
+      const { failure } = simulate({ stateMachine, operations: (_, { add }) => add(), seeds: 1 });
+      console.log(await cluster.client(stateMachine).add(), failure);
+      await cluster.stop();
+    }`;
+  assert.equal(await program('defined.mjs', text), { stdout: '2n undefined\n3n undefined\n', stderr: '' });
+});
+
 installed('the command prints its version, and passes its own failover check', async () => {
   const { version } = JSON.parse(must(readProjectFile('package.json'), 'it is there')) as { version: string };
   assert.equal(await command('--version'), { stdout: `${version}\n`, stderr: '' });

@@ -166,6 +166,7 @@ installed('its types are found as its modules are, from either kind of module an
 const consumer = `
 import { ClusterError, startCluster, type Cluster, type TopicInfo } from 'conclave';
 import { testCluster } from 'conclave/jest';
+import { defineStateMachine, type StateMachineClient } from 'conclave/state-machine';
 import { KafkaContainer, type StartedKafkaContainer } from 'conclave/testcontainers';
 import { simulate, type SimulateReport } from 'conclave/testing';
 
@@ -180,6 +181,22 @@ export const report: SimulateReport = simulate({
   stateMachine: () => ({ apply: (entry: Uint8Array) => entry.length, snapshot: () => new Uint8Array(), restore() {} }),
   operations: (random) => new Uint8Array([random.integer(0, 3)]),
 });
+export const tally = defineStateMachine({
+  name: 'tally',
+  state: () => ({ counts: new Map<string, number>() }),
+  commands: {
+    add({ counts }, word: string, step = 1) {
+      return counts.set(word, this.index + step).size;
+    },
+  },
+});
+const client: StateMachineClient<typeof tally> = testCluster({ stateMachine: new URL('file:///a') }).client(tally);
+export const sizes: Promise<number>[] = [client.add('tea'), client.add('tea', 2)];
+// @ts-expect-error -- a string
+void client.add(1);
+// @ts-expect-error -- no such command
+void client.remove;
+simulate({ stateMachine: tally, operations: (_, { add }) => add('tea'), invariants: { few: ({ counts }) => counts.size < 2 } });
 export const container: Promise<StartedKafkaContainer> = new KafkaContainer('kafka').withKraft().start();
 export const servers: string[] = testCluster({ topics: ['orders'], betweenTests: 'keep' }).bootstrapServers;
 const untyped = testCluster(JSON.parse('{}'));
