@@ -22,7 +22,7 @@ export function captureSite(): Error {
 }
 
 /** The frames of an error and of its causes, innermost first, without those of Conclave and Node. */
-function userFramesOf(error: unknown): string[] {
+export function userFramesOf(error: unknown): string[] {
   const frames = causesOf(error).toReversed().flatMap(framesOf);
   return [...new Set(frames)].filter(isUserFrame);
 }

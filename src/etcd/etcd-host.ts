@@ -18,6 +18,7 @@ import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-s
 import { endError } from '../runtime/end-error.js';
 import { hostTrace, openHostLogger, type HostLogger } from '../runtime/logger.js';
 import type { ActorEnd } from '../runtime/task.js';
+import { asSentence } from '../text/words.js';
 import { NEWEST_RULES } from '../versions/rules.js';
 import { sealRules } from '../consensus/state-machine/envelope.js';
 import type { ResolvedConnectOptions } from './connect-options.js';
@@ -116,7 +117,8 @@ export class EtcdHost {
     this.router.attachNode(ONLY_NODE, this.#log.instanceId, hostLog.port1, hostStore.port1);
     this.ended = linkLifetimes([this.#log, this.#store]).then((end) => {
       this.#end = end;
-      this.router.stop(stateMachine === null ? undefined : () => endError('the store', end));
+      if (stateMachine === null) this.router.stop();
+      else this.#failCalls(end);
       this.#changes.announce();
     });
   }
@@ -175,6 +177,15 @@ export class EtcdHost {
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  /** A write that was sent keeps the code `OutcomeUnknown`, since other processes may apply it. */
+  #failCalls(end: ActorEnd): void {
+    const reason = (): ClusterError => endError('the store', end);
+    this.router.stop(reason, ({ code, message, details }) => {
+      const { message: why, cause } = reason();
+      return new ClusterError(code, `${asSentence(why)} ${message}`, details, { cause });
+    });
   }
 
   async #close(): Promise<void> {

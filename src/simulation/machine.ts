@@ -3,6 +3,7 @@
  * digest of the applied entries. Calls of the inner machine are observed, to detect any operation that runs twice.
  */
 import { must } from '../errors/assert.js';
+import { userFramesOf } from '../errors/user-frames.js';
 import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../consensus/raft/entries.js';
 import type { Configuration } from '../consensus/raft/messages.js';
 import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-json.js';
@@ -69,7 +70,9 @@ export function createMachine({ workload, plan, outcomes }: MachineOptions, snap
 export function restoreSnapshot(machine: Machine, { description, bytes }: SnapshotFile): void {
   if (description.index <= machine.appliedIndex) return;
   let reason = '';
-  const restored = machine.replicated.restore(bytes, description, ({ message }) => (reason = `. ${message}`));
+  const restored = machine.replicated.restore(bytes, description, (error) => {
+    reason = [`. ${error.message}`, ...userFramesOf(error.cause)].join('\n');
+  });
   demand(
     restored,
     'snapshot and tail equal full replay',

@@ -34,7 +34,7 @@ import {
 export type Trace = (details: object, message: string) => void;
 
 /** Adds the reason to the error of a write whose outcome is unknown. */
-type Explain = (error: ClusterError) => ClusterError;
+export type Explain = (error: ClusterError) => ClusterError;
 
 export interface ProposalsHost {
   readonly trace?: Trace | undefined;

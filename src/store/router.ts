@@ -17,7 +17,7 @@ import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
 import { leaderLostForGood, machineFailed, neverSent, stopped, withStall } from './outcomes.js';
 import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
 import type { CallArguments } from './options.js';
-import { Proposals, type Trace } from './proposals.js';
+import { Proposals, type Explain, type Trace } from './proposals.js';
 import { Reads } from './reads.js';
 import type { Read, ReadLane, ReadLink } from './reads.js';
 import { Subscriptions } from './subscriptions.js';
@@ -206,13 +206,13 @@ export class Router {
   }
 
   /** Settles every call and closes every port. `reason`: the error of later calls. */
-  stop(reason = stopped): void {
+  stop(reason = stopped, explain?: Explain): void {
     if (this.#ended === 'stopped') return;
     this.#ended = 'stopped';
     this.#stopReason = reason;
     this.watches.stop();
     this.views.closeAll();
-    this.#proposals.endAll(reason);
+    this.#proposals.endAll(reason, explain);
     this.#reads.endAll(reason, true);
     this.#reads.close();
     this.#deadlines.close();

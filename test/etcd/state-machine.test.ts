@@ -106,6 +106,14 @@ onCluster('a command that a definition lacks ends its replica, and stops its nex
   await rejects(newer.client(bank).withdraw('ann', 1), { stack: /too little\n.*bank-machine/ });
 });
 
+onCluster('a throw in apply explains the call that caused it', async (etcd) => {
+  await using counter = await connect(etcd, '/throw', 'counter-machine.js');
+  await rejects(counter.propose(Uint8Array.of(255)), {
+    code: 'OutcomeUnknown',
+    stack: /255 is too much.*\n.*counter-machine/,
+  });
+});
+
 onCluster('a prefix in the first format opens whole', async (etcd) => {
   const puts = storedKeys.map(({ key, value }) => put(key, value));
   const access = resolveAccess({ endpoints: etcd.endpoints, prefix: '/stored' });

@@ -56,6 +56,15 @@ test('a restore that changes the order of keys is named as the cause, and the re
   assert.not(failureOf((keys) => keys.sort((a, b) => a - b)));
 });
 
+test("the failure for a throw shows the user's line first", () => {
+  const fail = (): never => {
+    throw new Error('planted');
+  };
+  const inMethods = ['apply', 'snapshot', 'restore'].map((method) => failureWith({}, () => ({ [method]: fail })));
+  for (const failure of [...inMethods, failureWith({ invariants: { fail } })])
+    assert.match(failure?.message ?? '', /planted.*\n.*user-checks\.test/);
+});
+
 test('a query may read the clock, draw random numbers and overwrite its request', () => {
   const query = (request: Uint8Array) => [Date.now(), Math.random(), request[0], request.fill(0)];
   assert.is(

@@ -107,7 +107,8 @@ test('commands, queries and throws without a removal cost the same in a large st
       assert.equal(results, [undefined, 'threw: refused', { count: 0 }]);
     };
     calls();
-    return calls;
+    // Allocations are sampled, which needs many calls.
+    return () => Array.from({ length: 200 }).forEach(calls);
   }
   await assertGrowth(callsOn(100), callsOn(10_000), 2);
 });

@@ -62,10 +62,22 @@ test('a command that always throws gets a warning, and an operation that is no c
   const options = { ...short, stateMachine: bank };
   // @ts-expect-error -- an account is a string
   const warnings = await warningsOf(() => simulate({ ...options, operations: (_, calls) => calls.withdraw(7, 1) }));
-  assert.equal(warnings, ['Every simulated call of withdraw() has thrown. The first error: 7 has too little']);
+  assert.match(
+    warnings.join(),
+    /^Every simulated call of withdraw\(\) has thrown.*7 has too little\n.*bank-machine.*$/,
+  );
   // @ts-expect-error -- an array is no call
   const { failure } = simulate({ ...options, operations: () => ['note', 1] });
   assert.match(failure?.message ?? '', 'operations must return a call');
+});
+
+test('a TypeError in only some calls gets a warning with its line', async () => {
+  const commands = { pad: (_: object, text: unknown) => (text as string).padEnd(2) };
+  const stateMachine = defineStateMachine({ name: 'pad', state: () => ({}), commands });
+  const warnings = await warningsOf(() =>
+    simulate({ ...short, stateMachine, operations: (random, calls) => calls.pad(random.pick(['a', null])) }),
+  );
+  assert.match(warnings.join(), /^A simulated call of pad\(\) has thrown TypeError: .*\n.*simulate\.test/);
 });
 
 test.run();

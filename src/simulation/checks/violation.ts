@@ -2,6 +2,7 @@
  * The names of all properties that must hold, and the error of a check that fails, with the facts that prove it. The
  * number of checks is counted, since a check that never runs finds nothing.
  */
+import { withUserFrames } from '../../errors/user-frames.js';
 
 export const INVARIANTS = [
   // Consensus.
@@ -114,7 +115,7 @@ export function describeFailure(error: unknown): SimulationFailure {
   if (error instanceof Violation) return { check: error.check, message: error.message };
   // The exactly-once layer wraps whatever is thrown while an entry is applied.
   if (error instanceof Error && error.cause instanceof Violation) return describeFailure(error.cause);
-  if (error instanceof Error) return { check: 'assertion', message: error.stack ?? error.message };
+  if (error instanceof Error) return { check: 'assertion', message: withUserFrames(error).stack ?? error.message };
   return { check: 'assertion', message: String(error) };
 }
 

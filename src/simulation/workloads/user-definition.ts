@@ -1,6 +1,7 @@
 /** Turns the options for a defined state machine into those of the byte interface. */
 import { isUint8Array } from 'node:util/types';
 import { invalid } from '../../errors/errors.js';
+import { userFramesOf } from '../../errors/user-frames.js';
 import type { ArgumentsOf, Replica, StateMachineDefinition } from '../../typed/definition.js';
 import { BuiltInQuery, decodeRecord, encodeCall, type Outcome } from '../../typed/format.js';
 import { createMethods } from '../../typed/methods.js';
@@ -26,12 +27,16 @@ export interface DefinitionWorkloadOptions<State, Commands, Queries> {
 
 /** The callers' clock advances by up to this much for each command. */
 const MAX_STEP_MS = 1_000;
+/** These errors are rarely thrown on purpose. */
+const BUG_NAMES = new Set(['TypeError', 'ReferenceError']);
 
 export class DefinitionWorkload implements Workload {
   readonly operation: Workload['operation'];
   readonly #workload: UserWorkload<Replica<object>>;
   /** By command or query: its first error, or null once it has succeeded. */
-  readonly #errors = new Map<unknown, string | null>();
+  readonly #errors = new Map<string, string | null>();
+  /** By command or query: its first error of those in `BUG_NAMES`. */
+  readonly #bugs = new Map<string, string>();
   #plan: Plan | null = null;
   #now = FIRST_UNIX_MS;
 
@@ -49,12 +54,13 @@ export class DefinitionWorkload implements Workload {
 
   /** A throw is a regular result here, so a command that cannot work would otherwise pass unnoticed. */
   warnings(hasFailed: boolean): string[] {
-    const thrown = [...this.#errors].flatMap(([name, error]) =>
-      error === null || hasFailed
+    const neverWorked = [...this.#errors].flatMap(([name, error]) =>
+      error === null || hasFailed || this.#bugs.has(name)
         ? []
-        : `Every simulated call of ${String(name)}() has thrown. The first error: ${error}`,
+        : `Every simulated call of ${name}() has thrown. The first error: ${error}`,
     );
-    return [...this.#workload.warnings(hasFailed), ...thrown];
+    const bugs = [...this.#bugs].map(([name, error]) => `A simulated call of ${name}() has thrown ${error}`);
+    return [...this.#workload.warnings(hasFailed), ...neverWorked, ...bugs];
   }
 
   #withBytes(options: DefinitionWorkloadOptions<object, object, object>): UserOptions<Replica<object>> {
@@ -77,17 +83,27 @@ export class DefinitionWorkload implements Workload {
     };
   }
 
+  #note(call: Uint8Array, outcome: Outcome, fetchFrames?: () => string): Outcome {
+    const [name] = decodeRecord(call).values;
+    if (typeof name !== 'string') return outcome;
+    if (typeof outcome === 'string') {
+      this.#errors.set(name, null);
+      return outcome;
+    }
+    const errors = BUG_NAMES.has(outcome.name) ? this.#bugs : this.#errors;
+    if (errors.has(name)) return outcome;
+    const error = Object.assign(new Error(), { stack: `\n${outcome.frames ?? fetchFrames?.() ?? ''}` });
+    errors.set(name, [`${outcome.name}: ${outcome.message}`, ...userFramesOf(error)].join('\n'));
+    return outcome;
+  }
+
   #watch(replica: Replica<object>): Replica<object> {
-    const note = (call: Uint8Array, result: unknown): unknown => {
-      const [name] = decodeRecord(call).values;
-      const outcome = result as Outcome;
-      if (typeof outcome === 'string' || typeof name !== 'string') this.#errors.set(name, null);
-      else if (!this.#errors.has(name)) this.#errors.set(name, outcome.message);
-      return result;
-    };
     return {
-      apply: (entry, context) => note(entry, replica.apply(entry, context)),
-      query: (request) => withoutFrames(note(request, replica.query(request)) as Outcome),
+      apply: (entry, context) => {
+        const frames = (): string => replica.query(encodeCall(BuiltInQuery.framesAt, [context.index])) as string;
+        return this.#note(entry, replica.apply(entry, context) as Outcome, frames);
+      },
+      query: (request) => withoutFrames(this.#note(request, replica.query(request) as Outcome)),
       snapshot: () => replica.snapshot(),
       restore: (bytes) => replica.restore(bytes),
       state: () => replica.state(),

@@ -6,7 +6,7 @@ import { inspect } from 'node:util';
 import { isMap, isPromise } from 'node:util/types';
 import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
 import { toBytes } from '../../consensus/state-machine/user-machine.js';
-import { must } from '../../errors/assert.js';
+import { assert } from '../../errors/assert.js';
 import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
 import { Violation } from '../checks/violation.js';
 
@@ -66,7 +66,10 @@ function drawsOf(random: Random): Draw {
     fraction: () => drawFraction(random),
     integer: (from, to) => drawInteger(random, from, to),
     chance: (rate) => drawChance(random, rate),
-    pick: (values) => must(values[drawInteger(random, 0, values.length)], 'a value to pick'),
+    pick<Value>(values: readonly Value[]) {
+      assert(values.length > 0, 'a value to pick');
+      return values[drawInteger(random, 0, values.length)] as Value;
+    },
   };
 }
 

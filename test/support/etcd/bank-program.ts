@@ -2,6 +2,7 @@
  * A process with a replica of the bank. Its clients add unique notes until it is killed, and it reports each
  * acknowledged one with its position. Arguments: its name, and the options as JSON.
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import { connectStateMachine, type ClusterError, type ConnectOptions } from '../../../src/index.js';
 import bank from '../bank-machine.js';
 
@@ -28,6 +29,8 @@ async function write(): Promise<never> {
   for (;;) {
     const note = `${name}/${(count += 1)}`;
     process.send?.([note, await add(note)]);
+    // Leaves CPU time for the processes that are starting.
+    await delay(20);
   }
 }
 
