@@ -200,7 +200,7 @@ simulate({ stateMachine: tally, operations: (_, { add }) => add('tea'), invarian
 export const container: Promise<StartedKafkaContainer> = new KafkaContainer('kafka').withKraft().start();
 export const servers: string[] = testCluster({ topics: ['orders'], betweenTests: 'keep' }).bootstrapServers;
 const untyped = testCluster(JSON.parse('{}'));
-export const ofEitherKind = [untyped.url, untyped.propose, (await untyped).variables];
+export const ofEitherKind = [untyped.url, untyped.propose, untyped.then(({ variables }) => variables)];
 export const isRefusal = (error: unknown): boolean => error instanceof ClusterError && error.code === 'TopicExists';
 `;
 const kinds = [

@@ -10,15 +10,17 @@ import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
 import { NOTICEABLE_MS, PROMPT_MS } from '../../time/wait-durations.js';
 
-/** This many commits at a fixed interval can show a timer. */
-const TIMER_COMMITS = 5;
+/** From this score on, a group counts as committing on a timer. */
+const TIMER_SCORE = 4;
 
 interface CommitMode {
   commitsAsItWorks: boolean;
   /** Whether the last commit was late. A timer is prompt now and then by chance, but rarely twice in a row. */
   wasLate: boolean;
-  /** The latest commits that a timer may have sent, and how long after its messages each came. */
-  recent: readonly { readonly at: number; readonly delayMs: number }[];
+  /** Rises with each commit that is on time for a timer, and falls with each other, so one outlier costs little. */
+  timerScore: number;
+  /** The last commit of new messages, and how long after the previous one and after those messages it came. */
+  last: { readonly at: number; readonly gapMs: number; readonly delayMs: number };
   /** The time of the last commit that was evaluated. */
   checkedAt: number;
   /**
@@ -28,7 +30,14 @@ interface CommitMode {
   hasCaughtUp: boolean;
 }
 
-const UNKNOWN: CommitMode = { commitsAsItWorks: false, wasLate: false, recent: [], checkedAt: 0, hasCaughtUp: false };
+const UNKNOWN: CommitMode = {
+  commitsAsItWorks: false,
+  wasLate: false,
+  timerScore: 0,
+  last: { at: 0, gapMs: 0, delayMs: 0 },
+  checkedAt: 0,
+  hasCaughtUp: false,
+};
 
 interface SeenCommit extends Commit {
   /** The previous commit, if it was recorded. */
@@ -49,7 +58,7 @@ export class CommitModes {
 
   /** Whether the group's next commit can show a timer. */
   mayHaveTimer(groupId: string): boolean {
-    return isPeriodic(this.#commitModeOf(groupId), TIMER_COMMITS - 1);
+    return this.#commitModeOf(groupId).timerScore === TIMER_SCORE - 1;
   }
 
   /** Evaluates new commits. `counts`: whether a write to this topic can be a sign of work. */
@@ -127,23 +136,16 @@ function isStep(commit: SeenCommit, hadOutage: boolean): boolean {
 
 /** Steady work is periodic too, but its commits follow their messages by a constant delay, or work off a backlog. */
 function checkForTimer(commitMode: CommitMode, commits: readonly SeenCommit[], at: number): void {
-  const deliveredAt = commits.flatMap(coveredBy).reduce((first, span) => Math.min(first, span.firstAt), at);
-  const continues = commitMode.wasLate && deliveredAt >= (commitMode.recent.at(-1)?.at ?? 0);
-  commitMode.recent = [...(continues ? commitMode.recent : []), { at, delayMs: at - deliveredAt }].slice(
-    -TIMER_COMMITS,
-  );
-  const delays = commitMode.recent.slice(1).map(({ delayMs }) => delayMs);
-  const isIndependent = Math.max(...delays) - Math.min(...delays) > NOTICEABLE_MS / 4;
-  if (isIndependent && isPeriodic(commitMode, TIMER_COMMITS)) commitMode.commitsAsItWorks = false;
-}
-
-/** Whether the last commits lie whole intervals apart. A timer skips the commit if nothing is new. */
-function isPeriodic({ recent }: CommitMode, count: number): boolean {
-  const times = recent.slice(-count).map(({ at }) => at);
-  const gaps = times.slice(1).map((at, index) => at - (times[index] ?? 0));
-  const intervalMs = Math.min(...gaps);
-  const isOnTime = (gap: number): boolean => Math.abs(gap - Math.round(gap / intervalMs) * intervalMs) <= PROMPT_MS / 2;
-  return times.length === count && intervalMs > NOTICEABLE_MS - PROMPT_MS && gaps.every(isOnTime);
+  const { last, timerScore } = commitMode;
+  const gapMs = at - last.at;
+  const delayMs = at - commits.flatMap(coveredBy).reduce((first, span) => Math.min(first, span.firstAt), at);
+  // A timer skips the commit if nothing is new, and every client's default interval is a number of seconds.
+  const errorMs = Math.min(Math.abs(gapMs - last.gapMs), Math.abs(gapMs - Math.round(gapMs / 1_000) * 1_000));
+  const isOnTime = last.at > 0 && errorMs <= PROMPT_MS / 2 && gapMs > Math.max(delayMs, NOTICEABLE_MS - PROMPT_MS);
+  const mayBeWork = timerScore === TIMER_SCORE - 1 && Math.abs(delayMs - last.delayMs) <= NOTICEABLE_MS / 4;
+  commitMode.timerScore = Math.min(Math.max(0, timerScore + (isOnTime && !mayBeWork ? 1 : -1)), 2 * TIMER_SCORE);
+  commitMode.last = { at, gapMs, delayMs };
+  if (commitMode.timerScore >= TIMER_SCORE) commitMode.commitsAsItWorks = false;
 }
 
 /**

@@ -8,7 +8,7 @@ const OWN_WORK = /has not fetched partition|is waiting for the response to a wri
 const COMMIT = /has not committed that/;
 /**
  * A timer can pass for work by chance, with or without a fault. Five commits withdraw that guess, a fault in between
- * restarts the count, and one interval of Kafka Streams spans several tests.
+ * delays that, and one interval of Kafka Streams spans several tests.
  */
 const MAX_TESTS_WAITING_FOR_TIMER = 15;
 

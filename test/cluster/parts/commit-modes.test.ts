@@ -136,6 +136,22 @@ test('a timer stops counting after four more commits, even if it skips some', ()
   }
 });
 
+test('a timer stops counting despite uneven tests, a delayed commit, or an unusual interval', () => {
+  const nextSecond = (at: number): number => Math.ceil(at / 1_000) * 1_000;
+  assert.is(
+    countWaits(nextSecond, (test) => 1_120 + (test % 2) * 1_000),
+    4,
+  );
+  assert.is(
+    countWaits((at) => nextSecond(at) + (nextSecond(at) === 33_000 ? 200 : 0)),
+    8,
+  );
+  assert.is(
+    countWaits((at) => Math.ceil(at / 2_500) * 2_500),
+    5,
+  );
+});
+
 test('steady work is never taken for a timer, and random work in fewer than one of 40 suites', () => {
   for (const workMs of [300, 880, 2_000, 4_880])
     assert.is(
