@@ -8,16 +8,14 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { resolveAccess } from '../../src/etcd/connect-options.js';
-import { put, unconditional } from '../../src/etcd/log/kv.js';
-import { withEtcdKeys } from '../../src/etcd/migration/etcd-keys.js';
 import { connectStateMachine, connectStore, upgradeRules, type ConnectOptions } from '../../src/index.js';
 import bank from '../support/bank-machine.js';
 import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { putInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 import { runsOf } from '../support/in-full.js';
-import { checkStoredBank, storedKeys } from '../typed/stored-bank.js';
+import { checkStoredBank, storedKeys } from '../support/stored-bank.js';
 
 const test = suite("a user's state machine on etcd");
 const onCluster = onEtcd(test, "a user's state machine on etcd");
@@ -115,9 +113,8 @@ onCluster('a throw in apply explains the call that caused it', async (etcd) => {
 });
 
 onCluster('a prefix in the first format opens whole', async (etcd) => {
-  const puts = storedKeys.map(({ key, value }) => put(key, value));
-  const access = resolveAccess({ endpoints: etcd.endpoints, prefix: '/stored' });
-  await withEtcdKeys(access, (keys) => keys.txn(unconditional(...puts)));
+  const { endpoint } = await etcd.leader();
+  for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/stored/${key}`, value);
   await using replica = await connect(etcd, '/stored');
   await checkStoredBank(replica);
 });

@@ -8,7 +8,7 @@ import { encodeCall } from '../../src/typed/format.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import bank from '../support/bank-machine.js';
 import { assertGrowth } from '../support/work.js';
-import { everyValue } from './every-value.js';
+import { everyValue } from '../support/every-value.js';
 import { command, query, restoredFrom } from './replicas.js';
 
 const test = suite('the replica of a definition');
@@ -60,6 +60,26 @@ test('a state cannot grow deeper than a snapshot allows', () => {
   for (let depth = 1; depth < 200; depth += 1) assert.is(command(replica, 'run'), undefined);
   assert.match(String(command(replica, 'run')), /^threw: state.list\[0\].*… is nested more than 200 levels/);
   deepStrictEqual(restoredFrom(replica.snapshot(), definition).state(), replica.state());
+});
+
+test('an object and its parent are independent once both have moved, in either order', () => {
+  for (const isChildFirst of [true, false]) {
+    const replica = defineStateMachine({
+      name: 'moves',
+      state: () => ({ from: { list: [1] }, to: { list: [0] }, list: [0] }),
+      commands: {
+        move(state) {
+          const { from } = state;
+          const moved = isChildFirst ? { list: from.list, to: from } : { to: from, list: from.list };
+          Object.assign(state, { from: { list: [] } }, moved);
+        },
+        add: ({ list }) => list.push(2),
+      },
+    })();
+    command(replica, 'move');
+    command(replica, 'add');
+    assert.equal(replica.state(), { from: { list: [] }, to: { list: [1] }, list: [1, 2] });
+  }
 });
 
 test('neither a query nor a draft that was kept can change the state', () => {

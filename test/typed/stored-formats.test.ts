@@ -5,7 +5,7 @@ import { decodeBatch, decodeHead, encodeHead, keys } from '../../src/etcd/log/la
 import { withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { restoreFiles } from '../upgrade/fixture.js';
-import { checkStoredBank, storedFiles, storedKeys } from './stored-bank.js';
+import { checkStoredBank, storedFiles, storedKeys } from '../support/stored-bank.js';
 
 const test = suite('the stored formats of a definition');
 const stateMachine = new URL('../support/bank-machine.js', import.meta.url);

@@ -17,11 +17,11 @@ async function askEtcd<Answer>(
   return JSON.parse(text) as Answer;
 }
 
-function base64(text: string): string {
-  return Buffer.from(text).toString('base64');
+function base64(content: string | Uint8Array): string {
+  return Buffer.from(content).toString('base64');
 }
 
-export async function putInEtcd(endpoint: string, key: string, value: string): Promise<void> {
+export async function putInEtcd(endpoint: string, key: string, value: string | Uint8Array): Promise<void> {
   await askEtcd(endpoint, 'kv/put', { key: base64(key), value: base64(value) });
 }
 

@@ -6,8 +6,8 @@ import { deepStrictEqual, rejects } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { ConnectedStateMachine } from '../../src/index.js';
-import bank from '../support/bank-machine.js';
-import { repositoryRoot } from '../support/repository.js';
+import bank from './bank-machine.js';
+import { repositoryRoot } from './repository.js';
 import type { FolderFixture } from '../upgrade/fixture.js';
 import { everyValue } from './every-value.js';
 
