@@ -66,6 +66,7 @@ class RaftNodeActor implements RaftNodeControl {
     this.#meters.recovered(stored.snapshot.index);
     this.#node = new RaftNode({
       self: config.hello.member,
+      instanceId: config.hello.instanceId,
       stored,
       limits: config.limits,
       durations: config,

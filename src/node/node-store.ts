@@ -43,7 +43,7 @@ export interface Hosted {
 
 export interface NodeStoreOptions extends Hosted {
   /** Wraps `machine`, and has restored the newest snapshot of `snapshotStore`. */
-  readonly state: ReplicatedState;
+  readonly state: Pick<ReplicatedState, 'appliedIndex' | 'appliedTerm' | 'applyRuns' | 'capture' | 'restore'>;
   readonly snapshotStore: SnapshotStore;
   /** A snapshot is due after this many applied entries. */
   readonly snapshotEntries: number;
@@ -69,7 +69,7 @@ export class NodeStore {
   /** The sessions of brokers. All others belong to the host. */
   readonly #sessions = new Map<string, Client>();
   readonly #machine: HostedStateMachine;
-  readonly #state: ReplicatedState;
+  readonly #state: NodeStoreOptions['state'];
   readonly #snapshotStore: SnapshotStore;
   readonly #meters: MetadataStoreMeters | undefined;
   readonly #tracer: WriteTracer | null;

@@ -23,7 +23,16 @@ import { stepAndLogElection } from './election-log.js';
 import type { NodePolicies } from './policies.js';
 import { WriteTracer } from './write-tracer.js';
 
+/**
+ * Each instance of a node has its own range of read ids. The leader may respond to a ReadIndex request after the
+ * follower has restarted, and that index would be too old for a new read with the same id.
+ */
+const READ_IDS_PER_INSTANCE = 2 ** 32;
+const READ_ID_RANGES = 2 ** 20;
+
 export interface RaftNodeOptions extends RaftOptions {
+  /** Grows with each start of the node. */
+  readonly instanceId: number;
   readonly durations: TimerDurations;
   readonly policies: NodePolicies;
   /** Draws the jitter of timers. */
@@ -55,19 +64,22 @@ export class RaftNode {
   #leadership: NodeToHost | null = null;
   /** The reads that the core is confirming, by the id that it knows. It sees a whole batch as one read. */
   readonly #reads = new Map<number, { readonly batch: ReadBatch; readonly client: ClientId }>();
-  #lastReadId = 0;
+  #lastReadId: number;
   /** The last term in which this incarnation was the leader. Its store posts the results of that term's entries. */
   #leaderTerm = 0;
   /** Committed entries, batched for the store, for which no response is needed. */
   #collected: EntryRun[] = [];
   /** The log up to this index contains all deferred proposals. Infinity until their turn has ended. */
   #deferredIndex = 0;
+  /** Confirmed reads that wait until deferred proposals are committed, in the order of their indexes. */
+  readonly #heldReads: { readonly id: number; readonly index: number }[] = [];
   /** The stored log begins at this index, or slightly before it. */
   #firstLogIndex: number;
 
   constructor(options: RaftNodeOptions) {
     const { durations, policies, random } = options;
     this.state = createRaft(options);
+    this.#lastReadId = (options.instanceId % READ_ID_RANGES) * READ_IDS_PER_INSTANCE;
     this.#policies = policies;
     this.#quiescence = new Quiescence(durations, random, policies.quiescesAfterHeartbeats);
     this.#spare = new SpareFollowers(policies.busyAfterTurns);
@@ -203,6 +215,7 @@ export class RaftNode {
   #endTurn(): void {
     this.#turn = null;
     this.#deferredIndex = this.#lastDeferredIndex();
+    this.#releaseReads();
     const firstIndex = firstLogIndex(this.state.log);
     if (firstIndex === this.#firstLogIndex) return;
     this.#firstLogIndex = firstIndex;
@@ -225,7 +238,7 @@ export class RaftNode {
         this.#commit(effect.runs);
         return;
       case 'reads':
-        for (const read of effect.reads) this.#answerRead(read);
+        for (const read of effect.reads) this.#answerOrHold(read);
         return;
       case 'answers':
         this.#emit(effect);
@@ -272,9 +285,30 @@ export class RaftNode {
     }
   }
 
-  /** A read at this node also waits for the proposals that it has deferred. */
-  #answerRead({ id, index: confirmed }: ReadResponse): void {
-    const index = confirmed === null ? null : Math.max(confirmed, this.#lastDeferredIndex());
+  /** A read at the leader also waits for the proposals that it has deferred. */
+  #answerOrHold(read: ReadResponse): void {
+    const index = this.#lastDeferredIndex();
+    if (read.index !== null && read.index < index) this.#heldReads.push({ id: read.id, index });
+    else {
+      this.#releaseReads();
+      this.#answerRead(read);
+    }
+  }
+
+  /**
+   * The store gets only committed indexes. A deposed leader's entries may be truncated, and an idle cluster would then
+   * never reach their index. So its held reads are refused, and their clients repeat them.
+   */
+  #releaseReads(): void {
+    for (let read = this.#heldReads[0]; read !== undefined; read = this.#heldReads[0]) {
+      if (this.state.role !== 'leader') this.#answerRead({ id: read.id, index: null });
+      else if (read.index <= this.state.commitIndex) this.#answerRead(read);
+      else return;
+      this.#heldReads.shift();
+    }
+  }
+
+  #answerRead({ id, index }: ReadResponse): void {
     const { batch, client } = must(this.#reads.get(id), `read ${id}`);
     this.#reads.delete(id);
     if (index === null) this.#postClient(client, { kind: 'readsRefused', batches: [batch.id] });
@@ -282,8 +316,9 @@ export class RaftNode {
     else this.#postStore({ kind: 'brokerReads', broker: client, index, batch });
   }
 
+  /** A later leader's read index already covers the deferred proposals that have survived. */
   #lastDeferredIndex(): number {
-    return Math.min(this.#deferredIndex, lastLogIndex(this.state.log));
+    return this.state.role === 'leader' ? Math.min(this.#deferredIndex, lastLogIndex(this.state.log)) : 0;
   }
 
   #announce(report: Extract<TurnEffect, { kind: 'leadership' }>): void {

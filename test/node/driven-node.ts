@@ -18,6 +18,7 @@ export class DrivenNode {
     const configuration = { voters: [1, 2, 3].map(member), learners: [] };
     this.node = new RaftNode({
       self: member(1),
+      instanceId: 1,
       stored: { term: 0, vote: null, snapshot: { ...base, configuration }, base, entries: [] },
       limits: defaultRaftLimits,
       durations: { electionTimeoutMs: 300, heartbeatIntervalMs: 100 },
