@@ -13,7 +13,7 @@ const ACTORS = ['nemesis', 'writer', 'reader', 'administrator', 'lastWriter'] as
 /** Actors that exist only in seeds with brokers. They are numbered separately, after all others. */
 const BROKER_ACTORS = ['brokers', 'brokerNemesis', 'producers', 'consumers', 'transactors'] as const;
 const FIRST_OF_BROKERS = 2 ** 30;
-const HELPER_ACTORS = ['helperWrites', 'helperCalls', 'helperFaults'] as const;
+const HELPER_ACTORS = ['helperWrites', 'helperCalls', 'helperFaults', 'offsetClients'] as const;
 type Actor = (typeof ACTORS | typeof BROKER_ACTORS | typeof HELPER_ACTORS)[number] | 'shareMembers';
 const FIRST_NUMBERS = new Map<Actor, number>([
   ...ACTORS.map((actor, position) => [actor, position] as const),

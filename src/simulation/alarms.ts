@@ -2,7 +2,7 @@
  * The timers of one node, stored as deadlines. Most timers are restarted long before they are due, so an early wake-up
  * is postponed instead of scheduling every restart.
  */
-import type { TimerName } from '../consensus/raft/messages.js';
+import type { NodeTimer } from '../node/effects.js';
 
 export interface Alarm {
   /** Infinity when stopped. */
@@ -12,14 +12,14 @@ export interface Alarm {
   due: boolean;
 }
 
-export function createAlarms(): Map<TimerName, Alarm> {
+export function createAlarms(): Map<NodeTimer, Alarm> {
   return new Map();
 }
 
 /** Returns how long until the clock must check this alarm. Null if it will check in time anyway. */
 export function setAlarm(
-  alarms: Map<TimerName, Alarm>,
-  timer: TimerName,
+  alarms: Map<NodeTimer, Alarm>,
+  timer: NodeTimer,
   nowMs: number,
   delayMs: number,
 ): number | null {
@@ -32,7 +32,7 @@ export function setAlarm(
   return delayMs;
 }
 
-export function clearAlarm(alarms: Map<TimerName, Alarm>, timer: TimerName): void {
+export function clearAlarm(alarms: Map<NodeTimer, Alarm>, timer: NodeTimer): void {
   const alarm = alarms.get(timer);
   if (alarm === undefined) return;
   alarm.deadlineMs = Number.POSITIVE_INFINITY;
@@ -40,8 +40,8 @@ export function clearAlarm(alarms: Map<TimerName, Alarm>, timer: TimerName): voi
 }
 
 /** The clock jumps ahead, and everything due by then is due at once. Returns the timers to check now. */
-export function jumpAhead(alarms: Map<TimerName, Alarm>, nowMs: number, byMs: number): TimerName[] {
-  const sooner: TimerName[] = [];
+export function jumpAhead(alarms: Map<NodeTimer, Alarm>, nowMs: number, byMs: number): NodeTimer[] {
+  const sooner: NodeTimer[] = [];
   for (const [timer, alarm] of alarms) {
     if (alarm.deadlineMs === Number.POSITIVE_INFINITY) continue;
     alarm.deadlineMs = Math.max(nowMs, alarm.deadlineMs - byMs);
@@ -53,12 +53,12 @@ export function jumpAhead(alarms: Map<TimerName, Alarm>, nowMs: number, byMs: nu
 }
 
 /** The clock jumps back, so every deadline is further away. */
-export function jumpBack(alarms: Map<TimerName, Alarm>, byMs: number): void {
+export function jumpBack(alarms: Map<NodeTimer, Alarm>, byMs: number): void {
   for (const alarm of alarms.values()) alarm.deadlineMs += byMs;
 }
 
 /** The clock checks the alarm. Returns how long until the next check, or null. */
-export function wake(alarms: Map<TimerName, Alarm>, timer: TimerName, nowMs: number): number | null {
+export function wake(alarms: Map<NodeTimer, Alarm>, timer: NodeTimer, nowMs: number): number | null {
   const alarm = alarms.get(timer);
   if (alarm === undefined || alarm.wakeAtMs > nowMs) return null;
   alarm.wakeAtMs = Number.POSITIVE_INFINITY;
@@ -71,7 +71,7 @@ export function wake(alarms: Map<TimerName, Alarm>, timer: TimerName, nowMs: num
   return alarm.deadlineMs - nowMs;
 }
 
-export function takeDueTimer(alarms: Map<TimerName, Alarm>): TimerName | null {
+export function takeDueTimer(alarms: Map<NodeTimer, Alarm>): NodeTimer | null {
   for (const [timer, alarm] of alarms) {
     if (!alarm.due) continue;
     alarm.due = false;

@@ -11,12 +11,10 @@ import { isFenced } from '../metadata/broker-states.js';
 import { findBroker, listBrokers } from '../metadata/image.js';
 import type { BrokerHeartbeat, HeartbeatAnswer } from '../metadata/model.js';
 import type { FenceBroker } from '../metadata/operations.js';
-import type { ReadResponse } from '../consensus/raft/messages.js';
 import { noteAction, repeat, type Action } from './actions.js';
 import { beginLeadership, checkCommand, noteHeartbeat, type SessionWatch } from './checks/session-checks.js';
 import { demand } from './checks/violation.js';
-import { askController } from './controlling.js';
-import { deliver } from './inputs.js';
+import { deliverRead } from './inputs.js';
 import { BROKERS } from './workloads/metadata-workload.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { happened, log, type ProposedCommand, type World } from './world.js';
@@ -83,7 +81,7 @@ export function createBrokers(): Brokers {
 }
 
 export function startBrokers(world: World, brokers: Brokers): void {
-  if (world.nodes.every(({ machine }) => machine.controllerHolder === null)) return;
+  if (world.nodes.every(({ machine }) => machine.inner.controlled === undefined)) return;
   repeat(world, 'brokers', world.plan.brokerSessionTimeoutMs / BEATS_PER_SESSION, (action) => {
     if (!brokers.stopped) act(world, brokers, action);
     return !brokers.stopped;
@@ -111,7 +109,7 @@ function act(world: World, brokers: Brokers, action: Action): void {
   brokers.sent.set(id, { beat, sentMs: nowMs, heard: null });
   happened(world, 'beat', node.position, id);
   noteAction(world, action, () => `broker ${brokerId} sends a heartbeat to node ${node.member.id}`);
-  deliver(world, node, { kind: 'read', id });
+  deliverRead(world, node, { id, requests: [{ type: 'broker_heartbeat', ...beat }] });
 }
 
 /** Returns null if the broker knows no registration of its own. */
@@ -141,22 +139,12 @@ export function areAllFenced(world: World): boolean {
   return listBrokers(controlled.image()).every((broker) => broker.supervised !== true || isFenced(broker));
 }
 
-/** Returns false if the read does not belong to a broker. */
-export function noteBeatConfirmed(world: World, brokers: Brokers, node: SimulatedNode, result: ReadResponse): boolean {
-  const sent = brokers.sent.get(result.id);
-  if (sent === undefined) return false;
-  if (result.index === null) brokers.sent.delete(result.id);
-  else {
-    sent.heard = {
-      position: node.position,
-      instanceId: node.instanceId,
-      admission: node.leadership?.admission ?? null,
-    };
-    noteHeartbeat(world, brokers.watch, node, sent.beat);
-    const batch = { id: result.id, requests: [{ type: 'broker_heartbeat', ...sent.beat }] };
-    askController(world, node, batch, result.index);
-  }
-  return true;
+/** Ignores a read that is not a heartbeat. */
+export function noteBeatArrived(world: World, brokers: Brokers, node: SimulatedNode, id: number): void {
+  const sent = brokers.sent.get(id);
+  if (sent === undefined) return;
+  sent.heard = { position: node.position, instanceId: node.instanceId, admission: node.store?.admission ?? null };
+  noteHeartbeat(world, brokers.watch, node, sent.beat);
 }
 
 export function noteControllerResult(brokers: Brokers, message: StoreToHost): void {

@@ -4,16 +4,19 @@
  */
 import { must } from '../errors/assert.js';
 import { drawChance, drawInteger, type Random } from '../random/random.js';
+import type { ReadResults } from '../consensus/engine.js';
 import { packPayloads } from '../consensus/raft/entries.js';
 import type { ReadResponse } from '../consensus/raft/messages.js';
 import { sealOpening } from '../consensus/state-machine/envelope.js';
 import { noteAction, repeat, type Action } from './actions.js';
+import { watchDeferred } from './checks/delay-checks.js';
+import { findRecord } from './checks/history.js';
 import { demand } from './checks/violation.js';
 import { digestBytes } from './digest.js';
 import { lastWrittenIndex } from './disk/disk.js';
 import { countFault } from './faults.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { deliver } from './inputs.js';
+import { clientOf, type SimulatedNode } from './simulated-node.js';
+import { deliver, deliverRead } from './inputs.js';
 import { writeProposal } from './proposal.js';
 import { happened, log, type World } from './world.js';
 
@@ -33,6 +36,14 @@ interface Write {
   readonly bytes: Uint8Array;
 }
 
+interface Read {
+  readonly position: number;
+  readonly instanceId: number;
+  /** The commit index and the latest proposal when the read was issued. */
+  readonly committed: number;
+  readonly proposals: number;
+}
+
 export interface Clients {
   /** Each proposal is one attempt at an operation. */
   proposals: number;
@@ -43,8 +54,11 @@ export interface Clients {
   readonly recent: Write[];
   /** For each open proposal, the position and incarnation of the node that accepted it. */
   readonly unanswered: Map<number, { readonly position: number; readonly instanceId: number }>;
-  /** For each open read, the node's incarnation and the commit index when it was issued. */
-  readonly reading: Map<number, { readonly position: number; readonly instanceId: number; readonly committed: number }>;
+  /** The proposals that were marked as deferrable. */
+  readonly deferrable: Set<number>;
+  /** By id, the reads that wait for their node, and those that wait for its store to apply `index`. */
+  readonly reading: Map<number, Read>;
+  readonly confirmed: Map<number, Read & { readonly index: number }>;
   readonly acknowledged: Set<number>;
   readsConfirmed: number;
   stopped: boolean;
@@ -52,6 +66,8 @@ export interface Clients {
 
 /** How often a read goes to a node that believes it leads. If it is mistaken, it must not confirm the read. */
 const LEADER_READ_RATE = 0.5;
+/** How often the host asks a node to flush its commits before a read, as `waitForHealthy()` does. */
+const FLUSH_RATE = 0.02;
 const STALE_ADMISSION_RATE = 0.03;
 /**
  * Clients wait while the leader has more uncommitted entries than this, so that they never offer more than the cluster
@@ -77,7 +93,9 @@ export function createClients(): Clients {
     sessions,
     recent: [],
     unanswered: new Map(),
+    deferrable: new Set(),
     reading: new Map(),
+    confirmed: new Map(),
     acknowledged: new Set(),
     readsConfirmed: 0,
     stopped: false,
@@ -120,13 +138,12 @@ function propose(world: World, clients: Clients, action: Action): void {
   if (node === undefined || lastWrittenIndex(node.disk) - history.committed.length > MAXIMUM_BACKLOG) return;
   const open = must(node.leadership?.admission, 'an admission');
   const admission = stale ? open - 1 : open;
+  const isDeferrable = drawChance(random, plan.deferrableRate);
   const payloads: Uint8Array[] = [];
   for (let count = drawInteger(random, 1, plan.maxProposalEntries + 1); count > 0; count -= 1) {
-    const again = drawChance(random, plan.retryRate);
-    const known = clients.recent[drawInteger(random, 0, Math.max(1, clients.recent.length))];
-    if (again && known !== undefined) countFault(world.faults, 'clientRetry');
-    const write = again && known !== undefined ? repeated(clients, known, random) : newWrite(world, clients, random);
+    const write = drawWrite(world, clients, random);
     clients.proposals += 1;
+    if (isDeferrable) clients.deferrable.add(clients.proposals);
     if (stale) history.forbiddenProposals.add(clients.proposals);
     else clients.unanswered.set(clients.proposals, { position: node.position, instanceId: node.instanceId });
     payloads.push(...attempt(world, write, clients.proposals));
@@ -134,7 +151,21 @@ function propose(world: World, clients: Clients, action: Action): void {
   happened(world, 'propose', node.position, clients.proposals);
   noteAction(world, action, () => `${payloads.length} entries are proposed to node ${node.member.id}`);
   log(world, () => `client proposes up to ${clients.proposals} to node ${node.member.id} under ${admission}`);
-  deliver(world, node, { kind: 'propose', admission, payloads: packPayloads(payloads) });
+  deliver(world, node, (raft) => {
+    if (isDeferrable) watchDeferred(world, node, raft.state, admission);
+    raft.receiveFromClient(
+      { kind: 'propose', admission, payloads: packPayloads(payloads), isDeferrable },
+      clientOf(node),
+    );
+  });
+}
+
+function drawWrite(world: World, clients: Clients, random: Random): Write {
+  const again = drawChance(random, world.plan.retryRate);
+  const known = clients.recent[drawInteger(random, 0, Math.max(1, clients.recent.length))];
+  if (!again || known === undefined) return newWrite(world, clients, random);
+  countFault(world.faults, 'clientRetry');
+  return repeated(clients, known, random);
 }
 
 function newWrite({ workload }: World, clients: Clients, random: Random): Write {
@@ -186,11 +217,13 @@ function read(world: World, clients: Clients, action: Action): void {
     position: node.position,
     instanceId: node.instanceId,
     committed: world.history.committed.length,
+    proposals: clients.proposals,
   });
   happened(world, 'read', node.position, id);
   noteAction(world, action, () => `node ${node.member.id} is read`);
   log(world, () => `client reads ${id} at node ${node.member.id}, committed is ${world.history.committed.length}`);
-  deliver(world, node, { kind: 'read', id });
+  if (drawChance(random, FLUSH_RATE)) deliver(world, node, (raft) => raft.flushCommits());
+  deliverRead(world, node, { id, requests: [] });
 }
 
 export function noteApplied(clients: Clients, node: SimulatedNode, proposal: number): void {
@@ -200,7 +233,7 @@ export function noteApplied(clients: Clients, node: SimulatedNode, proposal: num
   clients.acknowledged.add(proposal);
 }
 
-export function noteReadResult(world: World, clients: Clients, node: SimulatedNode, result: ReadResponse): void {
+export function noteReadIndex(world: World, clients: Clients, node: SimulatedNode, result: ReadResponse): void {
   const asked = clients.reading.get(result.id);
   demand(
     asked?.position === node.position && asked.instanceId === node.instanceId,
@@ -217,6 +250,34 @@ export function noteReadResult(world: World, clients: Clients, node: SimulatedNo
     'linearizable read',
     () => `node ${node.member.id} reads at ${index}; ${asked.committed} was committed before`,
   );
+  clients.confirmed.set(result.id, { ...asked, index });
+  if (node.state?.role !== 'leader') return;
+  for (let unseen = index + 1; unseen <= lastWrittenIndex(node.disk); unseen += 1) {
+    const proposal = findRecord(world.history, unseen, node.state.term)?.proposal ?? 0;
+    demand(
+      proposal > asked.proposals || !clients.deferrable.has(proposal),
+      'read sees deferred write',
+      () => `node ${node.member.id} reads at ${index}, although it had deferred the write at ${unseen} before`,
+    );
+  }
+}
+
+export function noteReadResult({ confirmed }: Clients, { member }: SimulatedNode, { batch, index }: ReadResults): void {
+  const read = confirmed.get(batch);
+  confirmed.delete(batch);
+  demand(
+    read !== undefined && index >= read.index,
+    'linearizable read',
+    () => `the store of node ${member.id} reads at ${index}; its node has confirmed ${read?.index ?? 'nothing'}`,
+  );
+}
+
+/** A read may stay open only if its node has crashed, or has left the cluster before it applied the read's index. */
+export function areReadsAnswered({ nodes }: World, { confirmed }: Clients): boolean {
+  return [...confirmed.values()].every(({ position, instanceId, index }) => {
+    const node = must(nodes[position], 'a node');
+    return node.instanceId !== instanceId || node.machine.appliedIndex < index;
+  });
 }
 
 /**

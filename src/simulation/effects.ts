@@ -1,29 +1,30 @@
 /** Performs the effects of a turn one by one. A crash may strike before, during and after each. */
 import { must, unreachable } from '../errors/assert.js';
 import { drawFraction } from '../random/random.js';
-import type { RaftMessage, TimerName, Persist, TimerCommand } from '../consensus/raft/messages.js';
+import type { RaftMessage, Persist } from '../consensus/raft/messages.js';
 import { sameMember } from '../consensus/raft/configuration.js';
-import { timerDelayMs } from '../consensus/raft/timers.js';
-import type { TurnEffect } from '../consensus/raft/turn.js';
+import { lastIndexOf } from '../consensus/raft/entries.js';
+import type { NodeEffect, NodeTimer } from '../node/effects.js';
+import type { NodeToHost, StoreInput } from '../ports/messages.js';
 import { clearAlarm, jumpAhead, jumpBack, setAlarm, wake } from './alarms.js';
-import { followLeadership } from './controlling.js';
 import { checkMessage } from './checks/message-checks.js';
 import { checkWrite, configurationsOnDisk } from './checks/log-checks.js';
-import { sync, write } from './disk/disk.js';
+import { noteSent } from './checks/delay-checks.js';
+import { checkCommittedRun } from './checks/store-checks.js';
+import { compactDisk, sync, write } from './disk/disk.js';
 import { wholeTicks } from './event-queue.js';
 import { countFault, type FaultKind } from './faults.js';
 import { transmit } from './network.js';
-import type { SimulatedNode } from './simulated-node.js';
+import { clientOf, type SimulatedNode } from './simulated-node.js';
 import { deliver, later } from './inputs.js';
 import { crashNode, useStorage } from './node-lifecycle.js';
 import { failStorage, storageOf } from './disk/node-files.js';
-import { applyRuns, readSnapshot, receiveSnapshot } from './store.js';
-import { happened, log, type World } from './world.js';
+import { happened, log, logOf, type World } from './world.js';
 
 const CALM_SYNC = 1 / 20;
 
 /** Returns `waits` if the turn continues later, or never because the node has crashed. */
-export function performEffect(world: World, node: SimulatedNode, effect: TurnEffect): 'done' | 'waits' {
+export function performEffect(world: World, node: SimulatedNode, effect: NodeEffect): 'done' | 'waits' {
   if (crashesAt(world, node, effect)) return 'waits';
   switch (effect.kind) {
     case 'send':
@@ -31,57 +32,73 @@ export function performEffect(world: World, node: SimulatedNode, effect: TurnEff
       return 'done';
     case 'persist':
       return persist(world, node, effect.persist);
-    case 'apply':
-      applyRuns(world, node, effect.runs);
+    case 'compact':
+      // The ledger goes first, since the files may keep more than it does, but never less.
+      compactDisk(node.disk, effect.firstIndex);
+      return useStorage(world, node, () => storageOf(node.files).compact(effect.firstIndex)) ? 'done' : 'waits';
+    case 'toStore':
+      postStore(world, node, effect.message);
       return 'done';
-    case 'reads':
-      for (const result of effect.reads) world.client.readAnswered(node, result);
+    case 'toClient':
+      if (effect.client === clientOf(node)) postClient(world, node, effect.message);
       return 'done';
     case 'answers':
       for (const result of effect.answers) world.client.requestAnswered(node, result);
       return 'done';
-    case 'timers':
-      for (const command of effect.timers) setTimer(world, node, command);
+    case 'timer':
+      setTimer(world, node, effect.timer, effect.delayMs);
       return 'done';
-    case 'snapshotReads':
-      for (const read of effect.snapshotReads) readSnapshot(world, node, read);
-      return 'done';
-    case 'snapshotWrites':
-      for (const snapshotWrite of effect.snapshotWrites) receiveSnapshot(world, node, snapshotWrite);
-      return 'done';
-    case 'leadership':
-      node.leadership = effect.leadership;
-      followLeadership(world, node, effect.leadership);
-      return 'done';
-    case 'configuration':
+    case 'log':
+      logOf(world, node)(...effect.line);
       return 'done';
     default:
       return unreachable(effect);
   }
 }
 
-const CRASH_BEFORE: Partial<Record<TurnEffect['kind'], FaultKind>> = {
+const CRASH_BEFORE: Partial<Record<NodeEffect['kind'], FaultKind>> = {
   send: 'crashBeforeSend',
   persist: 'crashBeforeWrite',
-  apply: 'crashBeforeApply',
+  toStore: 'crashBeforeApply',
 };
 
-function crashesAt(world: World, node: SimulatedNode, effect: TurnEffect): boolean {
+function crashesAt(world: World, node: SimulatedNode, effect: NodeEffect): boolean {
   const { crashAt } = node;
   if (crashAt === null || CRASH_BEFORE[effect.kind] !== crashAt) return false;
   crashNode(world, node, crashAt);
   return true;
 }
 
+function postStore(world: World, node: SimulatedNode, message: StoreInput): void {
+  if ('batch' in message) world.client.readAnswered(node, { id: message.batch.id, index: message.index });
+  else if (message.kind === 'committed') {
+    for (const run of message.runs) {
+      checkCommittedRun(world.history, node, run);
+      node.watch.postedIndex = lastIndexOf(run);
+    }
+  }
+  must(node.store, 'the store of a live node').post(message);
+}
+
+function postClient(world: World, node: SimulatedNode, message: NodeToHost): void {
+  if (message.kind === 'leadership') node.leadership = message.leadership;
+  else if (message.kind === 'readsRefused') {
+    for (const id of message.batches) world.client.readAnswered(node, { id, index: null });
+  }
+}
+
 function send(world: World, node: SimulatedNode, message: RaftMessage): void {
   checkMessage(world.history, world.nodes, node, message);
+  if (message.kind === 'appendEntries') noteSent(node, message);
   const to = world.nodes[message.to.id - 1];
   if (to === undefined) return;
   if (world.log !== null) logMessage(world, node, 'sends', message);
   const { instanceId, member } = node;
   const instanceIdThere = to.instanceId;
+  const mayBeLate = world.phase === 'faults' || world.phase === 'majority';
   transmit(world.network, { from: node.position, to: to.position }, () => {
-    if (to.state === null) return;
+    // A message from the time of the faults could rightly depose an idle leader.
+    if (to.state === null || (mayBeLate && world.phase === 'idle')) return;
     if (node.instanceId !== instanceId || to.instanceId !== instanceIdThere) {
       const gone = node.member !== member || !sameMember(to.member, message.to);
       countFault(world.faults, gone ? 'messageOfOldIncarnation' : 'messageOfOldLife');
@@ -143,27 +160,29 @@ function finishSync(world: World, node: SimulatedNode): 'done' | 'waits' {
   return node.state === null ? 'waits' : 'done';
 }
 
-function setTimer(world: World, node: SimulatedNode, command: TimerCommand): void {
+function setTimer(world: World, node: SimulatedNode, timer: NodeTimer, ownMs: number | null): void {
   const { alarms } = node;
-  if (command.action === 'stop') {
-    clearAlarm(alarms, command.timer);
+  if (ownMs === null) {
+    clearAlarm(alarms, timer);
     return;
   }
-  const delayMs = wholeTicks(timerDelayMs(command, world.plan, world.random) * node.clockRate);
-  const wakesInMs = setAlarm(alarms, command.timer, world.queue.nowMs, delayMs);
-  if (wakesInMs !== null) wakeIn(world, node, command.timer, wakesInMs);
+  if (timer === 'heartbeat') node.watch.heartbeatMs = ownMs;
+  const delayMs = wholeTicks(ownMs * node.clockRate);
+  const wakesInMs = setAlarm(alarms, timer, world.queue.nowMs, delayMs);
+  if (wakesInMs !== null) wakeIn(world, node, timer, wakesInMs);
 }
 
 /** The node's clock jumps by `byMs`, forwards or backwards. */
 export function jumpClock(world: World, node: SimulatedNode, byMs: number): void {
   if (byMs < 0) {
+    node.watch.hasClockJumpedBack = true;
     jumpBack(node.alarms, wholeTicks(-byMs));
     return;
   }
   for (const timer of jumpAhead(node.alarms, world.queue.nowMs, wholeTicks(byMs))) wakeIn(world, node, timer, 0);
 }
 
-function wakeIn(world: World, node: SimulatedNode, timer: TimerName, delayMs: number): void {
+function wakeIn(world: World, node: SimulatedNode, timer: NodeTimer, delayMs: number): void {
   later(world, node, delayMs, () => {
     const againInMs = wake(node.alarms, timer, world.queue.nowMs);
     if (againInMs !== null) wakeIn(world, node, timer, againInMs);

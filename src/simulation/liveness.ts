@@ -10,6 +10,7 @@ import type { Member } from '../consensus/raft/messages.js';
 import { demand } from './checks/violation.js';
 import { lastSyncedIndex } from './disk/disk.js';
 import { happenNext } from './event-queue.js';
+import { allowQuiescence } from './inputs.js';
 import { compareStates } from './machine.js';
 import { heal } from './nemesis.js';
 import { healDirection, healNetwork } from './network.js';
@@ -42,6 +43,7 @@ export function runMajority(world: World, random: Random): MajorityReport | null
   happened(world, 'majority', majority.length, 0);
   log(world, () => `healed: ${majority.map(({ member }) => member.id).join(', ')}`);
   for (const node of majority) heal(world, node);
+  allowQuiescence(world, false);
   const startMs = world.queue.nowMs;
   const { history, plan, queue } = world;
   const goal = history.committed.length + 1;
@@ -117,6 +119,7 @@ export function startPeace(world: World): void {
   world.phase = 'peace';
   healNetwork(world.network);
   for (const node of world.nodes) heal(world, node);
+  allowQuiescence(world, true);
 }
 
 export function runUntil(world: World, condition: () => boolean, aim: string): void {

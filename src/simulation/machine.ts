@@ -8,7 +8,6 @@ import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../consensus/raft
 import type { Configuration } from '../consensus/raft/messages.js';
 import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-json.js';
 import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.js';
-import { ControllerHolder } from '../consensus/state-machine/controller-holder.js';
 import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import { toJson } from '../consensus/state-machine/plain-data.js';
 import { atIndex, type HostedStateMachine } from '../consensus/state-machine/state-machine.js';
@@ -22,7 +21,6 @@ import type { Workload, WorkloadMachine } from './workloads/workload.js';
 export interface Machine {
   readonly replicated: ReplicatedState;
   readonly inner: WorkloadMachine;
-  readonly controllerHolder: ControllerHolder | null;
   /** The keys that recent batches have changed, for which parked reads may wait. The reader empties the set. */
   readonly changedKeys: Set<string>;
   appliedIndex: number;
@@ -60,8 +58,7 @@ export function createMachine({ workload, plan, outcomes }: MachineOptions, snap
   const inner = workload.createMachine(plan);
   const changedKeys = new Set<string>();
   const replicated = createReplicatedState(watched(inner.hosted, outcomes, changedKeys), description.configuration);
-  const controllerHolder = inner.controlled === undefined ? null : new ControllerHolder(inner.controlled.controller);
-  const machine: Machine = { replicated, inner, controllerHolder, changedKeys, appliedIndex: 0 };
+  const machine: Machine = { replicated, inner, changedKeys, appliedIndex: 0 };
   restoreSnapshot(machine, snapshot);
   return machine;
 }
@@ -111,16 +108,18 @@ function watched(hosted: HostedStateMachine, { executions }: Outcomes, changedKe
 }
 
 /** Applies a run in parts, which end where states are compared. */
-export function applyRun(machine: Machine, run: EntryRun, outcomes: Outcomes): void {
+export function applyRun(machine: Machine, run: EntryRun, outcomes: Outcomes): Result[] {
   const end = run.firstIndex + run.count - 1;
+  const results: Result[] = [];
   for (let from = run.firstIndex; from <= end;) {
     const to = Math.min(end, Math.ceil(from / COMPARED_EVERY) * COMPARED_EVERY);
-    applyPart(machine, sliceRun(run, from, to), outcomes);
+    results.push(...applyPart(machine, sliceRun(run, from, to), outcomes));
     from = to + 1;
   }
+  return results;
 }
 
-function applyPart(machine: Machine, run: EntryRun, outcomes: Outcomes): void {
+function applyPart(machine: Machine, run: EntryRun, outcomes: Outcomes): Result[] {
   // A thread gets its own copy of the entries, which its state machine may keep or change.
   const results = machine.replicated.applyRuns([{ ...run, data: new Uint8Array(run.data) }]);
   machine.appliedIndex = machine.replicated.appliedIndex;
@@ -133,6 +132,7 @@ function applyPart(machine: Machine, run: EntryRun, outcomes: Outcomes): void {
   }
   atIndex(machine.appliedIndex, () => machine.inner.check());
   if (machine.appliedIndex % COMPARED_EVERY === 0) compareStates(machine, outcomes);
+  return results;
 }
 
 function compareResults({ answers }: Outcomes, index: number, result: Result): void {

@@ -18,7 +18,6 @@ import { deliver } from './inputs.js';
 import { crashNode, replaceMember, startNode } from './node-lifecycle.js';
 import { flipAnyBit, hasOlderBackup, interfereAt, putBackupBack } from './disk/node-files.js';
 import { NEMESIS_ACTIONS, type NemesisAction } from './plan.js';
-import { takeSnapshot } from './store.js';
 import { happened, type World } from './world.js';
 
 const CRASH_POINTS: readonly FaultKind[] = [
@@ -119,7 +118,7 @@ function strike(world: World, action: NemesisAction, node: SimulatedNode, random
       repeatOldMessages(world.network, random, world.plan.faultLengthMs);
       return;
     case 'snapshot':
-      snapshotNow(world, node);
+      node.store?.takeSnapshot();
       return;
     case 'wipe':
       wipe(world, node, random);
@@ -198,6 +197,7 @@ function relieve(world: World, node: SimulatedNode): void {
   node.slowFactor = 1;
   node.paused = false;
   world.turns.advance(node);
+  world.turns.advanceStore(node);
 }
 
 /** The process that all nodes share is blocked, while messages travel and time passes. */
@@ -214,13 +214,6 @@ function jump(world: World, node: SimulatedNode, random: Random): void {
   if (node.state === null) return;
   countFault(world.faults, 'clockJump');
   jumpClock(world, node, byMs);
-}
-
-/** Makes the node take a snapshot, at any time and in any role. */
-function snapshotNow(world: World, node: SimulatedNode): void {
-  if (node.state === null || node.machine.appliedIndex <= node.disk.snapshot.description.index) return;
-  countFault(world.faults, 'forcedSnapshot');
-  takeSnapshot(world, node);
 }
 
 /** The disk is lost for good. The node returns as a new, blank member, which the administrator must add. */
@@ -260,7 +253,10 @@ function canDoWithout({ nodes, history }: World, node: SimulatedNode): boolean {
   const settled = nodes.every(({ watch, state, inbox }) => {
     const latest = [watch.configurations.at(-1), state?.configurations.at(-1)].map((placed) => placed?.index ?? 0);
     // A paused node may still process such a request when it continues, as if no member were gone.
-    return Math.max(...latest) <= history.committed.length && !inbox.some(({ kind }) => kind === 'changeMembership');
+    return (
+      Math.max(...latest) <= history.committed.length &&
+      !inbox.some((input) => 'kind' in input && input.kind === 'changeMembership')
+    );
   });
   let newest: Configuration | undefined;
   let newestIndex = -1;

@@ -5,8 +5,8 @@
 import { must } from '../errors/assert.js';
 import { ClusterError } from '../errors/errors.js';
 import { drawChance, drawInteger } from '../random/random.js';
-import type { Input } from '../consensus/raft/messages.js';
-import { createRaft, type StoredState } from '../consensus/raft/state.js';
+import type { StoredState } from '../consensus/raft/state.js';
+import { RaftNode } from '../node/raft-node.js';
 import { forgetTerm } from './checks/history.js';
 import { configurationsOnDisk } from './checks/log-checks.js';
 import { demand } from './checks/violation.js';
@@ -14,7 +14,6 @@ import { createDisk, settle } from './disk/disk.js';
 import { DiskCrash } from './disk/faulty-disk.js';
 import { countFault, type FaultKind } from './faults.js';
 import { deliver, later } from './inputs.js';
-import { createReadQueue } from './controlling.js';
 import { createMachine, emptySnapshot } from './machine.js';
 import {
   closeFiles,
@@ -24,8 +23,8 @@ import {
   openFiles,
   type FoundInFiles,
 } from './disk/node-files.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { requestMore } from './pulling.js';
+import { BROKER, createWatch, type Delivery, type SimulatedNode } from './simulated-node.js';
+import { SimulatedStore } from './store.js';
 import { happened, machineOptions, log, type World } from './world.js';
 
 const PEER_EVENT_DELAY_MS = 1;
@@ -37,27 +36,27 @@ const PROCESS_RATE = 0.3;
 
 export function startNode(world: World, node: SimulatedNode): void {
   const stored = recoverNode(world, node);
-  const state = createRaft({ self: node.member, stored, limits: world.plan.limits });
-  node.state = state;
+  const { plan, random } = world;
+  const { limits, policies } = plan;
+  const { member, disk } = node;
   node.instanceId += 1;
-  node.files.baseIndex = state.log.baseIndex;
-  node.machine = createMachine(machineOptions(world), node.disk.snapshot);
-  node.readQueue = createReadQueue(world, node);
-  node.wakeUps += 1;
-  const configurations = configurationsOnDisk(node.disk);
-  node.watch = {
-    term: node.disk.term,
-    commitIndex: node.disk.snapshot.description.index,
-    leaderTerm: null,
-    knownLeaderTerm: 0,
-    configurations,
-    configurationBefore: must(configurations.at(-1), 'a configuration').configuration,
-    checked: {},
-    matches: new Map(),
-  };
+  node.raft = new RaftNode({
+    self: member,
+    instanceId: node.instanceId,
+    stored,
+    limits,
+    durations: plan,
+    policies,
+    random,
+    isTracing: false,
+  });
+  node.raft.attachBroker(BROKER);
+  node.state = node.raft.state;
+  node.machine = createMachine(machineOptions(world), disk.snapshot);
+  node.store = new SimulatedStore(world, node);
+  node.watch = createWatch(disk.term, disk.snapshot.description.index, configurationsOnDisk(disk));
   happened(world, 'start', node.position, node.disk.term);
   log(world, () => `node ${node.member.id} starts in term ${node.disk.term}`);
-  requestMore(world, node, world.plan.pullBytes);
   for (const other of world.nodes) {
     if (other === node || other.state === null) continue;
     sendPeerEvent(world, other, { kind: 'peerUp', member: node.member });
@@ -135,19 +134,20 @@ export function crashNode(world: World, node: SimulatedNode, kind: FaultKind): v
   happened(world, kind, node.position, node.disk.term);
   log(world, () => `node ${node.member.id} crashes: ${kind}`);
   node.state = null;
-  node.turn = null;
+  node.raft = null;
+  node.store = null;
+  node.isBusy = false;
   node.inbox = [];
   node.paused = false;
   node.alarms.clear();
   node.leadership = null;
-  node.readQueue = null;
-  node.incoming = [];
-  node.snapshotPending = false;
   node.crashAt = null;
   node.storageFails = null;
   if (!world.plan.notifiesPeers) return;
+  const { member } = node;
   for (const other of world.nodes) {
-    if (other.state !== null) sendPeerEvent(world, other, { kind: 'peerDown', member: node.member });
+    sendPeerEvent(world, other, (raft) => raft.peerLost(member));
+    sendPeerEvent(world, other, { kind: 'peerDown', member });
   }
 }
 
@@ -166,6 +166,6 @@ function endStorage({ random, faults }: World, { files, disk }: SimulatedNode, k
   closeFiles(files, random, processOnly ? 'process' : 'machine');
 }
 
-function sendPeerEvent(world: World, to: SimulatedNode, input: Input): void {
+function sendPeerEvent(world: World, to: SimulatedNode, input: Delivery): void {
   later(world, to, PEER_EVENT_DELAY_MS, () => deliver(world, to, input));
 }

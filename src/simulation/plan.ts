@@ -5,6 +5,7 @@
 import { drawChance, drawFraction, drawInteger, type Random } from '../random/random.js';
 import type { RaftLimits } from '../consensus/raft/limits.js';
 import type { FileDurability } from '../consensus/storage/storage.js';
+import { DEFAULT_POLICIES, type NodePolicies } from '../node/policies.js';
 
 export interface Plan {
   readonly nodes: number;
@@ -50,6 +51,9 @@ export interface Plan {
   /** When the faults end: after this many committed entries, or this many events. */
   readonly committedEntries: number;
   readonly maxEvents: number;
+  readonly policies: NodePolicies;
+  /** How often a client marks its proposal as deferrable. */
+  readonly deferrableRate: number;
 }
 
 /**
@@ -122,6 +126,20 @@ export function drawPlan(random: Random, nodes: NodeRange, meanEvents: number): 
     limits: drawLimits(random),
     committedEntries: drawInteger(random, 200, 1000),
     maxEvents: drawInteger(random, meanEvents * 0.2, meanEvents * 1.8),
+    policies: drawPolicies(random),
+    deferrableRate: drawChance(random, 0.5) ? 0 : drawFraction(random),
+  };
+}
+
+/** Each policy is off in half of the seeds. Its threshold is low, so that a short run crosses it often. */
+function drawPolicies(random: Random): NodePolicies {
+  const { quiescesAfterHeartbeats, deferMs, collectMs } = DEFAULT_POLICIES;
+  const never = Number.POSITIVE_INFINITY;
+  return {
+    quiescesAfterHeartbeats: drawChance(random, 0.5) ? never : drawInteger(random, 2, quiescesAfterHeartbeats + 1),
+    busyAfterTurns: drawChance(random, 0.5) ? never : drawInteger(random, 0, 4),
+    deferMs,
+    collectMs: drawChance(random, 0.5) ? 0 : collectMs,
   };
 }
 

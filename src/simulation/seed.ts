@@ -10,6 +10,7 @@ import { FAULT_KINDS } from './faults.js';
 import { metadataWorkload } from './workloads/metadata-workload.js';
 import { simulateReplication, type ReplicationResult } from './replication/replication.js';
 import { simulateHelpers } from './replication/helper-calls.js';
+import { simulateOffsetFetches } from './replication/offset-fetches.js';
 import { simulate, type SimulationOptions, type SimulationResult } from './simulation.js';
 
 /** Selects a random sequence of its own. It is negative, so that it differs from all action numbers. */
@@ -30,7 +31,9 @@ export function simulateSeed(options: Omit<SimulationOptions, 'workload'>): Simu
   const result = simulate({ meanEvents: MEAN_EVENTS, ...options, workload });
   if (result.failure !== undefined || !draws(BROKERS_PURPOSE, BROKERS_RATE)) return result;
   const replicated = merge(result, simulateReplication({ ...options, shares: draws(SHARES_PURPOSE, SHARES_RATE) }));
-  return replicated.failure === undefined ? merge(replicated, simulateHelpers(options)) : replicated;
+  if (replicated.failure !== undefined) return replicated;
+  const helped = merge(replicated, simulateHelpers(options));
+  return helped.failure === undefined ? merge(helped, simulateOffsetFetches(options)) : helped;
 }
 
 function merge(cluster: SimulationResult, brokers: ReplicationResult): SimulationResult {

@@ -2,12 +2,14 @@
  * The state of one simulated node, whether it runs or not: the production core, its disk and state machine, and the
  * faults prepared for it.
  */
+import { must } from '../errors/assert.js';
 import type { PlacedConfiguration } from '../consensus/raft/configuration.js';
-import type { Configuration, Input, Member, TimerName, Leadership, SnapshotWrite } from '../consensus/raft/messages.js';
+import type { Configuration, Input, Member, Leadership } from '../consensus/raft/messages.js';
 import type { Progress } from '../consensus/raft/progress.js';
 import type { RaftState } from '../consensus/raft/state.js';
-import type { TurnEffect } from '../consensus/raft/turn.js';
-import type { ReadQueue } from '../consensus/state-machine/read-queue.js';
+import type { ClientId, NodeTimer } from '../node/effects.js';
+import type { RaftNode } from '../node/raft-node.js';
+import type { StoreInput } from '../ports/messages.js';
 import { createAlarms, type Alarm } from './alarms.js';
 import { createDisk, type Disk } from './disk/disk.js';
 import type { FaultKind } from './faults.js';
@@ -30,6 +32,28 @@ export interface Watch {
   checked: { readonly inForce?: Configuration | undefined; readonly written?: Configuration | undefined };
   /** For a leader, by peer: the last acknowledged index in its term. */
   matches: Map<Progress, number>;
+  /** For a leader, by the peer's id: the highest index that it has sent in its term. */
+  readonly sent: Map<number, number>;
+  /** The last committed index that it has posted to its store. */
+  postedIndex: number;
+  /** The subjects of the delays that `delay-checks.ts` is watching. */
+  readonly delayed: Set<string>;
+  hasClockJumpedBack: boolean;
+  /** The latest duration of its heartbeat timer. */
+  heartbeatMs: number;
+}
+
+/** An input of the core, or any other call of the node. */
+export type Delivery = Input | ((raft: RaftNode) => void);
+
+/** See `store.ts`. */
+export interface StoreThread {
+  /** The work that waits while the thread is blocked. */
+  readonly inbox: (() => void)[];
+  /** The node's open admission, as far as the store knows. */
+  readonly admission: number | null;
+  post(message: StoreInput): void;
+  takeSnapshot(): void;
 }
 
 /** See `own-time.ts`. */
@@ -45,22 +69,19 @@ export interface SimulatedNode {
   disk: Disk;
   files: NodeFiles;
   machine: Machine;
-  /** Null while it is down. */
+  /** These three are null while it is down. `state` is that of `raft`. */
+  raft: RaftNode | null;
   state: RaftState | null;
+  store: StoreThread | null;
   instanceId: number;
-  inbox: Input[];
-  turn: Generator<TurnEffect, void, void> | null;
+  inbox: Delivery[];
+  /** Whether a turn has begun and not ended. */
+  isBusy: boolean;
   paused: boolean;
-  readonly alarms: Map<TimerName, Alarm>;
+  readonly alarms: Map<NodeTimer, Alarm>;
   readonly clockRate: number;
   readonly ownTime: OwnTime;
   leadership: Leadership | null;
-  /** Requests to its controller wait here. Null if the node has no controller, or is down. */
-  readQueue: ReadQueue | null;
-  /** How often the controller's wake-up was set. Only the latest one counts. */
-  wakeUps: number;
-  incoming: SnapshotWrite[];
-  snapshotPending: boolean;
   /** Faults prepared for the next opportunity. */
   crashAt: FaultKind | null;
   /** A storage failure that strikes at the node's next write. */
@@ -93,19 +114,17 @@ export function createNode({ position, configuration, clockRate, machine, plan }
     disk: createDisk(file),
     files: createFiles(member, plan),
     machine,
+    raft: null,
     state: null,
+    store: null,
     instanceId: 0,
     inbox: [],
-    turn: null,
+    isBusy: false,
     paused: false,
     alarms: createAlarms(),
     clockRate,
     ownTime: { tickedAtMs: 0, awakeMs: 0 },
     leadership: null,
-    readQueue: null,
-    wakeUps: 0,
-    incoming: [],
-    snapshotPending: false,
     crashAt: null,
     storageFails: null,
     rotten: false,
@@ -113,15 +132,32 @@ export function createNode({ position, configuration, clockRate, machine, plan }
     slowFactor: 1,
     isHealed: false,
     storeStalled: false,
-    watch: {
-      term: 0,
-      commitIndex: 0,
-      leaderTerm: null,
-      knownLeaderTerm: 0,
-      configurations: [],
-      configurationBefore: configuration,
-      checked: {},
-      matches: new Map(),
-    },
+    watch: createWatch(0, 0, [{ index: 0, configuration }]),
   };
+}
+
+export function createWatch(term: number, commitIndex: number, configurations: PlacedConfiguration[]): Watch {
+  return {
+    term,
+    commitIndex,
+    leaderTerm: null,
+    knownLeaderTerm: 0,
+    configurations,
+    configurationBefore: must(configurations.at(-1), 'a configuration').configuration,
+    checked: {},
+    matches: new Map(),
+    sent: new Map(),
+    postedIndex: 0,
+    delayed: new Set(),
+    hasClockJumpedBack: false,
+    heartbeatMs: 0,
+  };
+}
+
+/** The broker that is attached to every node. */
+export const BROKER = 1;
+
+/** Requests reach every other incarnation of a node through the broker's port, and the rest through the host's. */
+export function clientOf({ position, instanceId }: SimulatedNode): ClientId {
+  return (position + instanceId) % 2 === 0 ? BROKER : null;
 }

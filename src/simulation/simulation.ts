@@ -10,7 +10,7 @@ import {
   areAllFenced,
   checkFence,
   createBrokers,
-  noteBeatConfirmed,
+  noteBeatArrived,
   noteCommand,
   noteControllerResult,
   noteLeadership,
@@ -20,10 +20,12 @@ import {
 import { createHistory } from './checks/history.js';
 import { describeFailure, startCountingChecks, type CheckCounts, type SimulationFailure } from './checks/violation.js';
 import {
+  areReadsAnswered,
   checkAcknowledged,
   createClients,
   nextNumbers,
   noteApplied,
+  noteReadIndex,
   noteReadResult,
   startClients,
   startLastWriter,
@@ -33,6 +35,7 @@ import { EMPTY_DIGEST, extendDigest } from './digest.js';
 import { digestWorkload } from './workloads/digest-workload.js';
 import { createEventQueue, happenNext } from './event-queue.js';
 import type { FaultCounts } from './faults.js';
+import { runIdle } from './idle.js';
 import { deliver } from './inputs.js';
 import { startNode } from './node-lifecycle.js';
 import { compareAllStates, isSettled, runMajority, runUntil, startPeace, type MajorityReport } from './liveness.js';
@@ -41,7 +44,7 @@ import { startNemesis } from './nemesis.js';
 import { createNetwork } from './network.js';
 import { drawPlan, type NodeRange, type Plan } from './plan.js';
 import { createNode } from './simulated-node.js';
-import { advance, resume } from './turns.js';
+import { advance, advanceStore, resume } from './turns.js';
 import type { Workload } from './workloads/workload.js';
 import type { World } from './world.js';
 
@@ -107,6 +110,7 @@ export function simulate(options: SimulationOptions): SimulationResult {
     startLastWriter(cast.world, cast.clients);
     majority = runMajority(cast.world, randomOf(options.seed, MAJORITY_PURPOSE));
     runPeace(cast);
+    runIdle(cast.world);
     checkAcknowledged(cast.world, cast.clients);
   } catch (error) {
     failure = describeFailure(error);
@@ -165,16 +169,22 @@ function createCast(options: SimulationOptions): Cast {
         checkFence(world, brokers, proposal);
       },
       readAnswered: (node, result) => {
-        if (!noteBeatConfirmed(world, brokers, node, result)) noteReadResult(world, clients, node, result);
+        if (!brokers.sent.has(result.id)) noteReadIndex(world, clients, node, result);
+        else if (result.index === null) brokers.sent.delete(result.id);
       },
+      readReachedStore: (node, id) => noteBeatArrived(world, brokers, node, id),
       requestAnswered: (node, result) => noteRequestResult(world, administrator, node, result),
-      controllerAnswered: (_, message) => noteControllerResult(brokers, message),
+      storeAnswered: (node, message) => {
+        if (message.kind === 'readAnswers' && !brokers.sent.has(message.batch)) noteReadResult(clients, node, message);
+        else noteControllerResult(brokers, message);
+      },
       controllerChanged: (node) => noteLeadership(world, brokers, node),
       commandProposed: (node, command) => noteCommand(world, brokers, node, command),
       nextNumbers: () => nextNumbers(clients),
     },
     turns: {
       advance: (node) => advance(world, node),
+      advanceStore: (node) => advanceStore(world, node),
       resume: (node) => resume(world, node),
     },
     events: 0,
@@ -227,4 +237,5 @@ function runPeace({ world, clients, brokers }: Cast): void {
   brokers.stopped = true;
   runUntil(world, () => isSettled(world) && areAllFenced(world), 'members apply all, silent brokers are fenced');
   compareAllStates(world);
+  runUntil(world, () => areReadsAnswered(world, clients), 'stores respond to confirmed reads');
 }

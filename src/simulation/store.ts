@@ -1,152 +1,222 @@
 /**
- * The store of a simulated node: requests committed entries within its credit, takes snapshots and installs received
- * ones.
+ * The store's thread of a simulated node: the production `NodeStore` on the node's own clock and faulty disk. Its state
+ * and its messages are checked on their way.
  */
 import { must } from '../errors/assert.js';
 import { drawFraction } from '../random/random.js';
-import { payloadAt, payloadBytes, type EntryRun } from '../consensus/raft/entries.js';
-import type { SnapshotDescription, SnapshotRead, SnapshotWrite } from '../consensus/raft/messages.js';
+import type { StoreToEngine } from '../consensus/engine.js';
+import { packPayloads, payloadAt, type EntryRun, type PackedPayloads } from '../consensus/raft/entries.js';
+import type { Leadership } from '../consensus/raft/messages.js';
+import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.js';
+import type { ClientId } from '../node/effects.js';
+import { NodeStore, type NodeStoreOptions } from '../node/node-store.js';
+import type { StoreShell, StoreTimer } from '../node/store-shell.js';
+import type { StoreInput, StoreToHost } from '../ports/messages.js';
 import { committedAt } from './checks/history.js';
-import { checkSnapshotConfiguration } from './checks/log-checks.js';
+import { checkReceivedSnapshot } from './checks/store-checks.js';
 import { demand } from './checks/violation.js';
-import { lastSyncedIndex, type SnapshotFile } from './disk/disk.js';
-import { digestBytes } from './digest.js';
+import { openSnapshots } from './disk/node-files.js';
 import { countFault } from './faults.js';
-import { followApplied } from './controlling.js';
+import { createPort, deliver, deliverToStore, later } from './inputs.js';
 import { applyRun, captureSnapshot, restoreSnapshot } from './machine.js';
-import { useStorage } from './node-lifecycle.js';
-import { readSnapshotPart, writeSnapshot } from './disk/node-files.js';
-import { requestMore } from './pulling.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { deliver, later } from './inputs.js';
-import { happened, log, type World } from './world.js';
+import { ownClockMs, readAwakeMs } from './own-time.js';
+import { writeUnaddressed } from './proposal.js';
+import { BROKER, clientOf, type SimulatedNode, type StoreThread } from './simulated-node.js';
+import { happened, log, logOf, type World } from './world.js';
 
-export function applyRuns(world: World, node: SimulatedNode, runs: readonly EntryRun[]): void {
-  let bytes = 0;
-  for (const run of runs) {
-    bytes += payloadBytes(run);
-    for (let position = 0; position < run.count; position += 1) checkEntry(world, node, run, position);
-    applyRun(node.machine, run, world.history.outcomes);
-    for (let index = run.firstIndex; index < run.firstIndex + run.count; index += 1) {
-      const { proposal } = must(committedAt(world.history, index), 'an entry just compared');
-      if (proposal !== 0) world.client.applied(node, proposal, index);
-    }
-  }
-  log(world, () => `node ${node.member.id} has applied ${node.machine.appliedIndex}`);
-  followApplied(world, node);
-  requestMore(world, node, bytes);
-  if (node.machine.appliedIndex - node.disk.snapshot.description.index >= world.plan.snapshotEntries) {
-    takeSnapshot(world, node);
-  }
-}
+/** The minimum of `setTimeout`. */
+const SHORTEST_TIMER_MS = 1;
 
-/** Each node must apply the committed entries in order, and only those that it has synced. */
-function checkEntry(world: World, node: SimulatedNode, run: EntryRun, position: number): void {
-  const { machine, member, disk } = node;
-  const { history } = world;
-  const index = run.firstIndex + position;
-  demand(
-    index === machine.appliedIndex + 1 + position,
-    'state machine safety',
-    () => `node ${member.id} applies ${index} after ${machine.appliedIndex}`,
-  );
-  demand(
-    index <= lastSyncedIndex(disk),
-    'persist before send',
-    () => `node ${member.id} applies ${index}, synced is ${lastSyncedIndex(disk)}`,
-  );
-  const expected = committedAt(history, index);
-  demand(
-    expected?.term === run.term && expected.digest === digestBytes(payloadAt(run, position)),
-    'state machine safety',
-    () => `node ${member.id} applies ${index} of term ${run.term}, committed is ${expected?.term ?? 'nothing'} there`,
-  );
-}
+export class SimulatedStore implements StoreThread {
+  readonly inbox: (() => void)[] = [];
+  admission: number | null = null;
+  readonly #world: World;
+  readonly #node: SimulatedNode;
+  readonly #store: NodeStore;
+  readonly #fromNode;
+  readonly #toNode;
+  /** The latest start of each running timer. Earlier ones do not fire. */
+  readonly #timers = new Map<StoreTimer, () => void>();
+  /** The last term in which the node has led, and the term in which its controller leads now. */
+  #leaderTerm = 0;
+  #controllerTerm: number | null = null;
+  /** How many applied writes of `#leaderTerm` have no result yet. */
+  #owedResults = 0;
 
-/** The snapshot is captured now, and durable some time later. */
-export function takeSnapshot(world: World, node: SimulatedNode): void {
-  if (node.snapshotPending) return;
-  node.snapshotPending = true;
-  const file = captureSnapshot(node.machine, world.history.outcomes);
-  later(world, node, world.plan.syncMs * node.slowFactor * (1 + drawFraction(world.random)), () => {
-    node.snapshotPending = false;
-    const { index } = file.description;
-    if (index <= node.disk.snapshot.description.index) return;
-    if (!keepSnapshot(world, node, file)) return;
-    happened(world, 'snapshotDurable', node.position, index);
-    log(world, () => `node ${node.member.id} has a snapshot at ${index}`);
-    deliver(world, node, { kind: 'snapshotDurable', index });
-  });
-}
-
-export function readSnapshot(world: World, node: SimulatedNode, read: SnapshotRead): void {
-  later(world, node, drawFraction(world.random), () => {
-    const { snapshot } = node.disk;
-    const { description, bytes } = snapshot;
-    const { index } = description;
-    const offset = index === read.index ? read.offset : 0;
-    happened(world, 'snapshotChunk', node.position, offset);
-    deliver(world, node, {
-      kind: 'snapshotChunk',
-      to: read.to,
-      index,
-      offset,
-      bytes: readSnapshotPart(node.files, snapshot, { offset, length: read.length }),
-      done: offset + read.length >= bytes.length,
+  constructor(world: World, node: SimulatedNode) {
+    const { inner, changedKeys } = node.machine;
+    this.#world = world;
+    this.#node = node;
+    this.#fromNode = createPort(world, node);
+    this.#toNode = createPort(world, node);
+    this.#store = new NodeStore(this.#shell(), {
+      machine: { ...inner.hosted, changedKeys: () => changedKeys },
+      controller: inner.controlled?.controller ?? null,
+      pendingRules: () => null,
+      publish: () => null,
+      state: this.#checkedState(),
+      snapshotStore: openSnapshots(node.files, node.disk),
+      snapshotEntries: world.plan.snapshotEntries,
+      pullWindowBytes: world.plan.pullBytes,
+      postHost: (message) => this.#postClient(null, message),
+      isTracing: false,
     });
-  });
-}
+    this.#store.attachBroker(BROKER, (message) => this.#postClient(BROKER, message));
+  }
 
-export function receiveSnapshot(world: World, node: SimulatedNode, chunk: SnapshotWrite): void {
-  if (chunk.offset === 0) node.incoming = [];
-  node.incoming.push(chunk);
-  if (!chunk.done) return;
-  const file = assemble(chunk.snapshot, node.incoming);
-  node.incoming = [];
-  const { index } = chunk.snapshot;
-  const failsOnPurpose = node.restoreFails;
-  node.restoreFails = false;
-  if (failsOnPurpose) countFault(world.faults, 'failedRestore');
-  later(world, node, drawFraction(world.random) + world.plan.syncMs, () => {
-    if (!failsOnPurpose && !install(world, node, file)) return;
-    happened(world, 'snapshotRestored', node.position, index);
-    log(world, () => `node ${node.member.id} restores a snapshot at ${index}: ${failsOnPurpose ? 'fails' : 'works'}`);
-    deliver(world, node, { kind: 'snapshotRestored', index, ok: !failsOnPurpose });
-  });
-}
+  post(message: StoreInput): void {
+    const restoreMs = message.kind === 'snapshotWrite' && message.write.done ? this.#world.plan.syncMs : 0;
+    this.#fromNode(restoreMs, () => deliverToStore(this.#world, this.#node, () => this.#receive(message)));
+  }
 
-/** If the chunks do not belong together, the result is not a snapshot, or contains another state. */
-function assemble(description: SnapshotDescription, chunks: readonly SnapshotWrite[]): SnapshotFile {
-  const end = chunks.reduce((length, { offset, bytes }) => Math.max(length, offset + bytes.length), 0);
-  const bytes = new Uint8Array(end);
-  for (const chunk of chunks) bytes.set(chunk.bytes, chunk.offset);
-  return { description, bytes };
-}
+  takeSnapshot(): void {
+    const { machine, disk } = this.#node;
+    deliverToStore(this.#world, this.#node, () => {
+      if (machine.appliedIndex <= disk.snapshot.description.index) return;
+      countFault(this.#world.faults, 'forcedSnapshot');
+      this.#store.snapshots.request(() => undefined);
+    });
+  }
 
-/** Returns false if the node did not survive it. */
-function install(world: World, node: SimulatedNode, file: SnapshotFile): boolean {
-  const { history } = world;
-  const { index, term } = file.description;
-  world.snapshotsInstalled += 1;
-  checkSnapshotConfiguration(history, node.disk, file.description);
-  demand(
-    committedAt(history, index)?.term === term,
-    'state machine safety',
-    () => `node ${node.member.id} restores a state at ${index} of term ${term}, which is not committed`,
-  );
-  demand(
-    index >= node.machine.appliedIndex,
-    'monotone',
-    () => `node ${node.member.id} restores ${index} over ${node.machine.appliedIndex}`,
-  );
-  if (!keepSnapshot(world, node, file)) return false;
-  restoreSnapshot(node.machine, file);
-  node.readQueue?.retryParked();
-  return true;
-}
+  #receive(message: StoreInput): void {
+    const node = this.#node;
+    if (message.kind === 'leadership') this.#followLeadership(message.leadership);
+    else if ('batch' in message) this.#world.client.readReachedStore(node, message.batch.id);
+    else if (message.kind === 'snapshotWrite' && message.write.done) {
+      checkReceivedSnapshot(this.#world.history, node, message.write.snapshot);
+    }
+    this.#store.receiveFromNode(message);
+    demand(
+      this.#owedResults === 0,
+      'result reaches its client',
+      () => `node ${node.member.id} owes ${this.#owedResults} results at index ${node.machine.appliedIndex}`,
+    );
+  }
 
-function keepSnapshot(world: World, node: SimulatedNode, file: SnapshotFile): boolean {
-  if (!useStorage(world, node, () => writeSnapshot(node.files, file))) return false;
-  node.disk.snapshot = file;
-  return true;
+  #followLeadership({ role, term, admission, committedInTerm }: Leadership): void {
+    const controllerTerm = role === 'leader' && committedInTerm ? term : null;
+    if (controllerTerm !== this.#controllerTerm) this.#world.client.controllerChanged(this.#node);
+    if (role === 'leader') this.#leaderTerm = term;
+    this.#controllerTerm = controllerTerm;
+    this.admission = admission;
+  }
+
+  // ------------------------------------------------------------ the state
+
+  #checkedState(): NodeStoreOptions['state'] {
+    const world = this.#world;
+    const node = this.#node;
+    const { machine } = node;
+    return {
+      get appliedIndex() {
+        return machine.appliedIndex;
+      },
+      get appliedTerm() {
+        return machine.replicated.appliedTerm;
+      },
+      applyRuns: (runs) => {
+        machine.changedKeys.clear();
+        return runs.flatMap((run) => this.#apply(run));
+      },
+      capture() {
+        const { description, bytes } = captureSnapshot(machine, world.history.outcomes);
+        return { description, serialize: () => [bytes] };
+      },
+      restore(bytes, description) {
+        if (node.restoreFails) {
+          node.restoreFails = false;
+          countFault(world.faults, 'failedRestore');
+          log(world, () => `node ${node.member.id} fails to restore the snapshot at ${description.index}`);
+          return false;
+        }
+        world.snapshotsInstalled += 1;
+        restoreSnapshot(machine, { description, bytes: new Uint8Array(bytes) });
+        return true;
+      },
+    };
+  }
+
+  #apply(run: EntryRun): Result[] {
+    const { history, client } = this.#world;
+    const { machine, member } = this.#node;
+    demand(
+      run.firstIndex === machine.appliedIndex + 1,
+      'state machine safety',
+      () => `node ${member.id} applies ${run.firstIndex} after ${machine.appliedIndex}`,
+    );
+    const results = applyRun(machine, run, history.outcomes);
+    if (run.term === this.#leaderTerm) this.#owedResults += results.length;
+    for (let index = run.firstIndex; index <= machine.appliedIndex; index += 1) {
+      const { proposal } = must(committedAt(history, index), 'a committed entry');
+      if (proposal !== 0) client.applied(this.#node, proposal, index);
+    }
+    happened(this.#world, 'applied', this.#node.position, machine.appliedIndex);
+    log(this.#world, () => `node ${member.id} has applied ${machine.appliedIndex}`);
+    return results;
+  }
+
+  // ------------------------------------------------------------ effects
+
+  #shell(): StoreShell {
+    const world = this.#world;
+    const node = this.#node;
+    // The clock stands still while a snapshot slice is written, so the disk's time passes before the next slice.
+    const diskMs = (): number => world.plan.syncMs * node.slowFactor * (1 + drawFraction(world.random));
+    return {
+      now() {
+        readAwakeMs(world, node);
+        return ownClockMs(world, node);
+      },
+      unixMs: () => Math.floor(world.queue.nowMs),
+      startTimer: (timer, delayMs) => {
+        const fire = (): void => {
+          if (this.#timers.get(timer) === fire) this.#store.timerFired(timer);
+        };
+        this.#timers.set(timer, fire);
+        const lateMs = timer === 'controller' ? 0 : diskMs();
+        this.#later(Math.max(SHORTEST_TIMER_MS, delayMs * node.clockRate) + lateMs, fire);
+      },
+      stopTimer: (timer) => void this.#timers.delete(timer),
+      afterMessages: (work) => this.#later(diskMs(), work),
+      // A Raft node forwards no reads, so no results come back to it.
+      postNode: (message) => this.#postNode(message as StoreToEngine),
+      log: logOf(world, node),
+    };
+  }
+
+  #later(delayMs: number, work: () => void): void {
+    later(this.#world, this.#node, delayMs, () => deliverToStore(this.#world, this.#node, work));
+  }
+
+  #postNode(message: StoreToEngine): void {
+    const input = message.kind === 'propose' ? { ...message, payloads: this.#number(message.payloads) } : message;
+    this.#toNode(0, () => {
+      happened(this.#world, input.kind, this.#node.position, 0);
+      deliver(this.#world, this.#node, input);
+    });
+  }
+
+  /** Gives the controller's commands the numbers by which the checks follow every proposal. */
+  #number(payloads: PackedPayloads): PackedPayloads {
+    const { client } = this.#world;
+    const sealed: Uint8Array[] = [];
+    for (let position = 0; position < payloads.count; position += 1) {
+      const bytes = must(openUnaddressed(payloadAt(payloads, position)), 'a command of the controller');
+      const numbers = client.nextNumbers();
+      client.commandProposed(this.#node, { attempt: numbers.attempt, bytes });
+      sealed.push(writeUnaddressed({ ...numbers, bytes }));
+    }
+    log(this.#world, () => `the controller of node ${this.#node.member.id} proposes ${payloads.count} commands`);
+    return packPayloads(sealed);
+  }
+
+  #postClient(client: ClientId, message: StoreToHost): void {
+    demand(
+      client === clientOf(this.#node),
+      'result reaches its client',
+      () => `node ${this.#node.member.id} sends ${message.kind} to a client that has sent no request`,
+    );
+    if (message.kind === 'answers') for (const { results } of message.runs) this.#owedResults -= results.length;
+    else this.#world.client.storeAnswered(this.#node, message);
+  }
 }

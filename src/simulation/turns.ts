@@ -1,48 +1,55 @@
 /**
- * The shell of one simulated node: the production loop (`performTurn`) with a simulated disk, network and clock. A turn
- * takes virtual time while its write is being synced, and inputs queue in the meantime. A crash may happen at each
- * effect.
+ * The event loops of a simulated node's two threads. A turn of the production `RaftNode` takes virtual time while its
+ * write is being synced, and inputs queue in the meantime. A crash may happen at each effect.
  */
 import { must } from '../errors/assert.js';
-import type { Input } from '../consensus/raft/messages.js';
-import { performTurn } from '../consensus/raft/turn.js';
+import type { RaftNode } from '../node/raft-node.js';
 import { takeDueTimer } from './alarms.js';
+import { watchDelays } from './checks/delay-checks.js';
 import { checkConfiguration } from './checks/log-checks.js';
 import { checkState } from './checks/state-checks.js';
-import { compactDisk } from './disk/disk.js';
 import { performEffect } from './effects.js';
+import { countFault } from './faults.js';
 import { useStorage } from './node-lifecycle.js';
-import { storageOf } from './disk/node-files.js';
+import { ownClockMs } from './own-time.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { happened, log, type World } from './world.js';
 
-/**
- * Runs turns as long as there are inputs and nothing blocks the node. Timers come after everything that was waiting
- * before them.
- */
+/** Runs the node as long as it has work and nothing blocks it. Timers come after everything that was waiting. */
 export function advance(world: World, node: SimulatedNode): void {
-  while (node.state !== null && node.turn === null && !node.paused) {
-    const inputs = takeInputs(world, node);
-    if (inputs === null) return;
-    const { watch, state } = node;
-    watch.leaderTerm = state.role === 'leader' ? state.term : null;
+  while (node.raft !== null && !node.isBusy && !node.paused) {
+    const { raft, watch } = node;
+    if (node.inbox.length > 0) {
+      receiveNext(world, node, raft);
+      continue;
+    }
+    watch.leaderTerm = raft.state.role === 'leader' ? raft.state.term : null;
     watch.configurationBefore = must(watch.configurations.at(-1), 'a configuration').configuration;
-    node.turn = performTurn(state, inputs);
+    if (raft.needsTurn) raft.beginTurn();
+    else if (!fireTimer(world, node, raft)) return;
+    node.isBusy = true;
     proceed(world, node);
   }
 }
 
-function takeInputs(world: World, node: SimulatedNode): Input[] | null {
-  if (node.inbox.length > 0) {
-    const inputs = node.inbox;
-    node.inbox = [];
-    return inputs;
+/** Outside a turn the core does not change, and no effect waits for the disk. */
+function receiveNext(world: World, node: SimulatedNode, raft: RaftNode): void {
+  const delivery = must(node.inbox.shift(), 'a delivery');
+  if (typeof delivery === 'function') delivery(raft);
+  else raft.receive(delivery);
+  const nowMs = ownClockMs(world, node);
+  for (let effect = raft.nextEffect(nowMs); effect !== null; effect = raft.nextEffect(nowMs)) {
+    if (performEffect(world, node, effect) === 'waits') return;
   }
+}
+
+function fireTimer(world: World, node: SimulatedNode, raft: RaftNode): boolean {
   const timer = takeDueTimer(node.alarms);
-  if (timer === null) return null;
+  if (timer === null) return false;
   happened(world, timer, node.position, 0);
   log(world, () => `node ${node.member.id} timer ${timer}`);
-  return [{ kind: 'timer', timer }];
+  raft.timerFired(timer);
+  return true;
 }
 
 /** Continues the turn once its write is synced. */
@@ -53,24 +60,23 @@ export function resume(world: World, node: SimulatedNode): void {
 
 /** Performs effects until the turn ends, waits for its sync, or crashes. */
 function proceed(world: World, node: SimulatedNode): void {
-  while (node.turn !== null) {
-    const next = node.turn.next();
-    checkState(world.history, world.nodes, node);
-    if (next.done === true) {
-      node.turn = null;
-      checkConfiguration(node);
-      compact(world, node);
-      return;
-    }
-    if (performEffect(world, node, next.value) === 'waits') return;
+  const raft = must(node.raft, 'a live node');
+  for (;;) {
+    const effect = raft.nextEffect(ownClockMs(world, node));
+    if (effect?.kind !== 'timer') checkState(world.history, world.nodes, node);
+    if (effect === null) break;
+    if (performEffect(world, node, effect) === 'waits') return;
   }
+  node.isBusy = false;
+  checkConfiguration(node);
+  watchDelays(world, node, raft.state);
 }
 
-/** Compacts the ledger first, since the files may keep more than it does, but never less. */
-function compact(world: World, node: SimulatedNode): void {
-  const { state, files, disk } = node;
-  if (state === null || state.log.baseIndex === files.baseIndex) return;
-  files.baseIndex = state.log.baseIndex;
-  compactDisk(disk, files.baseIndex + 1);
-  useStorage(world, node, () => storageOf(files).compact(files.baseIndex + 1));
+/** Runs the store as long as it has work and nothing blocks it. */
+export function advanceStore(world: World, node: SimulatedNode): void {
+  if (node.storeStalled) countFault(world.faults, 'storeStall');
+  if (node.storeStalled || node.paused) return;
+  for (let work = node.store?.inbox.shift(); work !== undefined; work = node.store?.inbox.shift()) {
+    useStorage(world, node, work);
+  }
 }

@@ -1,5 +1,6 @@
 /** The complete state of one simulation, and the trace of its events. */
 import type { Random } from '../random/random.js';
+import type { Log } from '../node/effects.js';
 import type { StoreToHost } from '../ports/messages.js';
 import type { ReadResponse, RequestResponse } from '../consensus/raft/messages.js';
 import { digestText, extendDigest } from './digest.js';
@@ -20,10 +21,12 @@ export interface ProposedCommand {
 /** The users of the nodes, who receive their responses. */
 export interface Client {
   applied(node: SimulatedNode, proposal: number, index: number): void;
+  /** Called when the node has confirmed or refused a read. */
   readAnswered(node: SimulatedNode, result: ReadResponse): void;
+  readReachedStore(node: SimulatedNode, id: number): void;
   requestAnswered(node: SimulatedNode, result: RequestResponse): void;
   /** Called by the read queue of a node's store. */
-  controllerAnswered(node: SimulatedNode, message: StoreToHost): void;
+  storeAnswered(node: SimulatedNode, message: StoreToHost): void;
   /** Called when a node's controller has started or stopped leading. */
   controllerChanged(node: SimulatedNode): void;
   /** Called when the controller proposes a command. */
@@ -32,14 +35,15 @@ export interface Client {
   nextNumbers(): { readonly attempt: number; readonly operation: number };
 }
 
-/** The two ways to continue a node: one after a new input, the other at the end of a wait. */
+/** The ways to continue a node's threads: after a new input, or at the end of a wait. */
 export interface Turns {
   advance(node: SimulatedNode): void;
+  advanceStore(node: SimulatedNode): void;
   resume(node: SimulatedNode): void;
 }
 
-/** First faults occur, then a majority is healed while the rest stays broken, and finally everything is healed. */
-export type Phase = 'faults' | 'majority' | 'peace';
+/** First faults occur, then only a majority is healed, then everything is healed, and finally the clients stop. */
+export type Phase = 'faults' | 'majority' | 'peace' | 'idle';
 
 /** Actions from outside: see `actions.ts`. */
 interface Actions {
@@ -95,4 +99,9 @@ export function happened(stage: Stage, what: string, node: number, detail: numbe
 /** Logs a line during a replay. Costs nothing otherwise. */
 export function log(stage: Stage, line: () => string): void {
   if (stage.log !== null) stage.log(`${stage.queue.nowMs.toFixed(2).padStart(10)}  ${line()}`);
+}
+
+/** Adds a node's own log lines to a replay. */
+export function logOf(stage: Stage, { member }: SimulatedNode): Log {
+  return (_level, message, fields) => log(stage, () => `node ${member.id} logs ${message} ${JSON.stringify(fields)}`);
 }

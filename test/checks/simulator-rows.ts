@@ -13,7 +13,14 @@ import { shownBy, type Row } from './rows.js';
 type Failure = (check: string) => void | Promise<void>;
 
 /** The other detectors have checks of their own, some of them under the same names. */
-const SIMULATORS: readonly DetectorName[] = ['simulation', 'control plane', 'brokers', 'share groups', 'helpers'];
+const SIMULATORS: readonly DetectorName[] = [
+  'simulation',
+  'control plane',
+  'brokers',
+  'share groups',
+  'helpers',
+  'offsets',
+];
 const RESULTS = resultsInTable();
 
 /** Refers to `seeded-defects.txt`, for which the gate `defects` verifies that each check finds a defect. */
@@ -89,6 +96,10 @@ const FAILURES: Record<Check, Failure> = {
     replacement: 'clients.acknowledged.add(-proposal);',
   }),
   'honest answer': knownBug,
+  'result reaches its client': knownBug,
+  quiescence: knownBug,
+  'bounded delay': knownBug,
+  'read sees deferred write': knownBug,
   'equal answers': userMachine('state that is missing from the snapshot'),
   'equal states': userMachine('data outside the replicated state'),
   'snapshot and tail equal full replay': userMachine('a state machine that throws'),
@@ -158,6 +169,7 @@ const FAILURES: Record<Check, Failure> = {
   'deleted on all replicas': knownBug,
   'correlation id of one incarnation': knownBug,
   'liveness of brokers': knownBug,
+  'fetched offset is current': knownBug,
   'one holder of a message': knownBug,
   'accepted message stays accepted': knownBug,
   'shared message is not lost': knownBug,

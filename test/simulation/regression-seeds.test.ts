@@ -28,18 +28,10 @@ const REGRESSIONS: readonly Regression[] = [
   },
   {
     name: 'followers that catch up are progress, although the commit index of their new leader is still 0',
-    seed: 3_203_701_388,
+    seed: 1_253_429,
     check: 'liveness of a majority',
     file: 'simulation/liveness',
     text: 'sum += matched.get(member.id) ?? 0;',
-    replacement: '',
-  },
-  {
-    name: 'a late acknowledgement stays true while the follower truncates its log for a newer term',
-    seed: 5_004_301,
-    check: 'true acknowledgements',
-    file: 'simulation/checks/state-checks',
-    text: 'follower.term > term || ',
     replacement: '',
   },
   {

@@ -19,6 +19,7 @@ export type DetectorName =
   | 'etcd log'
   | 'brokers'
   | 'share groups'
+  | 'offsets'
   | 'helpers';
 
 export interface SeededDefect {

@@ -7,6 +7,7 @@ import { ELECTION_DEFECTS } from './seeded-election-defects.js';
 import { ETCD_DEFECTS } from './seeded-etcd-defects.js';
 import { LOG_DEFECTS } from './seeded-log-defects.js';
 import { MEMBERSHIP_DEFECTS } from './seeded-membership-defects.js';
+import { NODE_DEFECTS } from './seeded-node-defects.js';
 import { OUTER_DEFECTS } from './seeded-outer-defects.js';
 import { STORAGE_DEFECTS } from './seeded-storage-defects.js';
 
@@ -20,4 +21,5 @@ export const SEEDED_DEFECTS: readonly SeededDefect[] = [
   ...ETCD_DEFECTS,
   ...BROKER_DEFECTS,
   ...SHARE_DEFECTS,
+  ...NODE_DEFECTS,
 ].sort((one, other) => one.row - other.row);

@@ -16,6 +16,7 @@ export const LOG_DEFECTS: readonly SeededDefect[] = [
     text: 'const conflict = firstConflict(state.log, run);',
     replacement: `const behind = lastIndexOf(run) < lastLogIndex(state.log) ? lastIndexOf(run) + 1 : null;
     const conflict = firstConflict(state.log, run) ?? behind;`,
+    nodes: 3,
   },
   {
     row: 10,

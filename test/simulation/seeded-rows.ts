@@ -99,6 +99,12 @@ export const ROWS: readonly string[] = [
   'a new leader contradicts what clients have heard from the old one',
   'a damaged log is taken for a whole one',
   'a share group delivers a message to two members, again after its acceptance, or never',
+  'quiescence costs a cluster its leader, or hides a fault',
+  'a spare follower does not get its messages in time',
+  'a deferred proposal is forgotten, by the log or by a read',
+  'collected commits reach the store late, out of order, or without their results',
+  'a store loses credit, or mixes up results, reads or snapshots',
+  'a broker responds with a stale offset from its cache',
 ];
 
 /** The reasons why these rows have no defect. */

@@ -99,7 +99,7 @@ function isForSilence(world: World, watch: SessionWatch, node: SimulatedNode, fe
       `node ${node.member.id} fences broker ${fence.brokerId} after ${silentMs} ms of silence, ` +
       `where ${brokerSessionTimeoutMs} are due`,
   );
-  const isAtOnce = requests.every(({ admission }) => admission === node.leadership?.admission);
+  const isAtOnce = requests.every(({ admission }) => admission === node.store?.admission);
   demand(
     !isAtOnce || !leadsAny(imageOf(node), fence.brokerId),
     'sessions of brokers',

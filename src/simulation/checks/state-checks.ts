@@ -33,6 +33,7 @@ function checkTerm({ member, watch }: SimulatedNode, { term }: RaftState): void 
   demand(term > watch.term, 'monotone', () => `node ${member.id} goes from term ${watch.term} to ${term}`);
   watch.term = term;
   watch.matches.clear();
+  watch.sent.clear();
 }
 
 /** Checks the order of the compacted, covered, committed, written and applied indexes. */
@@ -75,7 +76,7 @@ function checkNotRemoved(leader: Member, { configurations, commitIndex }: RaftSt
 }
 
 /** A write of a newer term may truncate the follower's log, so the check ends when that write begins. */
-function hasSynced(follower: Disk, leader: Disk, term: number, index: number): boolean {
+export function hasSynced(follower: Disk, leader: Disk, term: number, index: number): boolean {
   if (follower.term > term || syncedTerm(follower) !== term || index <= follower.baseIndex) return true;
   if (index > lastSyncedIndex(follower)) return false;
   const own = writtenTermAt(leader, index);

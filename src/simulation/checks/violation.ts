@@ -29,6 +29,11 @@ export const INVARIANTS = [
   'exactly once',
   'acknowledged is committed',
   'honest answer',
+  'result reaches its client',
+  // The policies of a node.
+  'quiescence',
+  'bounded delay',
+  'read sees deferred write',
   // State machines.
   'equal answers',
   'equal states',
@@ -73,6 +78,7 @@ export const INVARIANTS = [
   'deleted on all replicas',
   'correlation id of one incarnation',
   'liveness of brokers',
+  'fetched offset is current',
   // Share groups.
   'one holder of a message',
   'accepted message stays accepted',

@@ -8,8 +8,11 @@ import { sameMember } from '../../consensus/raft/configuration.js';
 import { payloadAt } from '../../consensus/raft/entries.js';
 import type { Member, Persist } from '../../consensus/raft/messages.js';
 import type { StoredState } from '../../consensus/raft/state.js';
+import { joinBytes } from '../../consensus/state-machine/canonical-json.js';
+import { openFileSnapshots } from '../../consensus/storage/file-snapshots.js';
 import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../consensus/storage/log-files.js';
-import { createSnapshotWriter, newestSnapshot, openSnapshotFile } from '../../consensus/storage/snapshot-files.js';
+import { newestSnapshot, readSnapshotContent } from '../../consensus/storage/snapshot-files.js';
+import type { SnapshotStore } from '../../consensus/storage/snapshot-store.js';
 import type { LogStorage } from '../../consensus/storage/storage.js';
 import { demand, Violation } from '../checks/violation.js';
 import { digestBytes } from '../digest.js';
@@ -26,8 +29,6 @@ export interface NodeFiles {
   storage: LogStorage | null;
   /** The snapshot being written at the crash. It may exist or not. */
   snapshotInDoubt: SnapshotFile | null;
-  /** The log is compacted up to this index. */
-  baseIndex: number;
   /** An earlier backup of the node's folder, and the state of the log at that time. */
   backup: { readonly folder: FaultyFolder; readonly log: string } | null;
 }
@@ -36,11 +37,6 @@ export interface FoundInFiles {
   readonly stored: StoredState;
   /** Whether the unsynced write was lost. */
   readonly lost: boolean;
-}
-
-interface Part {
-  readonly offset: number;
-  readonly length: number;
 }
 
 const FOLDER = 'node';
@@ -54,7 +50,7 @@ export function createFiles(member: Member, { durability, segmentBytes }: Plan):
   const options = { disk, folder: FOLDER, identity, durability, segmentBytes };
   createLogFiles(options);
   disk.syncFolder('');
-  return { disk, options, storage: null, snapshotInDoubt: null, baseIndex: 0, backup: null };
+  return { disk, options, storage: null, snapshotInDoubt: null, backup: null };
 }
 
 // ------------------------------------------------------------ while the node runs
@@ -63,36 +59,33 @@ export function storageOf({ storage }: NodeFiles): LogStorage {
   return must(storage, 'the storage of a live node');
 }
 
-export function writeSnapshot(files: NodeFiles, file: SnapshotFile): void {
-  const { disk, options } = files;
-  files.snapshotInDoubt = file;
-  const { description, bytes } = file;
-  const writer = createSnapshotWriter(disk, FOLDER, { identity: options.identity, description });
-  writer.write(bytes);
-  writer.finish();
-  files.snapshotInDoubt = null;
+/** The production store of snapshot files. The ledger records what it writes, and is compared with what it reads. */
+export function openSnapshots(files: NodeFiles, ledger: Disk): SnapshotStore {
+  const { store } = openFileSnapshots(files.disk, FOLDER, files.options.identity);
+  return {
+    get index() {
+      return store.index;
+    },
+    *keep(snapshot) {
+      const file = { description: snapshot.description, bytes: joinBytes(snapshot.serialize()) };
+      files.snapshotInDoubt = file;
+      yield* store.keep(snapshot);
+      files.snapshotInDoubt = null;
+      ledger.snapshot = file;
+    },
+    read(read) {
+      const part = store.read(read);
+      const { description, bytes } = ledger.snapshot;
+      if (part.index === description.index)
+        checkRead(part.index, part.bytes, bytes.subarray(part.offset, part.offset + read.length));
+      return part;
+    },
+    close: () => store.close(),
+  };
 }
 
-/** Reads part of the snapshot from its file. The ledger has the same content. */
-export function readSnapshotPart({ disk, options }: NodeFiles, { bytes }: SnapshotFile, part: Part): Uint8Array {
-  const newest = newestSnapshot(disk, FOLDER, options.identity);
-  return newest === null ? partOf(bytes, part) : readPart(disk, newest.path, bytes, part);
-}
-
-function partOf(bytes: Uint8Array, { offset, length }: Part): Uint8Array {
-  return bytes.slice(offset, offset + length);
-}
-
-function readPart(disk: FaultyDisk, path: string, written: Uint8Array, part: Part): Uint8Array {
-  const opened = openSnapshotFile(disk, path);
-  const bytes = opened.read(part.offset, part.length);
-  opened.close();
-  demand(
-    sameBytes(bytes, partOf(written, part)),
-    'recovery',
-    () => `the snapshot ${path} does not read as it was written`,
-  );
-  return bytes;
+function checkRead(index: number, read: Uint8Array, written: Uint8Array): void {
+  demand(sameBytes(read, written), 'recovery', () => `the snapshot at ${index} does not read as it was written`);
 }
 
 /** Makes the next call of this kind fail, and all later ones. */
@@ -173,7 +166,7 @@ export function openFiles(files: NodeFiles, ledger: Disk): FoundInFiles {
     () => `the snapshot at ${stored.snapshot.index} instead of ${ledger.snapshot.description.index}`,
   );
   const { bytes } = ledger.snapshot;
-  if (newest !== null) readPart(disk, newest.path, bytes, { offset: 0, length: bytes.length + 1 });
+  if (newest !== null) checkRead(stored.snapshot.index, readSnapshotContent(disk, newest.path), bytes);
   return { stored, lost };
 }
 

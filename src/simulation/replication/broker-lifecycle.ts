@@ -48,7 +48,11 @@ export function startInstance(world: BrokerWorld, slot: Slot): void {
     unixMs: () => Math.floor(world.queue.nowMs),
     log: (_level, message) => log(world, () => `broker ${slot.id}: ${message}`),
     sendToBroker: (id, message) => sendToBroker(world, instance, id, message),
-    callGroups: () => undefined,
+    offsetsVersion: (groupId) => world.metadata.offsetVersions.get(groupId),
+    callGroups: (method, [given], done) => {
+      if (method === 'fetchOffsets')
+        callStore(world, instance, { method, given }, done as (response: StoreResult) => void);
+    },
     callStore: (method, [given], done) => {
       callStore(world, instance, { method, given }, done as (response: StoreResult) => void);
     },
@@ -98,7 +102,7 @@ function publishTo(world: BrokerWorld, instance: Instance): void {
 }
 
 interface Call {
-  readonly method: StoreMethod;
+  readonly method: StoreMethod | 'fetchOffsets';
   readonly given: unknown;
 }
 
@@ -107,7 +111,7 @@ interface Call {
  * not at all.
  */
 function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (response: StoreResult) => void): void {
-  if (!['alterIsr', 'propose', 'query'].includes(call.method)) return;
+  if (!['alterIsr', 'propose', 'query', 'fetchOffsets'].includes(call.method)) return;
   const { random, queue, plan } = world;
   const isLost = world.phase === 'faults' && drawChance(random, plan.lostAnswerRate);
   const arrivesMs = isLost
@@ -133,6 +137,7 @@ function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (re
 
 function answerTo({ metadata }: BrokerWorld, { method, given }: Call): StoreResult {
   if (method === 'alterIsr') return metadata.apply('alter_isr', given as AlterIsr);
+  if (method === 'fetchOffsets') return metadata.query({ type: 'fetch_offsets', groupId: given });
   const response = method === 'query' ? metadata.query(given) : metadata.propose(given as Proposed);
   return 'error' in response ? response : { value: { index: metadata.index, value: response.value } };
 }

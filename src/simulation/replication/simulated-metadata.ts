@@ -5,6 +5,7 @@
 import { assert } from '../../errors/assert.js';
 import type { OperationResult } from '../../metadata/operation-result.js';
 import { findGroup } from '../../metadata/groups/group-image.js';
+import { OffsetVersions } from '../../metadata/groups/offset-versions.js';
 import { findOffset } from '../../metadata/groups/offsets.js';
 import type { Image } from '../../metadata/image.js';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
@@ -24,7 +25,8 @@ export interface Proposed {
 const encoder = new TextEncoder();
 
 export class SimulatedMetadata {
-  readonly machine = createMetadataMachine();
+  readonly offsetVersions = new OffsetVersions();
+  readonly machine = createMetadataMachine(this.offsetVersions);
   readonly #nowMs: () => number;
   /** Called after each operation that changed something. */
   changed: () => void = () => undefined;

@@ -63,6 +63,7 @@ export class BrokerInstance {
       unixMs: () => time.unixMs(),
       log: () => undefined,
       wantImage: () => this.publish(),
+      offsetsVersion: (groupId) => metadata.offsetVersions.get(groupId),
       callStore: (method, parameters, done) => call(store, method, parameters, done),
       callGroups: (method, parameters, done) => call(store.groups, method, parameters, done),
     });

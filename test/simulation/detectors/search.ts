@@ -80,6 +80,10 @@ export async function search({
       const { simulateHelpers } = await import('../../../src/simulation/replication/helper-calls.js');
       return searchSeeds((seed) => throwFailure(simulateHelpers({ seed }).failure), seeds);
     }
+    case 'offsets': {
+      const { simulateOffsetFetches } = await import('../../../src/simulation/replication/offset-fetches.js');
+      return searchSeeds((seed) => throwFailure(simulateOffsetFetches({ seed }).failure), seeds);
+    }
     case 'etcd log': {
       const { shareLog } = await import('./etcd-log.js');
       return searchSeeds((seed) => void shareLog(seed), seeds);
