@@ -35,7 +35,7 @@ export interface ThreadTask extends ActorTask {
 export type ActorOutcome = ErrorValue | null;
 
 /** The result of an actor's thread, which also covers what the actor threw. */
-export type ThreadOutcome = ActorOutcome | { readonly thrown: ThrownError };
+export type ThreadOutcome = ActorOutcome | { readonly crash: ThrownError };
 
 /** The only message from a thread to its host that does not go through the actor's ports. */
 export interface ThreadEnd {

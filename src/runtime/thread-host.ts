@@ -214,7 +214,7 @@ function lostPartner(error: unknown): boolean {
 
 function endOf(outcome: ThreadOutcome): ActorEnd {
   if (outcome === null) return { kind: 'stopped' };
-  return 'thrown' in outcome ? crashed(fromThrownError(outcome.thrown)) : { kind: 'failed', error: outcome };
+  return 'crash' in outcome ? crashed(fromThrownError(outcome.crash)) : { kind: 'failed', error: outcome };
 }
 
 function crashed(thrown: unknown): ActorEnd {

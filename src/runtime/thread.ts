@@ -37,7 +37,7 @@ async function runActor(task: ThreadTask): Promise<ThreadOutcome> {
     return await actorModule.default(task);
   } catch (error) {
     // An error loses its code if it is posted as it is.
-    return { thrown: toThrownError(error) };
+    return { crash: toThrownError(error) };
   }
 }
 

@@ -23,8 +23,9 @@ const deadline = { timeout: 60_000, killSignal: 'SIGKILL' } as const;
 const pages = readPages().map(({ path, text }) => ({ path, blocks: readCodeBlocks(text) }));
 const folder = mkdtempSync(join(tmpdir(), 'conclave-pages-'));
 
-/** The blocks that `drill/services/example.test.ts` and `state-machine-page.test.ts` run. */
+/** The blocks that need a compiler or a drill, and have tests of their own. */
 const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
+  'actors/README.md': ['ts', 'ts', 'ts'],
   'src/docs/guides/drill-example.md': ['javascript'],
   'src/docs/guides/state-machine.md': ['ts', 'ts'],
 };
