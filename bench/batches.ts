@@ -8,7 +8,7 @@ import type { Cluster, ClusterStatus } from '../src/index.js';
 import { must } from '../src/errors/assert.js';
 import { runClosedLoop } from './load/closed-loop.js';
 import { median, quantile, type Figure } from './report/figure.js';
-import { countText } from './load/in-turns.js';
+import { contender, countText, warmUp } from './load/in-turns.js';
 import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.js';
 
 const sampleEveryMs = 10;
@@ -22,7 +22,7 @@ export async function measureBatches({ quick }: { readonly quick: boolean }): Pr
   const runMs = quick ? 300 : 1500;
   await using cluster = await startOpaqueCluster({});
   const propose = (): Promise<unknown> => cluster.propose(opaqueEntry);
-  await runClosedLoop(256, runMs, propose);
+  await warmUp(contender(propose), 256);
   const figures: Figure[] = [];
   for (const clients of [1, 16, 256, 1024, 4096]) {
     await runClosedLoop(clients, runMs / 4, propose);

@@ -3,14 +3,12 @@
  * in memory, alternating with the bare-thread baseline (`floor.ts`) under the same loop. The benchmark `operations`
  * measures what a state machine adds.
  */
-import { runClosedLoop } from './load/closed-loop.js';
 import type { Figure } from './report/figure.js';
 import { startFloor } from './floor.js';
 import {
   contender,
   countText,
   inTurns,
-  LONE_WARM_UP_MS,
   medianFigure,
   medianOf,
   rateFigure,
@@ -26,17 +24,13 @@ const withThroughputGoal = [256, 1024];
 
 export async function measureClients({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
   const counts = quick ? [1, 256, 1024] : [1, 16, 64, 256, 1024, 4096];
-  const turns: Turns = quick ? { rounds: 3, runMs: 300, warmUpMs: 150 } : { rounds: 5, runMs: 600, warmUpMs: 300 };
+  const turns: Turns = quick ? { rounds: 3, runMs: 300 } : { rounds: 5, runMs: 600 };
   await using floor = await startFloor();
   await using cluster = await startOpaqueCluster({});
-  const propose = (): Promise<unknown> => cluster.propose(opaqueEntry);
-  await floor.run(1, LONE_WARM_UP_MS / 4);
-  await runClosedLoop(1, LONE_WARM_UP_MS, propose);
-  await floor.run(256, quick ? 500 : 1500);
-  await runClosedLoop(256, quick ? 1000 : 3000, propose);
+  const propose = contender(() => cluster.propose(opaqueEntry));
   const figures: Figure[] = [];
   for (const clients of counts) {
-    const results = await inTurns({ floor: floor.run, cluster: contender(propose) }, clients, turns);
+    const results = await inTurns({ floor: floor.run, cluster: propose }, clients, turns);
     figures.push(...figuresOf(clients, results));
   }
   return figures;

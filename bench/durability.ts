@@ -24,7 +24,7 @@ export async function measureDurability({ quick }: { readonly quick: boolean }):
 }
 
 async function measureIn(osDir: string, fsyncDir: string, quick: boolean): Promise<Figure[]> {
-  const turns: Turns = quick ? { rounds: 3, runMs: 300, warmUpMs: 1500 } : { rounds: 5, runMs: 600, warmUpMs: 1500 };
+  const turns: Turns = quick ? { rounds: 3, runMs: 300 } : { rounds: 5, runMs: 600 };
   const syncUs = measureSyncUs(fsyncDir, probedSyncs);
   await using fsyncCluster = await startCluster({ nodes: 3, dataDir: fsyncDir, durability: 'fsync' });
   const fsync = await changesOf(fsyncCluster);

@@ -7,19 +7,32 @@ import { coloursFor } from '../src/cli/output/screen.js';
 import { packageVersion } from '../src/cli/version.js';
 import { messageOf } from '../src/errors/errors.js';
 import { unknownName } from '../src/input/known-names.js';
+import { oneLine } from '../src/text/printable.js';
 import { runSweep } from './harness/benchmark.js';
+import {
+  compareWithCheckout,
+  compareWithSaved,
+  formatComparison,
+  isWorse,
+  rowNameOf,
+} from './harness/comparison-report.js';
 import { importLoads, importLoadsAgain } from './harness/load-module.js';
 import { levelsOf, nameOf } from './harness/measurement.js';
-import { CHECKOUT_DEFAULTS, DEFAULTS, RATE_DEFAULTS, resolveOptions } from './harness/options.js';
+import {
+  CHECKOUT_DEFAULTS,
+  CHECKOUT_RATE_DEFAULTS,
+  DEFAULTS,
+  RATE_DEFAULTS,
+  resolveOptions,
+} from './harness/options.js';
 import { formatProfile } from './harness/profile.js';
-import { compareWithCheckout, drawChart, drawLatencyChart, figureOf, formatTable } from './harness/report.js';
+import { drawChart, drawLatencyChart, figureOf, formatTable } from './harness/report.js';
 import { storeLoads } from './harness/store-loads.js';
 import type { BenchmarkOptions, BenchmarkResult, Load, Measurement } from './harness/types.js';
-import { compareAnswers, type Answer } from './report/compare.js';
-import { hasSavedFailures, openFiles, writeJson } from './report/files.js';
+import type { Answer } from './report/compare.js';
+import { openFiles, writeJson, type SavedRun } from './report/files.js';
 import { describeMachine, warnOfDifferences } from './report/machine.js';
 import { createStepProgress } from './report/progress.js';
-import { changeTable } from './report/tables.js';
 import { ExitCode, listOf, parseCommand, parsePercent, UsageError } from './settings.js';
 
 interface Flags extends Omit<BenchmarkOptions, 'onProgress'> {
@@ -36,7 +49,7 @@ const STORE_LOADS = storeLoads.map(({ name }) => name);
 
 const HELP = `
 Examples:
-  $ conclave bench ops                                every operation of the store, in under a minute
+  $ conclave bench ops                                every operation of the store, within two minutes
   $ conclave bench ops --only mix --nodes 3,5,7 --clients 1,256 --durability memory,fsync
   $ conclave bench ops --only createTopic --profile   where the time goes
   $ conclave bench ops --checkout ../before           this build beside another, in turns
@@ -69,15 +82,17 @@ export async function runLoadCommand(target: string, words: readonly string[], e
     select(target === 'ops' ? storeLoads : await read(target), only);
   const loads = await loadsFrom(importLoads);
   const before = openFiles({ json, charts, compare });
-  const circumstances = { ...describeMachine(), configuration: { conclave: packageVersion(), ...options } };
+  const circumstances = {
+    ...describeMachine(),
+    configuration: { conclave: packageVersion(), warmUpMs: 'until level', ...options },
+  };
   if (before !== null) {
     checkComparable(before.figures, loads, flags);
-    if (hasSavedFailures(before))
-      console.error(`bench: warning: Operations failed in the run of ${compare ?? ''}, so it may hide a regression.`);
-    // Earlier versions saved only the flags that were given.
-    const { warmUpMs, runMs, repeats } = DEFAULTS;
+    warnOfSavedRun(before, compare ?? '');
+    // Earlier versions saved only the flags that were given, and warmed up for a second.
+    const { runMs, repeats } = DEFAULTS;
     warnOfDifferences(
-      { ...before, configuration: { warmUpMs, runMs, repeats, ...before.configuration } },
+      { ...before, configuration: { warmUpMs: 1_000, runMs, repeats, ...before.configuration } },
       circumstances,
     );
   }
@@ -91,8 +106,9 @@ export async function runLoadCommand(target: string, words: readonly string[], e
   };
   signal.addEventListener('abort', reportFinishedRows);
   try {
-    const result = await runSweep({ ...options, signal, onMeasurement, onProgress: progress.show }, loads, () =>
-      loadsFrom(importLoadsAgain),
+    const listeners = { onMeasurement, onProgress: progress.show, onWarmUp: progress.showWarmUp };
+    const result = await runSweep({ ...options, ...listeners, signal }, loads, () =>
+      loadsFrom((path) => importLoadsAgain(path, flags.checkout ?? '')),
     );
     await nextTurn(); // calls that the load did not await are rejected when the cluster stops
     signal.throwIfAborted();
@@ -100,11 +116,20 @@ export async function runLoadCommand(target: string, words: readonly string[], e
     progress.end();
     report({ ...circumstances, ...result }, flags);
     const hasFailures = measurements.some(({ failed, checkout }) => failed + (checkout?.failed ?? 0) > 0);
-    return printChanges(result, before?.figures, flags) || hasFailures ? ExitCode.worse : ExitCode.ok;
+    return printChanges(result, before, flags) || hasFailures ? ExitCode.worse : ExitCode.ok;
   } catch (error) {
     end.abort(error);
     throw signal.reason;
   }
+}
+
+function warnOfSavedRun({ error, measurements = [] }: SavedRun, path: string): void {
+  const warn = (message: string): void => console.error(`bench: warning: ${oneLine(message)}`);
+  if (error !== undefined) warn(`The run of ${path} ended early, so it may be incomplete: ${error}`);
+  if (measurements.some(({ failed }) => failed > 0))
+    warn(`Operations failed in the run of ${path}, so it may hide a regression.`);
+  if (measurements.some(({ isLevel }) => isLevel === false))
+    warn(`The run of ${path} has rows that were not yet level, so it may hide a regression.`);
 }
 
 function report(
@@ -115,6 +140,10 @@ function report(
   const { cpu, cores, node } = run.machine;
   if (hasRows) console.log(`${cpu}, ${cores} cores, Node ${node}\n\n${formatTable(run)}`);
   if (run.profile !== undefined) console.log(`\n${formatProfile(run.profile)}`);
+  if (run.profile !== undefined && run.measurements.length > 1)
+    console.log(
+      `\nThe profile is the sum of all ${run.measurements.length} rows. To profile one, measure it alone, as with --only.`,
+    );
   // A run without a row must not replace a saved one.
   if (json !== undefined && (hasRows || statSync(json).size === 0))
     writeJson(json, { ...run, figures: run.measurements.map(figureOf) });
@@ -146,15 +175,15 @@ function parseFlags(target: string, words: readonly string[]): Flags | undefined
     .option('--clients <counts>', `operations in flight (default: ${DEFAULTS.clients.join()})`, parseIntegers)
     .option('--rate <rates>', 'offer this many operations a second, comma-separated', parseIntegers)
     .option('--durability <modes>', 'memory, os or fsync (default: memory)', (text) => text.split(','))
-    .option('--warm-up-ms <ms>', `unmeasured time before the runs (default: ${DEFAULTS.warmUpMs})`, parseInteger)
+    .option('--warm-up-ms <ms>', 'unmeasured time before the runs (default: until the cost is level)', parseInteger)
     .option(
       '--run-ms <ms>',
-      `length of a run (default: ${DEFAULTS.runMs}, ${RATE_DEFAULTS.runMs} with --rate, or ${CHECKOUT_DEFAULTS.runMs} with --checkout)`,
+      `length of a run (default: ${DEFAULTS.runMs}, ${RATE_DEFAULTS.runMs} with --rate, or else ${CHECKOUT_DEFAULTS.runMs} with --checkout)`,
       parseInteger,
     )
     .option(
       '--repeats <count>',
-      `runs (default: ${DEFAULTS.repeats}, or ${CHECKOUT_DEFAULTS.repeats} with --checkout)`,
+      `runs (default: ${DEFAULTS.repeats}, ${CHECKOUT_DEFAULTS.repeats} with --checkout, or ${CHECKOUT_RATE_DEFAULTS.repeats} with --checkout and --rate)`,
       parseInteger,
     )
     .option('--timeout-ms <ms>', 'time limit of each hook, and of the last operations of a run', parseInteger)
@@ -204,7 +233,7 @@ function checkComparable(earlier: readonly Answer[], loads: readonly Load[], fla
       ),
     ),
   );
-  const saved = earlier.map(({ name }) => name.replace(/: p99$/, ''));
+  const saved = earlier.map(rowNameOf);
   const example = saved[0] === undefined ? '' : ` It has "${saved[0]}", but this run measures "${names[0] ?? ''}".`;
   if (!saved.some((name) => names.includes(name)))
     throw new UsageError(
@@ -212,21 +241,17 @@ function checkComparable(earlier: readonly Answer[], loads: readonly Load[], fla
     );
 }
 
-/** Returns whether there is a regression. `earlier`: the figures of the file of `--compare`. */
+/** Returns whether there is a regression. `saved`: the file of `--compare`. */
 function printChanges(
   { measurements }: BenchmarkResult,
-  earlier: readonly Answer[] | undefined,
+  saved: SavedRun | null,
   { checkout, threshold }: Flags,
 ): boolean {
-  const sinceFile =
-    earlier && compareAnswers(earlier, measurements.map(figureOf), threshold ?? THRESHOLD_PERCENT.compare);
-  const changes =
-    checkout === undefined
-      ? sinceFile?.filter(({ now }) => now !== null)
-      : measurements.map((each) => compareWithCheckout(each, threshold ?? THRESHOLD_PERCENT.checkout));
-  if (changes === undefined) return false;
-  const worse = changes.filter(({ verdict }) => verdict === 'worse').length;
-  console.log(`\n${changeTable(changes, coloursFor(process.stdout, process.env))}`);
-  console.log(`\n${worse} of ${changes.length} worse, beyond the threshold and the spread of the runs`);
-  return worse > 0;
+  if (saved === null && checkout === undefined) return false;
+  const rows =
+    saved === null
+      ? compareWithCheckout(measurements, threshold ?? THRESHOLD_PERCENT.checkout)
+      : compareWithSaved(saved, measurements, threshold ?? THRESHOLD_PERCENT.compare);
+  console.log(`\n${formatComparison(rows, coloursFor(process.stdout, process.env))}`);
+  return rows.some(isWorse);
 }

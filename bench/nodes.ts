@@ -4,7 +4,7 @@
  */
 import { benchmark } from './harness/benchmark.js';
 import type { Load } from './harness/types.js';
-import { countText } from './load/in-turns.js';
+import { countText, levelOf } from './load/in-turns.js';
 import { noOpMachine, opaqueEntry } from './load/opaque-entries.js';
 import { median, quantity, type Figure } from './report/figure.js';
 
@@ -15,7 +15,7 @@ const load: Load = {
 };
 
 export async function measureNodes({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
-  const runs = quick ? { warmUpMs: 300, runMs: 300, repeats: 1 } : { warmUpMs: 1500, runMs: 600, repeats: 3 };
+  const runs = quick ? { runMs: 300, repeats: 1 } : { runMs: 600, repeats: 3 };
   const { measurements } = await benchmark(load, { nodes: [1, 3, 5, 7], clients: [256, 1], ...runs });
   return measurements.map(({ nodes, clients, latency, latencyRepeats = [], firstError, ...row }): Figure => {
     if (firstError !== undefined || latency === null) throw new Error(firstError);
@@ -23,10 +23,27 @@ export async function measureNodes({ quick }: { readonly quick: boolean }): Prom
     const name = `${nodes === 1 ? '1 node' : `${nodes} nodes`}, ${load.name}, ${countText(clients)}`;
     if (clients === 1) {
       const repeats = latencyRepeats.map(({ p50Us }) => p50Us);
-      return { name: `${name}: median`, value: median(repeats), unit: 'µs', repeats, latency, note: threads };
+      return {
+        name: `${name}: median`,
+        value: median(repeats),
+        unit: 'µs',
+        repeats,
+        latency,
+        ...levelOf([row]),
+        note: threads,
+      };
     }
     const chart = { chart: 'throughput-by-nodes', series: countText(clients), at: nodes } as const;
     const note = `CPU ${quantity(row.cpuUs ?? Number.NaN, 'µs')}; ${threads}`;
-    return { name, value: row.operationsPerSecond, unit: 'ops/s', repeats: row.repeats, latency, chart, note };
+    return {
+      name,
+      value: row.operationsPerSecond,
+      unit: 'ops/s',
+      repeats: row.repeats,
+      latency,
+      ...levelOf([row]),
+      chart,
+      note,
+    };
   });
 }

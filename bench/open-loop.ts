@@ -4,15 +4,16 @@
  */
 import { benchmark } from './harness/benchmark.js';
 import { changingLeaders } from './harness/store-loads.js';
+import { levelOf } from './load/in-turns.js';
 import { latencyText } from './load/latency.js';
 import type { Figure } from './report/figure.js';
 
 export async function measureOpenLoop({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
   // The highest rate comes first, since it warms the code up soonest.
   const rates = quick ? [10_000, 1000] : [40_000, 20_000, 10_000, 5000, 1000];
-  const runs = quick ? { warmUpMs: 500, runMs: 500 } : { warmUpMs: 2000, runMs: 3000 };
-  const { measurements } = await benchmark(changingLeaders, { rate: rates, clients: [4096], repeats: 1, ...runs });
-  return measurements.toReversed().map(({ rate = 0, latency, schedule, failed, firstError }): Figure => {
+  const runMs = quick ? 500 : 3000;
+  const { measurements } = await benchmark(changingLeaders, { rate: rates, clients: [4096], repeats: 1, runMs });
+  return measurements.toReversed().map(({ rate = 0, latency, schedule, failed, firstError, ...row }): Figure => {
     if (latency === null || schedule === undefined) throw new Error(firstError);
     const notes = [`issued late by ${latencyText(schedule.lateness)}`];
     if (!schedule.isReached) notes.push('the rate was not reached');
@@ -22,6 +23,7 @@ export async function measureOpenLoop({ quick }: { readonly quick: boolean }): P
       value: latency.p99Us / 1000,
       unit: 'ms',
       latency,
+      ...levelOf([row]),
       chart: { chart: 'latency-by-rate', series: 'p99', at: rate },
       note: notes.join('; '),
     };

@@ -8,7 +8,16 @@ import { benchmark } from './harness/benchmark.js';
 import { storeLoads } from './harness/store-loads.js';
 import type { Figure } from './report/figure.js';
 import { startFloor } from './floor.js';
-import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
+import {
+  contender,
+  countText,
+  inTurns,
+  levelOf,
+  rateFigure,
+  shareFigure,
+  type Contender,
+  type Turns,
+} from './load/in-turns.js';
 import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 import { MIX, mixedWrites } from './load/mixed-writes.js';
 
@@ -18,7 +27,7 @@ const goals = { throughputPercent: 6 };
 const manyClients = 256;
 
 export async function measureOperations({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
-  const turns: Turns = quick ? { rounds: 3, runMs: 300, warmUpMs: 2000 } : { rounds: 5, runMs: 600, warmUpMs: 2000 };
+  const turns: Turns = quick ? { rounds: 3, runMs: 300 } : { rounds: 5, runMs: 600 };
   await using floor = await startFloor();
   await using cluster = await startCluster({ nodes: 3 });
   const store = cluster.store();
@@ -45,24 +54,24 @@ async function writeFigures(sides: Record<'floor' | 'cluster' | 'mixed', Contend
 }
 
 async function otherOperations(store: MetadataStore, updates: Contender, turns: Turns): Promise<Figure[]> {
-  const reads = ['linearizable', 'local'] as const;
+  const reads = (['linearizable', 'local'] as const).map((consistency) => ({
+    consistency,
+    read: contender(() => store.getPartition('operations-000000', 0, { consistency })),
+  }));
   const figures: Figure[] = [];
   const add = async (name: string, clients: number, run: Contender): Promise<void> => {
-    const { it } = await inTurns({ it: run }, clients, { ...turns, warmUpMs: turns.runMs });
+    const { it } = await inTurns({ it: run }, clients, turns);
     figures.push(rateFigure(`${name}, ${countText(clients)}`, it));
   };
   await add('update leader on 10,000 partitions', 1, updates);
   for (const clients of [1, 64]) {
-    for (const consistency of reads) {
-      const read = (): Promise<unknown> => store.getPartition('operations-000000', 0, { consistency });
-      await add(`read a partition, ${consistency}`, clients, contender(read));
-    }
+    for (const { consistency, read } of reads) await add(`read a partition, ${consistency}`, clients, read);
   }
   const { measurements } = await benchmark(
     storeLoads.filter(({ name }) => name === 'createTopic'),
     { clients: [1, manyClients], repeats: turns.rounds },
   );
-  for (const { clients, operationsPerSecond: value, repeats, latency, firstError } of measurements) {
+  for (const { clients, operationsPerSecond: value, repeats, latency, firstError, ...row } of measurements) {
     if (firstError !== undefined || latency === null) throw new Error(firstError);
     figures.push({
       name: `create topic of 3 partitions, ${countText(clients)}`,
@@ -70,6 +79,7 @@ async function otherOperations(store: MetadataStore, updates: Contender, turns: 
       unit: 'ops/s',
       repeats,
       latency,
+      ...levelOf([row]),
       note: '',
     });
   }

@@ -19,7 +19,7 @@ const goals = { sharePercent: 80 };
 const serving = { host: '127.0.0.1', port: 0, token: null, readOnly: true, version: '' };
 
 export async function measurePage({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
-  const turns: Turns = quick ? { rounds: 5, runMs: 600, warmUpMs: 700 } : { rounds: 11, runMs: 1_000, warmUpMs: 2_000 };
+  const turns: Turns = quick ? { rounds: 5, runMs: 600 } : { rounds: 11, runMs: 1_000 };
   await using cluster = await startCluster({ nodes: 3 });
   const store = cluster.store();
   await registerBrokers(store);

@@ -42,6 +42,8 @@ const end = new AbortController();
 let signalExitCode: number | undefined;
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   process.once(signal, () => {
+    // A second Ctrl-C skips the teardown, but the `exit` handlers must still remove the temporary folder.
+    if (signal !== 'SIGTERM') process.on(signal, () => process.exit(signalExitCode));
     signalExitCode ??= 128 + constants.signals[signal];
     end.abort(new Error('Interrupted.'));
     // `exit` ends everything that was started.
@@ -176,8 +178,11 @@ function printChanges(before: SavedRun, now: Run, thresholdPercent: number, colo
   const changes = compareAnswers(before.figures, now.figures, thresholdPercent);
   console.log(`\nsince ${circumstancesText(before)}\n\n${changeTable(changes, colours)}`);
   const worse = changes.filter(({ verdict }) => verdict === 'worse').length;
+  const omitted = changes.filter((change) => change.before === null || change.now === null);
+  if (omitted.length > 0) console.log('\nNot compared, since a run has no value:');
+  for (const { name } of omitted) console.log(`  ${oneLine(name)}`);
   console.log(
-    `\n${worse} of ${changes.length} figures worse by more than ${thresholdPercent} %, and beyond the spread of their repeats`,
+    `\n${worse} of ${changes.length - omitted.length} figures worse by more than ${thresholdPercent} %, and beyond the spread of their repeats`,
   );
   return worse > 0;
 }

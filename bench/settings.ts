@@ -33,9 +33,9 @@ Questions:
   ${questions.join(', ')}
 
 Examples:
-  $ conclave bench ops                              operations a second, in under a minute
-  $ conclave bench --quick                          only the figures with a goal, in about two minutes
-  $ conclave bench --json before.json               everything, in about ten minutes; over 30 more with Apache Kafka
+  $ conclave bench ops                              operations a second, within two minutes
+  $ conclave bench --quick                          only the figures with a goal, in about four minutes
+  $ conclave bench --json before.json               everything, in about 20 minutes; over 30 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
   $ conclave bench --only clients,failover          only these questions
   $ conclave bench --only kafka-warm                only beside a warm Apache Kafka, in about ten minutes

@@ -4,6 +4,7 @@
  */
 import { startCluster } from '../src/index.js';
 import { runClosedLoop, type LoopResult } from './load/closed-loop.js';
+import { contender, warmUp } from './load/in-turns.js';
 import { withDataDir } from './load/data-dir.js';
 import { quantity, type Figure } from './report/figure.js';
 import { largeState, leaderChanges, registerBrokers } from './load/leader-changes.js';
@@ -20,7 +21,7 @@ export async function measureSnapshot({ quick }: { readonly quick: boolean }): P
     const store = cluster.store();
     await registerBrokers(store);
     const { call } = await leaderChanges(store, 'snapshot', size);
-    await runClosedLoop(clients, runMs / 2, call);
+    const isLevel = await warmUp(contender(call), clients);
     const without = await runClosedLoop(clients, runMs, call);
     const tookMs: number[] = [];
     let ended = false;
@@ -36,7 +37,7 @@ export async function measureSnapshot({ quick }: { readonly quick: boolean }): P
     const during = await runClosedLoop(clients, runMs, call);
     ended = true;
     await snapshots;
-    return figures(partitions, without, during, tookMs);
+    return figures(partitions, without, during, tookMs).map((figure) => ({ ...figure, isLevel }));
   });
 }
 

@@ -17,7 +17,7 @@ const readsEach = 200_000;
 const stride = 7919;
 
 export async function measureView({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
-  const turns: Turns = quick ? { rounds: 3, runMs: 300, warmUpMs: 700 } : { rounds: 7, runMs: 600, warmUpMs: 2000 };
+  const turns: Turns = quick ? { rounds: 3, runMs: 300 } : { rounds: 7, runMs: 600 };
   await using cluster = await startCluster({ nodes: 3 });
   const store = cluster.store();
   await registerBrokers(store);

@@ -12,7 +12,7 @@ const clients = 256;
 const consumers = 10;
 
 export async function measureWatch({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
-  const turns: Turns = quick ? { rounds: 3, runMs: 300, warmUpMs: 700 } : { rounds: 7, runMs: 600, warmUpMs: 2000 };
+  const turns: Turns = quick ? { rounds: 3, runMs: 300 } : { rounds: 7, runMs: 600 };
   await using cluster = await startCluster({ nodes: 3 });
   const store = cluster.store();
   await registerBrokers(store);

@@ -5,7 +5,9 @@ import { pathToFileURL } from 'node:url';
 import { must } from '../../src/errors/assert.js';
 import { ClusterError, invalid } from '../../src/errors/errors.js';
 import type * as Conclave from '../../src/index.js';
+import { realClock } from '../load/clock.js';
 import { withDataDir } from '../load/data-dir.js';
+import { WarmUp } from '../load/warm-up.js';
 import { prepareLoad, type PreparedLoad } from './load-runs.js';
 import { levelsOf, measure, nameOf } from './measurement.js';
 import { checkLoads, resolveOptions, type ResolvedOptions } from './options.js';
@@ -99,7 +101,8 @@ function measureOnClusters(sweep: Sweep, group: readonly Load[][], { nodes, dura
         const options = { ...clusterOptions, ...(stateMachine && { stateMachine }), nodes, ...files };
         clusters.push(await startCluster(library, options));
       }
-      for (const instances of group) await measureLoad(sweep, instances, clusters, { nodes, durability });
+      const warmUp = new WarmUp(group.length * levelsOf(sweep.options).length);
+      for (const instances of group) await measureLoad(sweep, instances, { clusters, warmUp }, { nodes, durability });
     } finally {
       await Promise.all(clusters.map((cluster) => cluster.stop()));
     }
@@ -109,7 +112,7 @@ function measureOnClusters(sweep: Sweep, group: readonly Load[][], { nodes, dura
 async function measureLoad(
   { total, options, profiler, measurements }: Sweep,
   instances: readonly Load[],
-  clusters: readonly Conclave.Cluster[],
+  { clusters, warmUp }: { readonly clusters: readonly Conclave.Cluster[]; readonly warmUp: WarmUp },
   shape: ClusterShape,
 ): Promise<void> {
   const sides: PreparedLoad[] = [];
@@ -120,7 +123,7 @@ async function measureLoad(
     for (const level of levelsOf(options)) {
       const combination = { load: must(instances[0], 'there is a load').name, ...shape, ...level };
       options.onProgress?.({ name: nameOf(combination), done: measurements.length, total });
-      const measurement = await measure(sides, combination, options);
+      const measurement = await measure(sides, combination, options, { warmUp, clock: realClock });
       measurements.push(measurement);
       options.onMeasurement?.(measurement);
       if (profiler !== null)

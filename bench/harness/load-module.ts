@@ -1,15 +1,22 @@
 /** Reads the loads that a user's module exports. */
-import { existsSync } from 'node:fs';
-import { createRequire, register } from 'node:module';
+import { existsSync, realpathSync } from 'node:fs';
+import Module, { createRequire, register } from 'node:module';
 import { basename, extname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { invalid } from '../../src/errors/errors.js';
 import { editDistance } from '../../src/input/known-names.js';
 import { exportsOf } from '../../src/input/module-exports.js';
 import { isObject } from '../../src/input/objects.js';
-import { CHECKOUT_QUERY } from './module-instances.js';
+import { CHECKOUT_QUERY, initialize, resolveSync } from './module-instances.js';
 import { LOAD_FIELDS } from './options.js';
 import type { Load } from './types.js';
+
+/** The bundles that a load may import, by specifier. */
+const BUNDLES = {
+  conclave: 'index.js',
+  'conclave/state-machine': 'state-machine.js',
+  'conclave/testing': 'testing.js',
+};
 
 export async function importLoads(path: string, query = ''): Promise<Load[]> {
   if (!existsSync(path)) throw invalid(`The load ${path} does not exist.`);
@@ -40,14 +47,27 @@ function importHint(error: unknown): string {
   return /Unknown file extension "\.[cm]?ts"/.test(String(error)) ? '. TypeScript needs Node 22.18 or later.' : '';
 }
 
-/** Imports a second instance of the module and of its own files. Packages stay shared. */
-export function importLoadsAgain(path: string): Promise<Load[]> {
-  register('./module-instances.js', import.meta.url);
+/** Imports a second instance of the module and of its own files. Packages other than Conclave stay shared. */
+export function importLoadsAgain(path: string, checkout: string): Promise<Load[]> {
+  redirectImports(checkout);
   const { cache } = createRequire(import.meta.url);
   for (const file of Object.keys(cache))
     if (file === resolve(path) || !/node_modules|dist[\\/](commonjs|library)|\.node$/.test(file))
       Reflect.deleteProperty(cache, file);
   return importLoads(path, CHECKOUT_QUERY);
+}
+
+function redirectImports(checkout: string): void {
+  const entryPoints = new Map<string, string>();
+  for (const [specifier, bundle] of Object.entries(BUNDLES)) {
+    const file = resolve(checkout, 'dist/library', bundle);
+    if (existsSync(file)) entryPoints.set(specifier, pathToFileURL(realpathSync(file)).href);
+  }
+  // Node 26 deprecates `register`, and Node 20 has no `registerHooks`.
+  const { registerHooks } = Module as { registerHooks?: (hooks: { resolve: typeof resolveSync }) => unknown };
+  if (registerHooks === undefined) return register('./module-instances.js', import.meta.url, { data: entryPoints });
+  initialize(entryPoints);
+  registerHooks({ resolve: resolveSync });
 }
 
 /** The module may export more, such as its state machine. But an export that is almost a field of a load is a typo. */

@@ -24,6 +24,8 @@ interface Run {
 }
 
 export interface PreparedLoad {
+  /** Set unless the load is repeatable. Its `setup` may then have prepared the data for only a few runs. */
+  readonly maxOperations: number | undefined;
   run(run: Run): Promise<LoopResult>;
   teardown(): Promise<unknown>;
 }
@@ -57,6 +59,7 @@ export async function prepareLoad(
       : runArrivals(clients, durationMs, call, { ...limits, rate, drainMs: isWarmUp ? 0 : DRAIN_MS });
   };
   return {
+    maxOperations: load.isRepeatable === true ? undefined : load.maxOperations,
     async run(run) {
       await clock.waitUntil(0); // lets a signal in between short runs
       await step('beforeRun', () => load.beforeRun?.(context));

@@ -1,10 +1,11 @@
 /** Measures one row of the table: the warm-up, the runs, and their statistics. */
 import { must } from '../../src/errors/assert.js';
 import { messageOf } from '../../src/errors/errors.js';
-import { realClock } from '../load/clock.js';
+import type { Clock } from '../load/clock.js';
 import type { LoopResult } from '../load/closed-loop.js';
-import { countText, inTurns, rateOf, type Contender } from '../load/in-turns.js';
+import { countText, rateOf } from '../load/in-turns.js';
 import { percentilesOf } from '../load/latency.js';
+import type { WarmUp } from '../load/warm-up.js';
 import { median, sum } from '../report/figure.js';
 import type { PreparedLoad } from './load-runs.js';
 import type { ResolvedOptions } from './options.js';
@@ -12,6 +13,8 @@ import type { Measurement, Throughput } from './types.js';
 
 /** An offered rate counts as reached from this share on. */
 const REACHED_SHARE = 0.95;
+/** The longest warm-up of a load that allows only one run for it. */
+const SINGLE_WARM_UP_MS = 1_000;
 
 type Combination = Pick<Measurement, 'load' | 'nodes' | 'clients' | 'durability' | 'rate'>;
 type Failures = Pick<LoopResult, 'failed' | 'firstError'>;
@@ -30,27 +33,41 @@ export function levelsOf({ clients: counts, rate: rates }: ResolvedOptions): Pic
 export async function measure(
   sides: readonly PreparedLoad[],
   combination: Combination,
-  { warmUpMs, runMs, repeats }: ResolvedOptions,
-  clock = realClock,
+  { warmUpMs, runMs, repeats, onWarmUp }: ResolvedOptions,
+  { warmUp, clock }: { readonly warmUp: WarmUp; readonly clock: Clock },
 ): Promise<Measurement> {
-  const warmUpFailures = sides.map((): Failures[] => []);
-  const contenders = sides.map((side, position): Contender => async (_, durationMs, isWarmUp) => {
-    if (isWarmUp !== true) return side.run({ ...combination, durationMs });
-    // A run can end early at `maxOperations`, so the warm-up may need many.
-    const endsAt = clock.now() + durationMs;
-    for (;;) {
-      const run = await side.run({ ...combination, durationMs: Math.max(0, endsAt - clock.now()), isWarmUp });
-      if (run.failed > 0) warmUpFailures[position]?.push({ failed: run.failed, firstError: run.firstError });
-      if (clock.now() >= endsAt) return run;
-    }
+  const { maxOperations } = must(sides[0], 'this build has a load');
+  const builds = sides.map((side) => ({ side, runs: [] as LoopResult[], warmUpFailures: [] as Failures[] }));
+  const unmeasured = builds.map(({ side, warmUpFailures }) => async (durationMs: number) => {
+    const run = await side.run({ ...combination, durationMs, isWarmUp: true });
+    if (run.failed > 0) warmUpFailures.push({ failed: run.failed, firstError: run.firstError });
+    return run;
   });
-  const turns = { rounds: repeats, runMs, warmUpMs, isBalanced: true };
-  const results = await inTurns(Object.fromEntries(contenders.entries()), combination.clients, turns);
-  const [own, checkout] = Object.values(results).map((runs, position): Throughput => {
-    const warmUp = failuresOf(warmUpFailures[position] ?? []);
-    return { ...throughputOf(runs, combination.rate), ...(warmUp.failed > 0 && { warmUp }) };
+  let areLevel: boolean[] = [];
+  if (warmUpMs !== undefined) for (const run of unmeasured) await repeatFor(warmUpMs, run, clock);
+  else if (maxOperations === undefined) areLevel = await warmUp.untilLevel(unmeasured, onWarmUp);
+  else for (const run of unmeasured) await run(SINGLE_WARM_UP_MS);
+  // Neither build always runs first. No call between the runs goes unmeasured, since it could hide a stall.
+  for (let round = 0; round < repeats; round += 1)
+    for (const { side, runs } of round % 2 === 0 ? builds : builds.toReversed())
+      runs.push(await side.run({ ...combination, durationMs: runMs }));
+  const [own, checkout] = builds.map(({ runs, warmUpFailures }, position): Throughput => {
+    const failures = failuresOf(warmUpFailures);
+    return {
+      ...throughputOf(runs, combination.rate),
+      ...(failures.failed > 0 && { warmUp: failures }),
+      ...(warmUpMs === undefined && { isLevel: areLevel[position] ?? false }),
+      ...(maxOperations !== undefined && { maxOperations }),
+    };
   });
   return { ...combination, ...must(own, 'this build has run'), ...(checkout && { checkout }) };
+}
+
+/** A run can end early at `maxOperations`, so a warm-up of a given length may need many. */
+async function repeatFor(totalMs: number, run: (durationMs: number) => Promise<unknown>, clock: Clock): Promise<void> {
+  const endsAt = clock.now() + totalMs;
+  do await run(Math.max(0, endsAt - clock.now()));
+  while (clock.now() < endsAt);
 }
 
 function throughputOf(runs: readonly LoopResult[], rate: number | undefined): Throughput {
@@ -73,7 +90,8 @@ function throughputOf(runs: readonly LoopResult[], rate: number | undefined): Th
   const dropped = sum(runs.map((run) => run.dropped ?? 0));
   const isReached = dropped === 0 && overallPerSecond >= REACHED_SHARE * rate;
   const lateness = percentilesOf(runs.flatMap(({ latenessNs }) => latenessNs ?? []));
-  return { ...throughput, cpuUs: null, schedule: { isReached, dropped, lateness } };
+  const isLimitedByClients = runs.some(({ queued = 0 }) => queued > 0);
+  return { ...throughput, cpuUs: null, schedule: { isReached, dropped, isLimitedByClients, lateness } };
 }
 
 function failuresOf(runs: readonly Failures[]): Pick<Throughput, 'failed' | 'firstError'> {

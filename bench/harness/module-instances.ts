@@ -1,11 +1,33 @@
-/** A resolve hook that passes a module's query on to the user's files that it imports, so each is loaded anew. */
-import type { ResolveHook } from 'node:module';
+/**
+ * Resolve hooks for the checkout's instance of a load. They pass the module's query on to the user's files that it
+ * imports, so each is loaded anew, and they resolve `conclave` to the checkout.
+ */
+import type { ResolveFnOutput, ResolveHook, ResolveHookContext } from 'node:module';
 
 export const CHECKOUT_QUERY = '?conclave-checkout';
 
-export const resolve: ResolveHook = async (specifier, context, nextResolve) => {
-  const resolved = await nextResolve(specifier, context);
+/** The URLs of the checkout's entry points, by specifier. */
+let entryPoints: ReadonlyMap<string, string> = new Map();
+
+export function initialize(given: ReadonlyMap<string, string>): void {
+  entryPoints = given;
+}
+
+/** For `module.register`. */
+export const resolve: ResolveHook = async (specifier, context, nextResolve) =>
+  redirect(specifier, context, await nextResolve(specifier, context));
+
+/** For `module.registerHooks`. */
+export function resolveSync(
+  specifier: string,
+  context: ResolveHookContext,
+  nextResolve: (specifier: string, context: ResolveHookContext) => ResolveFnOutput,
+): ResolveFnOutput {
+  return redirect(specifier, context, nextResolve(specifier, context));
+}
+
+function redirect(specifier: string, context: ResolveHookContext, resolved: ResolveFnOutput): ResolveFnOutput {
+  if (context.parentURL?.endsWith(CHECKOUT_QUERY) !== true) return resolved;
   const isOwnFile = /^([./#]|file:)/.test(specifier) && resolved.url.startsWith('file:');
-  const isInCheckout = context.parentURL?.endsWith(CHECKOUT_QUERY) === true;
-  return isOwnFile && isInCheckout ? { ...resolved, url: resolved.url + CHECKOUT_QUERY } : resolved;
-};
+  return { ...resolved, url: isOwnFile ? resolved.url + CHECKOUT_QUERY : (entryPoints.get(specifier) ?? resolved.url) };
+}

@@ -10,7 +10,6 @@ export const DEFAULTS = {
   nodes: [3],
   clients: [256],
   durability: ['memory'],
-  warmUpMs: 1_000,
   runMs: 400,
   repeats: 3,
 } as const;
@@ -18,7 +17,19 @@ export const DEFAULTS = {
 export const CHECKOUT_DEFAULTS = { runMs: 200, repeats: 21 } as const;
 /** Each run begins without a backlog, which needs time to build up. */
 export const RATE_DEFAULTS = { runMs: 2_000 } as const;
-const OTHER_OPTIONS = ['rate', 'isolate', 'timeoutMs', 'signal', 'checkout', 'profile', 'onProgress', 'onMeasurement'];
+export const CHECKOUT_RATE_DEFAULTS = { ...RATE_DEFAULTS, repeats: 12 } as const;
+const OTHER_OPTIONS = [
+  'warmUpMs',
+  'onWarmUp',
+  'rate',
+  'isolate',
+  'timeoutMs',
+  'signal',
+  'checkout',
+  'profile',
+  'onProgress',
+  'onMeasurement',
+];
 /** The flags that are not options, each with what a script does instead. */
 const COMMAND_FLAGS = new Map([
   ['only', 'filter the loads'],
@@ -29,7 +40,15 @@ const COMMAND_FLAGS = new Map([
 ]);
 
 const HOOKS = ['setup', 'beforeRun', 'afterRun', 'teardown'] as const;
-export const LOAD_FIELDS = ['name', 'stateMachine', 'clusterOptions', 'maxOperations', 'operation', ...HOOKS] as const;
+export const LOAD_FIELDS = [
+  'name',
+  'stateMachine',
+  'clusterOptions',
+  'maxOperations',
+  'isRepeatable',
+  'operation',
+  ...HOOKS,
+] as const;
 /** The options of a cluster that the benchmark sets itself, each with what a user does instead. */
 const SWEPT = new Map([
   ['nodes', 'use --nodes'],
@@ -56,7 +75,7 @@ export function resolveOptions(given: BenchmarkOptions): ResolvedOptions {
   const options: ResolvedOptions = {
     ...DEFAULTS,
     ...(given.rate !== undefined && RATE_DEFAULTS),
-    ...(given.checkout !== undefined && CHECKOUT_DEFAULTS),
+    ...(given.checkout !== undefined && (given.rate === undefined ? CHECKOUT_DEFAULTS : CHECKOUT_RATE_DEFAULTS)),
     ...present,
   };
   checkList('nodes', options.nodes, (count) => checkInteger('nodes', count, 1, MAX_NODES));
@@ -66,7 +85,7 @@ export function resolveOptions(given: BenchmarkOptions): ResolvedOptions {
   });
   if (options.rate !== undefined) checkList('rate', options.rate, (rate) => checkInteger('rate', rate, 1, MAX_RATE));
   checkInteger('timeoutMs', options.timeoutMs ?? 1, 1, MAX_TIMEOUT_MS);
-  checkInteger('warmUpMs', options.warmUpMs, 0, MAX_MS);
+  checkInteger('warmUpMs', options.warmUpMs ?? 0, 0, MAX_MS);
   checkInteger('runMs', options.runMs, 1, MAX_MS);
   checkInteger('repeats', options.repeats, 1, MAX_REPEATS);
   if (options.profile === true && options.checkout !== undefined)

@@ -1,9 +1,8 @@
-/** Shows the measurements of a benchmark as tables and as charts, and compares them with those of a checkout. Pure. */
+/** Shows the measurements of a benchmark as tables and as charts. Pure. */
 import { textWidth } from '../../src/cli/output/text-width.js';
 import { oneLine } from '../../src/text/printable.js';
 import { durationText } from '../load/latency.js';
-import type { Answer, Change } from '../report/compare.js';
-import { median, quantile } from '../report/figure.js';
+import type { Answer } from '../report/compare.js';
 import { colourOf, picture, round, text, width } from '../report/svg.js';
 import { drawLines, type Line } from '../report/svg-lines.js';
 import { nameOf } from './measurement.js';
@@ -24,7 +23,7 @@ function timeText(us: number | null | undefined): string {
   return us < 999_500 ? durationText(us) : `${countText(us / 1e6)} s`;
 }
 
-/** One row for each measurement, and then notes on failures, uneven runs and rates that were not reached. */
+/** One row for each measurement, and then notes on failures, the warm-up, uneven runs and rates that were not reached. */
 export function formatTable({ measurements }: BenchmarkResult): string {
   const hasRates = measurements.some(({ rate }) => rate !== undefined);
   const results = ['OPS/S', 'P50', 'P99', 'MAX'];
@@ -61,28 +60,51 @@ function cellsOf(row: Measurement, hasRates: boolean): string[] {
     countText(row.clients),
     row.durability,
     ...(hasRates ? [row.schedule?.isReached === false ? `*${offered}` : offered] : []),
-    countText(row.operationsPerSecond),
+    (row.isLevel === false ? '~' : '') + countText(row.operationsPerSecond),
     ...[row.latency?.p50Us, row.latency?.p99Us, row.latency?.longestUs].map(timeText),
     ...(hasRates ? [] : [timeText(row.cpuUs)]),
     row.repeats.length > 1 ? `±${Math.round(row.spreadPercent)} %` : '-',
   ];
 }
 
+const firstErrorText = (error = ''): string => `The first:\n  ${oneLine(error)}`;
+
 function notesOn(name: string, side: Throughput): string[] {
-  const { operationsPerSecond, overallPerSecond = operationsPerSecond, failed, firstError, warmUp, schedule } = side;
+  const { operationsPerSecond, overallPerSecond = operationsPerSecond, failed, firstError, schedule } = side;
   const overall = `Over all runs, ${countText(overallPerSecond)} operations a second succeeded`;
-  const first = (error = ''): string => `The first:\n  ${oneLine(error)}`;
   const notes: string[] = [];
+  const limit =
+    schedule?.isLimitedByClients === true ? '\n  All clients were busy, so --clients may be the limit.' : '';
   if (schedule?.isReached === false)
-    notes.push(`* ${name}: the rate was not reached.\n  ${overall}, and ${countText(schedule.dropped)} were dropped.`);
+    notes.push(
+      `* ${name}: the rate was not reached.\n  ${overall}, and ${countText(schedule.dropped)} were dropped.${limit}`,
+    );
   else if (overallPerSecond < UNEVEN_SHARE * operationsPerSecond)
     notes.push(`${name}: the runs were uneven.\n  ${overall}.`);
-  if (failed > 0) notes.push(`${name}: ${countText(failed)} failed, and are not counted. ${first(firstError)}`);
-  if (warmUp) notes.push(`${name}: ${countText(warmUp.failed)} failed in the warm-up. ${first(warmUp.firstError)}`);
+  if (failed > 0)
+    notes.push(`${name}: ${countText(failed)} failed, and are not counted. ${firstErrorText(firstError)}`);
+  return [...notes, ...notesOnWarmUp(name, side)];
+}
+
+function notesOnWarmUp(name: string, { warmUp, isLevel, maxOperations, failed }: Throughput): string[] {
+  const notes: string[] = [];
+  if (warmUp)
+    notes.push(`${name}: ${countText(warmUp.failed)} failed in the warm-up. ${firstErrorText(warmUp.firstError)}`);
+  if (isLevel === false) {
+    const advice =
+      maxOperations === undefined
+        ? 'The cost of an operation may still change. Set a longer --warm-up-ms.'
+        : 'With maxOperations, the warm-up is one run. If the load allows more, set isRepeatable.';
+    notes.push(`~ ${name}: not yet level after the warm-up.\n  ${advice}`);
+  }
+  if (isLevel === undefined && maxOperations !== undefined && failed > 0)
+    notes.push(
+      `${name}: --warm-up-ms repeats runs of maxOperations.\n  If they use up the data of setup(), prepare it in beforeRun().`,
+    );
   return notes;
 }
 
-/** The figure that comparisons judge: the throughput, or the p99 if the rate is fixed. */
+/** The figure of a row in a saved run: the throughput, or the p99 if the rate is fixed. */
 export function figureOf(measurement: Measurement): Answer & { readonly repeats: readonly number[] } {
   const { operationsPerSecond, repeats, rate, latency, latencyRepeats = [] } = measurement;
   const name = nameOf(measurement);
@@ -92,36 +114,16 @@ export function figureOf(measurement: Measurement): Answer & { readonly repeats:
   return { question: '', name: `${name}: p99`, value, unit: 'ms', repeats: p99sMs, note: '' };
 }
 
-/**
- * The two builds ran in turns, so each pair of runs gives a ratio that a drift of the machine hardly changes. A change
- * counts if the median ratio is beyond the threshold, and three in four ratios are on its side of 1.
- */
-export function compareWithCheckout(measurement: Measurement, thresholdPercent: number): Change {
-  const { name, unit, repeats, value: now } = figureOf(measurement);
-  const checkout = measurement.checkout && figureOf({ ...measurement, ...measurement.checkout });
-  const ratios = repeats.map((value, run) => value / (checkout?.repeats[run] ?? Number.NaN));
-  const changePercent = (median(ratios) - 1) * 100;
-  const isLower = changePercent < -thresholdPercent && quantile(ratios, 0.75) < 1;
-  const isHigher = changePercent > thresholdPercent && quantile(ratios, 0.25) > 1;
-  const [isWorse, isBetter] = unit === 'ops/s' ? [isLower, isHigher] : [isHigher, isLower];
-  return {
-    question: '',
-    name,
-    unit,
-    before: checkout?.value ?? null,
-    now,
-    changePercent: Number.isFinite(changePercent) ? changePercent : null,
-    verdict: isWorse ? 'worse' : isBetter ? 'better' : '',
-  };
-}
-
 const AREA = { margin: 18, left: 18, right: 80, top: 78, row: 38, bar: 14 };
 
 /** An SVG with one bar for each measurement. A line across its end spans the slowest and the fastest run. */
 export function drawChart({ measurements }: BenchmarkResult): string {
   const title = 'Operations a second';
   const bars = measurements.flatMap((each) => {
-    const label = oneLine(nameOf(each)) + (each.schedule?.isReached === false ? ' (not reached)' : '');
+    const label =
+      oneLine(nameOf(each)) +
+      (each.schedule?.isReached === false ? ' (not reached)' : '') +
+      (each.isLevel === false ? ' (not yet level)' : '');
     const own = { ...each, label, series: `${each.clients} ${each.durability}` };
     return each.checkout === undefined ? [own] : [own, { ...each.checkout, label: '  in the checkout', series: '' }];
   });

@@ -72,6 +72,7 @@ function creating(name: string, records: Records): Load<Count> {
     name,
     setup: setUpCount,
     maxOperations: RECORDS_PER_RUN,
+    isRepeatable: true,
     operation: ({ store, state }) => records.create(store, state.done++),
     async afterRun({ store, state }) {
       await forRange(0, state.done, (number) => records.remove(store, number, PATIENT));
@@ -86,6 +87,7 @@ function deleting(name: string, records: Records): Load<Count> {
     name,
     setup: setUpCount,
     maxOperations: RECORDS_PER_RUN,
+    isRepeatable: true,
     async beforeRun({ store, state }) {
       state.done = 0;
       await forRange(0, RECORDS_PER_RUN, (number) => records.create(store, number, PATIENT));
@@ -119,6 +121,7 @@ function addingPartitions(
     name,
     setup: setUpCount,
     maxOperations: PARTITIONS_PER_RUN / size,
+    isRepeatable: true,
     async beforeRun({ store, state }) {
       state.done = 0;
       await store.createTopic(topic, { partitions: PARTITIONS_PER_RUN, replicationFactor: 3, assignment: 'none' });

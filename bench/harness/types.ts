@@ -1,6 +1,7 @@
 /** What a user gives to the harness, and what it returns. Types only. */
 import type { Cluster, ClusterOptions, MetadataStore } from '../../src/index.js';
 import type { Latency } from '../load/latency.js';
+import type { WarmUpProgress } from '../load/warm-up.js';
 import type { ActorProfile } from './profile.js';
 
 /** `memory` has no files. With files, `os` leaves a write to the operating system, and `fsync` syncs it. */
@@ -23,9 +24,11 @@ export interface Load<State = unknown> {
   readonly clusterOptions?: Omit<ClusterOptions, 'nodes' | 'dataDir' | 'durability' | 'stateMachine'>;
   /** Called once for each cluster. */
   setup?(context: LoadContext<undefined>): State | Promise<State>;
-  /** A run ends early after this many operations. The warm-up repeats such runs until its time is over. */
+  /** A run ends early after this many operations. The default warm-up is then one run, unless `isRepeatable`. */
   readonly maxOperations?: number;
-  /** Called before each run, and before the warm-up. */
+  /** Lets the default warm-up make any number of runs, although the load has `maxOperations`. */
+  readonly isRepeatable?: boolean;
+  /** Called before each run, also in the warm-up. */
   beforeRun?(context: LoadContext<State>): unknown;
   /** One operation. It counts once its promise resolves. `sequence` counts the calls on this cluster from 0. */
   operation(context: LoadContext<State>, sequence: number): PromiseLike<unknown>;
@@ -55,11 +58,11 @@ export interface BenchmarkOptions {
   readonly onMeasurement?: (measurement: Measurement) => void;
   /** Default: ['memory']. */
   readonly durability?: readonly Durability[];
-  /** The unmeasured time before the runs of each combination. Default: 1000. */
+  /** The unmeasured time before the runs of each combination. Default: until the cost is level, at most 30 s. */
   readonly warmUpMs?: number;
-  /** The length of one run. Default: 400, or 2000 with `rate`, or 200 with `checkout`. */
+  /** The length of one run. Default: 400, or 2000 with `rate`, or else 200 with `checkout`. */
   readonly runMs?: number;
-  /** The number of runs. Default: 3, or 21 with `checkout`. */
+  /** The number of runs. Default: 3, or 21 with `checkout`, or 12 with `checkout` and `rate`. */
   readonly repeats?: number;
   /** The folder of another built Conclave. Its runs alternate with those of this one. */
   readonly checkout?: string;
@@ -67,6 +70,8 @@ export interface BenchmarkOptions {
   readonly profile?: boolean;
   /** Called when a combination begins. */
   readonly onProgress?: (step: { readonly name: string; readonly done: number; readonly total: number }) => void;
+  /** Called before each run of the default warm-up, and at its end. */
+  readonly onWarmUp?: (progress: WarmUpProgress) => void;
 }
 
 export interface Throughput {
@@ -88,12 +93,18 @@ export interface Throughput {
   readonly firstError?: string;
   /** The failures outside the measured runs, if there were any. */
   readonly warmUp?: Pick<Throughput, 'failed' | 'firstError'>;
+  /** Whether the default warm-up has reached a level cost per operation. Absent with `warmUpMs`. */
+  readonly isLevel?: boolean;
+  /** The load's `maxOperations`, unless it is repeatable. */
+  readonly maxOperations?: number;
   /** With `rate`: how well the schedule was kept. */
   readonly schedule?: {
     /** Whether no operation was dropped, and `overallPerSecond` is at least 95 % of the offered rate. */
     readonly isReached: boolean;
     /** The operations that were due, but never began. They have no latency. */
     readonly dropped: number;
+    /** Whether operations had to wait because `clients` others were in flight. */
+    readonly isLimitedByClients?: boolean;
     /** How late the operations began. This is a part of their latency. */
     readonly lateness: Latency;
   };

@@ -28,6 +28,7 @@ export async function runArrivals(
   const outcomesMs: (number | null)[] = [];
   const latenessMs: number[] = [];
   const inFlight = new Set<number>();
+  let queued = 0;
   let failed = 0;
   let firstError: unknown;
   let onCallEnded: (() => void) | undefined;
@@ -47,7 +48,10 @@ export async function runArrivals(
   };
   for (let position = 0; position < count; position += 1) {
     if (clock.now() < dueAt(position) || (position + 1) % CALLS_PER_TURN === 0) await clock.waitUntil(dueAt(position));
-    if (inFlight.size === clients) await callEnded();
+    if (inFlight.size === clients) {
+      queued += 1;
+      await callEnded();
+    }
     if (signal?.aborted === true || clock.now() > startedAt + durationMs + drainMs) break;
     void issue(position);
   }
@@ -58,7 +62,7 @@ export async function runArrivals(
   const tookMs = Math.max(dueAt(count), dueAt(issued) + finalLagMs(latenciesMs)) - startedAt;
   // The CPU time would mostly be that of polling the clock.
   const result = loopResultOf({ latenciesMs, tookMs, cpuMs: Number.NaN });
-  return { ...result, failed, firstError, dropped: count - issued, latenessNs: histogramOf(latenessMs) };
+  return { ...result, failed, firstError, queued, dropped: count - issued, latenessNs: histogramOf(latenessMs) };
 }
 
 /**

@@ -3,6 +3,8 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 
 export interface Clock {
   now(): number;
+  /** The CPU time that all threads of this process have used. */
+  cpuMs(): number;
   /** Yields to the event loop at least once. */
   waitUntil(timeMs: number): Promise<void>;
 }
@@ -12,6 +14,10 @@ const TIMER_ERROR_MS = 2;
 
 export const realClock: Clock = {
   now: () => performance.now(),
+  cpuMs() {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1000;
+  },
   async waitUntil(timeMs) {
     const sleepMs = timeMs - performance.now() - TIMER_ERROR_MS;
     await (sleepMs > 0 ? sleep(sleepMs) : nextTurn());

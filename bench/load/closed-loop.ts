@@ -19,8 +19,12 @@ export interface LoopResult {
   readonly tookMs: number;
   /** In an open loop: the calls that were due, but never issued. */
   readonly dropped?: number;
+  /** In an open loop: the calls that had to wait for a free client. */
+  readonly queued?: number;
   /** In an open loop: how late the calls were issued. */
   readonly latenessNs?: RecordableHistogram;
+  /** In the suite: whether the warm-up before this run has reached a level cost. */
+  readonly isLevel?: boolean;
   readonly failed: number;
   readonly firstError: unknown;
 }
@@ -54,7 +58,7 @@ export async function runClosedLoop(
   // A growing array costs the host a tenth more than a histogram. But the reference bare-thread baseline keeps an
   // array, and only a baseline of the same cost gives valid ratios.
   const latenciesMs: number[] = [];
-  const cpuBefore = process.cpuUsage();
+  const cpuBeforeMs = clock.cpuMs();
   const startedAt = clock.now();
   const endsAt = startedAt + durationMs;
   let calls = 0;
@@ -83,8 +87,7 @@ export async function runClosedLoop(
   };
   await Promise.all(Array.from({ length: clients }, client));
   const tookMs = Math.min(clock.now() - startedAt, timeAtFullLoadMs(calls, times));
-  const { user, system } = process.cpuUsage(cpuBefore);
-  return { ...loopResultOf({ latenciesMs, tookMs, cpuMs: (user + system) / 1000 }), failed, firstError };
+  return { ...loopResultOf({ latenciesMs, tookMs, cpuMs: clock.cpuMs() - cpuBeforeMs }), failed, firstError };
 }
 
 /**

@@ -6,7 +6,7 @@ import { median } from '../report/figure.js';
 
 export async function withDataDir<T>(body: (dataDir: string) => Promise<T>): Promise<T> {
   const dataDir = fs.mkdtempSync(join(tmpdir(), 'conclave-bench-'));
-  const remove = (): void => fs.rmSync(dataDir, { recursive: true, force: true });
+  const remove = (): void => fs.rmSync(dataDir, { recursive: true, force: true, maxRetries: 3 });
   process.on('exit', remove); // Ctrl-C skips what follows
   try {
     return await body(dataDir);

@@ -5,18 +5,15 @@
 import { runClosedLoop, type LoopResult } from './closed-loop.js';
 import { median, quantity, type Figure } from '../report/figure.js';
 import { percentilesOf } from './latency.js';
+import { WarmUp } from './warm-up.js';
 
 export interface Turns {
   readonly rounds: number;
   readonly runMs: number;
-  /** Warm-up of each contender before the first round. */
-  readonly warmUpMs: number;
-  /** Whether every other round is in reverse order, so that no contender always runs first. */
-  readonly isBalanced?: boolean;
 }
 
 /** Runs a contender with this many clients for this long. */
-export type Contender = (clients: number, durationMs: number, isWarmUp?: boolean) => Promise<LoopResult>;
+export type Contender = (clients: number, durationMs: number) => Promise<LoopResult>;
 
 /**
  * Before each measured run, the contender runs unmeasured for this share of `runMs`, since the contender before it may
@@ -24,25 +21,34 @@ export type Contender = (clients: number, durationMs: number, isWarmUp?: boolean
  */
 const settleShare = 0.15;
 
-/** The code of a turn is compiled only after thousands of turns, and a lone client causes them soonest. */
-export const LONE_WARM_UP_MS = 4000;
+const warmUps = new WeakMap<Contender, WarmUp>();
 
 export function contender(call: () => Promise<unknown>): Contender {
   return (clients, durationMs) => runClosedLoop(clients, durationMs, call);
 }
 
+/** Returns whether the cost of an operation has become level. A contender's first warm-up takes longest. */
+export async function warmUp(run: Contender, clients: number): Promise<boolean> {
+  const own = warmUps.get(run) ?? new WarmUp();
+  warmUps.set(run, own);
+  const [isLevel = false] = await own.untilLevel([(durationMs) => run(clients, durationMs)]);
+  return isLevel;
+}
+
+/** Warms up each contender, and then measures them. */
 export async function inTurns<Name extends string>(
   contenders: Readonly<Record<Name, Contender>>,
   clients: number,
-  { rounds, runMs, warmUpMs, isBalanced = false }: Turns,
+  { rounds, runMs }: Turns,
 ): Promise<Record<Name, LoopResult[]>> {
   const names = Object.keys(contenders) as Name[];
   const results = Object.fromEntries(names.map((name) => [name, []])) as unknown as Record<Name, LoopResult[]>;
-  for (const name of names) await contenders[name](clients, warmUpMs, true);
+  const level = new Set<Name>();
+  for (const name of names) if (await warmUp(contenders[name], clients)) level.add(name);
   for (let round = 0; round < rounds; round += 1) {
-    for (const name of isBalanced && round % 2 === 1 ? names.toReversed() : names) {
-      if (names.length > 1) await contenders[name](clients, runMs * settleShare, true);
-      results[name].push(await contenders[name](clients, runMs));
+    for (const name of names) {
+      if (names.length > 1) await contenders[name](clients, runMs * settleShare);
+      results[name].push({ ...(await contenders[name](clients, runMs)), isLevel: level.has(name) });
     }
   }
   return results;
@@ -53,13 +59,18 @@ export function rateFigure(name: string, results: readonly LoopResult[], more: P
   const latency = percentilesOf(results.map(({ latencyNs }) => latencyNs));
   const cpu = `CPU ${quantity(median(results.map(({ cpuUs }) => cpuUs)), 'µs')}`;
   const note = more.note === undefined ? cpu : `${cpu}; ${more.note}`;
-  return { name, value: median(repeats), unit: 'ops/s', repeats, latency, ...more, note };
+  return { name, value: median(repeats), unit: 'ops/s', repeats, latency, ...levelOf(results), ...more, note };
 }
 
 export function medianFigure(name: string, results: readonly LoopResult[], more: Partial<Figure> = {}): Figure {
   const repeats = results.map(({ medianUs }) => medianUs);
   const latency = percentilesOf(results.map(({ latencyNs }) => latencyNs));
-  return { name, value: median(repeats), unit: 'µs', repeats, latency, note: '', ...more };
+  return { name, value: median(repeats), unit: 'µs', repeats, latency, ...levelOf(results), note: '', ...more };
+}
+
+/** Marks a figure if one of the results that it is made of was not yet level. */
+export function levelOf(results: readonly Pick<LoopResult, 'isLevel'>[]): Pick<Figure, 'isLevel'> {
+  return results.some(({ isLevel }) => isLevel === false) ? { isLevel: false } : {};
 }
 
 /** The median of the ratios of each turn. */
@@ -83,7 +94,15 @@ export function shareFigure(
   more: Partial<Figure> = {},
 ): Figure {
   const { value, repeats } = ratios(of, to, rateOf);
-  return { name, value: value * 100, unit: '%', repeats: repeats.map((ratio) => ratio * 100), note: '', ...more };
+  return {
+    name,
+    value: value * 100,
+    unit: '%',
+    repeats: repeats.map((ratio) => ratio * 100),
+    ...levelOf([...of, ...to]),
+    note: '',
+    ...more,
+  };
 }
 
 export function countText(clients: number): string {

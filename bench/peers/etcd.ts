@@ -13,16 +13,7 @@ import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import { findProgram, importInstalled, notInstalled } from './availability.js';
 import { startEtcd, type EtcdCluster, type InstalledEtcd } from './etcd-cluster.js';
 import { buildGoProgram, startGoPeer, type GoProgram } from './go-program.js';
-import {
-  compareRates,
-  FIRST_WARM_UP_MS,
-  loadsOf,
-  ofLoad,
-  runLoad,
-  runLoads,
-  type Load,
-  type Run,
-} from './side-by-side.js';
+import { compareRates, loadsOf, ofLoad, runLoad, runLoads, type Load, type Run } from './side-by-side.js';
 import { startFloor } from '../floor.js';
 
 const keyCount = 1000;
@@ -64,7 +55,7 @@ async function measure(installed: InstalledEtcd, go: GoProgram, quick: boolean):
   const runMs = quick ? 600 : 1200;
   const loads: Loads = {
     writes: loadsOf(quick ? [manyClients, 1] : [manyClients, 256, 1], runMs),
-    reads: { clients: readers, warmUpMs: FIRST_WARM_UP_MS, runMs },
+    reads: { clients: readers, runMs },
   };
   const etcdReady: Ready[] = [];
   const conclaveReady: Ready[] = [];

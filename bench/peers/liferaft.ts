@@ -9,6 +9,7 @@ import { must } from '../../src/errors/assert.js';
 import type { Figure } from '../report/figure.js';
 import { contender, countText } from '../load/in-turns.js';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
+import { MAX_WARM_UP_MS } from '../load/warm-up.js';
 import { importInstalled, notInstalled } from './availability.js';
 import { compareRates, loadsOf, ofLoad, runLoads, type Load, type Run } from './side-by-side.js';
 
@@ -50,7 +51,7 @@ export async function measureLiferaft({ quick }: { readonly quick: boolean }): P
 async function runLiferaft(load: Load): Promise<Run> {
   const thread = new Worker(new URL('./liferaft-thread.js', import.meta.url), { workerData: load });
   try {
-    const signal = AbortSignal.timeout(startMs + load.warmUpMs + load.runMs);
+    const signal = AbortSignal.timeout(startMs + MAX_WARM_UP_MS + load.runMs);
     const [run] = (await once(thread, 'message', { signal })) as [Run];
     return run;
   } finally {

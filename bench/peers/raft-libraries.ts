@@ -19,7 +19,7 @@ export function measureRaftLibraries({ quick }: { readonly quick: boolean }): Pr
   return withDataDir(async (folder) => {
     const program = await buildGoProgram(folder);
     if ('advice' in program) return [notInstalled(LIBRARIES.join(' and '), program.advice)];
-    const turns = { rounds: quick ? 3 : 5, runMs: quick ? 300 : 600, warmUpMs: 2_000 };
+    const turns = { rounds: quick ? 3 : 5, runMs: quick ? 300 : 600 };
 
     const compare = async (load: string, operation: 'write' | 'updateLeader', own: Contender): Promise<Figure[]> => {
       using etcd = startGoPeer(program.path, 'etcd-io/raft');

@@ -6,7 +6,7 @@
 import type { ChartPoint } from '../report/chart-list.js';
 import type { LoopResult } from '../load/closed-loop.js';
 import { median, quantity, type Figure } from '../report/figure.js';
-import { LONE_WARM_UP_MS, rateFigure, rateOf, ratios, type Contender } from '../load/in-turns.js';
+import { rateFigure, rateOf, ratios, warmUp, type Contender } from '../load/in-turns.js';
 import type { ServerProcesses } from './server-processes.js';
 
 /** `cpuUs` is the CPU time of all of Conclave, or of the peer's client. */
@@ -20,21 +20,12 @@ export interface Run extends LoopResult {
 
 export interface Load {
   readonly clients: number;
-  readonly warmUpMs: number;
   readonly runMs: number;
 }
 
-export const FIRST_WARM_UP_MS = 2000;
-
-/**
- * The most clients come first, with a warm-up that also serves the loads after it. A lone client has a longer one of
- * its own.
- */
+/** Name the most clients first, since they warm the code up soonest. */
 export function loadsOf(counts: readonly number[], runMs: number): Load[] {
-  return counts.map((clients, place) => {
-    const warmUpMs = place === 0 ? Math.max(runMs, FIRST_WARM_UP_MS) : runMs / 4;
-    return { clients, warmUpMs: clients === 1 ? Math.max(2 * runMs, LONE_WARM_UP_MS) : warmUpMs, runMs };
-  });
+  return counts.map((clients) => ({ clients, runMs }));
 }
 
 export async function runLoads(loads: readonly Load[], run: Contender, servers?: ServerProcesses): Promise<Run[]> {
@@ -44,12 +35,12 @@ export async function runLoads(loads: readonly Load[], run: Contender, servers?:
 }
 
 export async function runLoad(load: Load, run: Contender, servers?: ServerProcesses): Promise<Run> {
-  await run(load.clients, load.warmUpMs);
+  const isLevel = await warmUp(run, load.clients);
   const beforeMs = servers?.cpuMs() ?? null;
   const result = await run(load.clients, load.runMs);
   const afterMs = servers?.cpuMs() ?? null;
   const serversMs = beforeMs === null || afterMs === null ? null : afterMs - beforeMs;
-  return { ...result, serversCpuUs: serversMs === null ? null : (serversMs * 1000) / result.latencyNs.count };
+  return { ...result, isLevel, serversCpuUs: serversMs === null ? null : (serversMs * 1000) / result.latencyNs.count };
 }
 
 export interface Comparison {

@@ -25,7 +25,7 @@ export async function measureStoreInEtcd({ quick }: { readonly quick: boolean })
   await using store = await connectStore({ engine: 'etcd', endpoints: [etcd.endpoint], prefix: '/bench' });
   await registerBrokers(store);
   const { call: write } = await leaderChanges(store, 'in-etcd', state);
-  const turns = { rounds: quick ? 3 : 7, runMs: quick ? 600 : 1_200, warmUpMs: 1_500 };
+  const turns = { rounds: quick ? 3 : 7, runMs: quick ? 600 : 1_200 };
   const many = { put: contender(puts(etcd)), store: contender(write) };
   const ofMany = await inTurns(many, manyClients, turns);
   const alone = { transaction: contender(transactions(etcd)), store: contender(write) };

@@ -82,6 +82,7 @@ function sign({ unit, isReference }: Figure): 1 | -1 | 0 {
     case 'MB':
     case 'kB':
     case 'B':
+    case 'calls':
       return -1;
     case 'x':
     case '%':

@@ -5,7 +5,7 @@
 import type { ChartBar, ChartLine, ChartPoint } from './chart-list.js';
 import { latencyText, type Latency } from '../load/latency.js';
 
-type Unit = 'ms' | 'µs' | 'ns' | 'ops/s' | 'MB/s' | 'x' | '%' | 'MB' | 'kB' | 'B' | 'entries';
+type Unit = 'ms' | 'µs' | 'ns' | 'ops/s' | 'MB/s' | 'x' | '%' | 'MB' | 'kB' | 'B' | 'entries' | 'calls';
 
 export interface Figure {
   /**
@@ -24,6 +24,8 @@ export interface Figure {
   readonly repeats?: readonly number[];
   /** Latency of single operations, over all repeats. */
   readonly latency?: Latency;
+  /** False if the warm-up has ended before the cost of an operation was level. */
+  readonly isLevel?: boolean;
   readonly chart?: ChartPoint;
   readonly line?: ChartLine;
   readonly bar?: ChartBar;
@@ -63,11 +65,12 @@ export function verdictText(figure: Figure): string {
 }
 
 /** Spread, latency and note. */
-export function detailText({ repeats = [], latency, unit, note }: Figure): string {
+export function detailText({ repeats = [], latency, unit, note, isLevel }: Figure): string {
   const least = Math.min(...repeats);
   const most = Math.max(...repeats);
   const spread = `${quantity(least, unit)} to ${quantity(most, unit)} in ${repeats.length}`;
   const parts = [repeats.length > 1 ? spread : '', latency === undefined ? '' : latencyText(latency), note];
+  if (isLevel === false) parts.unshift('not yet level after the warm-up');
   return parts.filter((part) => part !== '').join('; ');
 }
 

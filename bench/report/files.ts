@@ -4,12 +4,17 @@ import { dirname } from 'node:path';
 import { messageOf } from '../../src/errors/errors.js';
 import { isObject } from '../../src/input/objects.js';
 import { decodeText } from '../../src/input/text-input.js';
+import type { Measurement } from '../harness/types.js';
 import { UsageError, type Settings } from '../settings.js';
 import type { Answer } from './compare.js';
 import type { Circumstances } from './machine.js';
 
 export interface SavedRun extends Circumstances {
   readonly figures: readonly Answer[];
+  /** The rows of a load. */
+  readonly measurements?: readonly Measurement[];
+  /** Why the run of a load has ended early. */
+  readonly error?: string;
 }
 
 /** Checks all files before anything is measured. Returns the run to compare with. Throws a `UsageError`. */
@@ -31,12 +36,6 @@ export function writeJson(path: string, run: object): void {
   writeFileSync(path, `${JSON.stringify(run, null, 2)}\n`);
 }
 
-/** Whether operations of a load failed in this saved run. */
-export function hasSavedFailures(run: SavedRun): boolean {
-  const rows: unknown[] = 'measurements' in run && Array.isArray(run.measurements) ? run.measurements : [];
-  return rows.some((row) => isObject(row) && Number(row['failed']) > 0);
-}
-
 function readRun(path: string): SavedRun {
   const text = decodeText(readFileSync(path));
   let run: unknown;
@@ -45,9 +44,18 @@ function readRun(path: string): SavedRun {
   } catch {
     // Refused below, with the name of the file.
   }
-  if (isObject(run) && Array.isArray(run['figures']) && run['figures'].every(isFigure))
+  if (
+    isObject(run) &&
+    Array.isArray(run['figures']) &&
+    run['figures'].every(isFigure) &&
+    areRows(run['measurements'] ?? [])
+  )
     return run as unknown as SavedRun;
   throw new TypeError(`${path} is not a file written by --json.`);
+}
+
+function areRows(rows: unknown): boolean {
+  return Array.isArray(rows) && rows.every(isObject);
 }
 
 function isFigure(figure: unknown): boolean {

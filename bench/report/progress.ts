@@ -3,6 +3,7 @@
  * reported its own progress would have to stop measuring.
  */
 import { oneLine } from '../../src/text/printable.js';
+import type { WarmUpProgress } from '../load/warm-up.js';
 
 interface Screen {
   readonly isTTY?: boolean;
@@ -23,6 +24,8 @@ export interface Progress {
 
 const cells = 30;
 const redrawMs = 500;
+/** Without a terminal, a warm-up prints a line this often. */
+const warmUpLineMs = 5_000;
 const clearLine = '\r\u001b[2K';
 
 /** `step` of `steps` has run for `elapsedSeconds`; all steps before it are over. */
@@ -45,17 +48,29 @@ function barOf(share: number): string {
 /** For steps of about equal length. Without a terminal, each step is a line. */
 export function createStepProgress(screen: Screen): {
   readonly show: (step: { readonly name: string; readonly done: number; readonly total: number }) => void;
+  readonly showWarmUp: (progress: WarmUpProgress) => void;
   readonly end: () => void;
 } {
   const end = (): void => {
     if (screen.isTTY === true) screen.write(clearLine);
   };
   process.once('exit', end); // Ctrl-C must not leave the bar before the prompt
+  let step = { place: '', share: 0, warmUpLines: 0 };
+  const draw = (text: string): unknown =>
+    screen.write(clearLine + `${barOf(step.share)}  ${text}`.slice(0, (screen.columns || 80) - 1));
   return {
     show({ name, done, total }) {
-      const place = `${oneLine(name)} (${done + 1} of ${total})`;
-      const bar = `${barOf(done / total)}  ${place}`.slice(0, (screen.columns || 80) - 1);
-      screen.write(screen.isTTY === true ? clearLine + bar : `Measuring ${place}\n`);
+      step = { place: `${oneLine(name)} (${done + 1} of ${total})`, share: done / total, warmUpLines: 0 };
+      if (screen.isTTY === true) draw(step.place);
+      else screen.write(`Measuring ${step.place}\n`);
+    },
+    showWarmUp({ elapsedMs, limitMs, isDone }) {
+      const [elapsed, limit] = [Math.round(elapsedMs / 1000), Math.round(limitMs / 1000)];
+      const lines = Math.floor(elapsedMs / warmUpLineMs);
+      if (screen.isTTY === true) draw(isDone ? step.place : `warm-up ${elapsed}/${limit} s  ${step.place}`);
+      else if (isDone) screen.write(`  warmed up for ${elapsed} s\n`);
+      else if (lines > step.warmUpLines) screen.write(`  warming up: ${elapsed} s of at most ${limit} s\n`);
+      step.warmUpLines = lines;
     },
     end,
   };

@@ -1,60 +1,13 @@
 /** The harness on a simulated clock, with loads whose true rate and latency are known. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { prepareLoad } from '../../bench/harness/load-runs.js';
-import { measure } from '../../bench/harness/measurement.js';
-import { resolveOptions } from '../../bench/harness/options.js';
-import { drawLatencyChart, formatTable, type BenchmarkOptions, type Measurement } from '../../bench/index.js';
-import type { Clock } from '../../bench/load/clock.js';
-import type { Cluster } from '../../src/index.js';
+import { drawLatencyChart, type Measurement } from '../../bench/index.js';
+import { assertNear, measureServices, tableOf, type Scenario, type Service } from './simulated-load.js';
 
 const test = suite('calibration of the harness');
 
-/** Returns how long a call takes. */
-type Service = (nowMs: number, sequence: number) => number;
-
-interface Scenario extends Pick<BenchmarkOptions, 'warmUpMs' | 'runMs' | 'repeats'> {
-  readonly clients: number;
-  readonly rate?: number;
-  readonly maxOperations?: number;
-  readonly fails?: (sequence: number) => boolean;
-}
-
-/** Whenever the work waits, the time jumps to the next timer. */
-async function simulate<Result>(work: (clock: Clock) => Promise<Result>): Promise<Result> {
-  let nowMs = 0;
-  const timers: { timeMs: number; resolve: () => void }[] = [];
-  const waitUntil = (timeMs: number): Promise<void> => new Promise((resolve) => void timers.push({ timeMs, resolve }));
-  const result = work({ now: () => nowMs, waitUntil });
-  for (;;) {
-    await new Promise((resolve) => setImmediate(resolve));
-    const next = timers.sort((a, b) => a.timeMs - b.timeMs).shift();
-    if (next === undefined) return result;
-    nowMs = Math.max(nowMs, next.timeMs);
-    next.resolve();
-  }
-}
-
-function measured(
-  service: Service,
-  { clients, rate, maxOperations = 1e9, fails, ...times }: Scenario,
-): Promise<Measurement> {
-  return simulate(async (clock) => {
-    const operation = async (_: unknown, sequence: number): Promise<void> => {
-      await clock.waitUntil(clock.now() + service(clock.now(), sequence));
-      if (fails?.(sequence) === true) throw new Error('refused');
-    };
-    const side = await prepareLoad({ name: 'service', maxOperations, operation }, {} as Cluster, {}, clock);
-    const row = { load: 'service', nodes: 1, clients, durability: 'memory' } as const;
-    return measure([side], rate === undefined ? row : { ...row, rate }, resolveOptions(times), clock);
-  });
-}
-
-function assertNear(result: number | undefined, truth: number): void {
-  assert.ok(Math.abs((result ?? 0) / truth - 1) <= 0.05, `${result} is not within 5 % of ${truth}`);
-}
-
-const tableOf = (row: Measurement): string => formatTable({ measurements: [row] });
+const measured = (service: Service, scenario: Scenario): Promise<Measurement> =>
+  measureServices([service], { warmUpMs: 1000, runMs: 400, ...scenario });
 const longTail: Service = (_, sequence) => (sequence % 300 === 0 ? 2000 : 50);
 const stallingForASecond: Service = (nowMs) => 10 + (nowMs >= 1500 && nowMs < 2500 ? 2500 - nowMs : 0);
 
@@ -82,7 +35,7 @@ test('a long tail does not deflate the rate', async () => {
 });
 
 test('a queue in the server does not inflate the rate', async () => {
-  for (const scenario of [{ clients: 16 }, { clients: 256 }, { clients: 256, maxOperations: 20 }])
+  for (const scenario of [{ clients: 16 }, { clients: 256 }, { clients: 256, load: { maxOperations: 20 } }])
     assertNear((await measured(singleQueue(), scenario)).operationsPerSecond, 100);
 });
 
@@ -99,7 +52,11 @@ test('failures do not count, and those of the warm-up are reported', async () =>
 });
 
 test('a slow start stays in the warm-up, even with maxOperations', async () => {
-  const row = await measured((nowMs) => (nowMs < 4000 ? 100 : 10), { clients: 4, maxOperations: 8, warmUpMs: 4000 });
+  const row = await measured((nowMs) => (nowMs < 4000 ? 100 : 10), {
+    clients: 4,
+    load: { maxOperations: 8 },
+    warmUpMs: 4000,
+  });
   assertNear(row.operationsPerSecond, 400);
   assertNear(row.latency?.longestUs, 10_000);
 });
@@ -128,6 +85,11 @@ test('a rate beyond the capacity is marked, and its backlog is bounded', async (
     assert.match(tableOf(row), / \*1.*the rate was not reached/s);
     assert.match(drawLatencyChart({ measurements: [row] }) ?? '', /<circle [^>]*class="back"/);
   }
+});
+
+test('a rate that the clients limit names their flag', async () => {
+  assert.match(tableOf(await measured(() => 100, { clients: 2, rate: 100 })), '--clients');
+  assert.not.match(tableOf(await measured(singleQueue(), { clients: 256, rate: 150 })), '--clients');
 });
 
 test.run();

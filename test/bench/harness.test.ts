@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { compareWithCheckout } from '../../bench/harness/report.js';
+import { compareRow } from '../../bench/harness/comparison.js';
 import { benchmark, drawChart, formatTable, storeLoads, type Load, type Measurement } from '../../bench/index.js';
 import type * as Conclave from '../../src/index.js';
 import { repositoryRoot } from '../support/repository.js';
@@ -10,6 +10,7 @@ import { repositoryRoot } from '../support/repository.js';
 const test = suite('benchmark harness');
 
 const BRIEF = { nodes: [1], clients: [2], warmUpMs: 0, runMs: 20, repeats: 1 };
+const IN_TURNS = { thresholdPercent: 15, isPaired: true };
 const reads: Load = { name: 'reads', operation: ({ store }) => store.listBrokers() };
 
 function measurement(repeats: readonly number[], more: Partial<Measurement> = {}): Measurement {
@@ -82,8 +83,8 @@ test('the runs of two builds alternate, and neither always goes first', async ()
     beforeRun: ({ cluster }) => order.push(clusters.indexOf(cluster)),
   };
   const { measurements } = await benchmark(load, { ...BRIEF, repeats: 2, checkout: fileURLToPath(repositoryRoot) });
-  // After the warm-up of both, each measured run follows a short unmeasured one.
-  assert.equal(order, [0, 1, 0, 0, 1, 1, 1, 1, 0, 0]);
+  // The first pair is the warm-up.
+  assert.equal(order, [0, 1, 0, 1, 1, 0]);
   assert.is(measurements[0]?.checkout?.repeats.length, 2);
 });
 
@@ -100,9 +101,9 @@ test('a wrong load or option is refused', async () => {
 
 test('a checkout is judged run by run, so a drift of the machine is no regression', () => {
   const drifting = [100, 50, 200, 80, 120];
-  const verdict = (factors: readonly number[]): string => {
+  const verdict = (factors: readonly number[]): string | undefined => {
     const repeats = drifting.map((rate, run) => rate * (factors[run] ?? 1));
-    return compareWithCheckout(measurement(repeats, { checkout: measurement(drifting) }), 15).verdict;
+    return compareRow(measurement(drifting), measurement(repeats), IN_TURNS)[0]?.verdict;
   };
   assert.is(verdict([0.7, 0.7, 0.7, 0.7, 0.7]), 'worse');
   assert.is(verdict([1.3, 1.3, 1.3, 1.3, 1.3]), 'better');
@@ -124,7 +125,7 @@ test('at a fixed rate, a checkout is judged by its p99', () => {
     const latency = { p50Us: 1, p90Us: 1, p99Us, p999Us: p99Us, longestUs: p99Us };
     return measurement([100], { rate: 100, latency, latencyRepeats: [latency] });
   };
-  assert.is(compareWithCheckout({ ...withP99(20), checkout: withP99(10) }, 15).verdict, 'worse');
+  assert.is(compareRow(withP99(10), withP99(20), IN_TURNS)[0]?.verdict, 'worse');
 });
 
 test('a script is told what only the command accepts', async () => {

@@ -2,7 +2,7 @@
  * `conclave bench ./load.mjs` from the import to the exit: several loads, teardown, errors and Ctrl-C.
  * @long Each test starts the command.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -63,6 +63,27 @@ test('each build gets its own instance of the module and of its files', async ()
     save('load.cjs', `const count = require('./count.cjs'), operation = ${READ}; module.exports = ${load};`),
   ];
   for (const path of paths) assert.match((await bench(path, '--checkout', root).ended).stdout, 'setup 1\nsetup 1\n');
+});
+
+test("the checkout's instance of a load imports the checkout as conclave", async () => {
+  for (const name of ['node_modules', 'other/dist/library']) mkdirSync(join(folder, name), { recursive: true });
+  symlinkSync(root, join(folder, 'node_modules/conclave'), 'junction');
+  save('other/package.json', '{ "type": "module" }');
+  save('other/dist/library/index.js', `export * from 'conclave'; export const build = 'other';`);
+  const source = `import * as conclave from 'conclave';
+    export const operation = ${READ}, setup = () => console.log(conclave.build ?? 'own');`;
+  const { stdout, stderr } = await bench(save('imports.mjs', source), '--checkout', join(folder, 'other')).ended;
+  assert.match(stdout, 'own\nother\n');
+  assert.not.match(stderr, 'Deprecation');
+});
+
+test('a second Ctrl-C skips the teardown, and removes the temporary folder', async () => {
+  const source = `process.env.TMPDIR = ${JSON.stringify(folder)};
+    export const operation = () => new Promise(() => process.kill(process.pid, 'SIGINT')), teardown = operation;`;
+  const { exitCode, stderr } = await bench(save('twice.mjs', source), '--durability', 'os').ended;
+  assert.is(exitCode, 130);
+  assert.not.match(stderr, 'has not finished');
+  assert.not.match(readdirSync(folder).join(), 'conclave-bench-');
 });
 
 test('a repeated SIGTERM does not cut the teardown short', async () => {

@@ -2,8 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runClosedLoop } from '../../../bench/load/closed-loop.js';
-import { isMet } from '../../../bench/report/figure.js';
-import { compareRates, loadsOf, ofLoad, type Run } from '../../../bench/peers/side-by-side.js';
+import { detailText, isMet } from '../../../bench/report/figure.js';
+import { compareRates, ofLoad, type Run } from '../../../bench/peers/side-by-side.js';
 
 const test = suite('side by side');
 const anyRun = await runClosedLoop(1, 1, () => Promise.resolve());
@@ -38,11 +38,11 @@ test('the CPU time of a peer is that of client and servers', () => {
   assert.is(ratio?.note, 'an operation there costs 4 x the CPU time');
 });
 
-test('the first load, with the most clients, warms up the others, except a lone client', () => {
-  const [most, fewer, one] = loadsOf([1024, 256, 1], 2000);
-  assert.equal(most, { clients: 1024, warmUpMs: 2000, runMs: 2000 });
-  assert.equal(fewer, { clients: 256, warmUpMs: 500, runMs: 2000 });
-  assert.ok(one && one.warmUpMs > 1000);
+test('a rate that was not yet level says so', () => {
+  const ofPeer = comparison.ofPeer.map((run) => ({ ...run, isLevel: false }));
+  const [cold = '', warm = ''] = compareRates({ ...comparison, ofPeer }).map(detailText);
+  assert.match(cold, 'not yet level');
+  assert.not.match(warm, 'not yet level');
 });
 
 test('the runs of a load come in the order of rounds, and a round without one adds none', () => {

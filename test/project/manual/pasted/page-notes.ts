@@ -22,7 +22,7 @@ export const PAGE_NOTES: Readonly<Record<string, Readonly<Record<string, Note>>>
   'src/docs/start/containers.md': { 'docker compose exec': DOCKER },
   'src/docs/guides/benchmarks.md': {
     'conclave bench ops --only mix --checkout': { before: 'ln -s "$REPOSITORY" ../before' },
-    'conclave bench\n': { cannotRun: 'It takes ten minutes, and its exit code depends on the speed of the machine.' },
+    'conclave bench\n': { cannotRun: 'It takes 20 minutes, and its exit code depends on the speed of the machine.' },
   },
   'src/docs/guides/between-tests.md': { 'conclave baseline': { before: `${CLUSTER}; ${GROUP}` } },
   'src/docs/guides/drill-example.md': {
