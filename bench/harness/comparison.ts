@@ -25,9 +25,9 @@ const AGREEING_SHARE = 0.8;
 /** Equal builds exceed this score of the paired differences about once in a hundred comparisons. */
 const SIGNIFICANT_SCORE = 2.3;
 /** A call has stalled if it took this many times as long as every call of the other build. */
-const STALL_FACTOR = 2.5;
-/** Stalls of this total length confirm a change of another figure, or count alone. A busy machine causes shorter ones. */
-const STALLS_MS = { confirming: 400, alone: 2_000 };
+const STALL_FACTOR = 2;
+/** Stalls of this total length confirm another change, or count alone. A busy machine causes shorter ones. */
+const STALLS_MS = { confirming: 400, alone: 1_000 };
 
 const RATE: Metric = {
   suffix: '',
@@ -62,8 +62,8 @@ function percentile(name: 'p50' | 'p99'): Metric {
     isConfirmed(worse, better, { isPaired, thresholdPercent }) {
       if (stalledMs(worse, better) >= STALLS_MS.confirming) return true;
       if (isPaired) return isHigherInPairs(runsOf(worse), runsOf(better));
-      // Latencies vary more than rates, so a few runs often lie apart by chance.
-      return isAlwaysHigher(runsOf(worse), runsOf(better), 1 + thresholdPercent / 100);
+      // The p99 rests on few calls, so a few runs often lie apart by chance.
+      return isAlwaysHigher(runsOf(worse), runsOf(better), name === 'p99' ? 1 + thresholdPercent / 100 : 1);
     },
   };
 }
@@ -84,7 +84,8 @@ export function compareRow(before: Throughput, now: Measurement, method: Method)
 }
 
 function changeOf(metric: Metric, before: Throughput, now: Measurement, method: Method): Change {
-  const [was, is] = [metric.valueOf(before), metric.valueOf(now)];
+  const was = metric.valueOf(before);
+  const is = metric.valueOf(now);
   const changePercent = (is / was - 1) * 100;
   const lossPercent = metric === RATE ? -changePercent : changePercent;
   const isWorse = lossPercent > method.thresholdPercent && metric.isConfirmed(now, before, method);

@@ -65,9 +65,11 @@ function redirectImports(checkout: string): void {
   }
   // Node 26 deprecates `register`, and Node 20 has no `registerHooks`.
   const { registerHooks } = Module as { registerHooks?: (hooks: { resolve: typeof resolveSync }) => unknown };
-  if (registerHooks === undefined) return register('./module-instances.js', import.meta.url, { data: entryPoints });
-  initialize(entryPoints);
-  registerHooks({ resolve: resolveSync });
+  if (registerHooks === undefined) register('./module-instances.js', import.meta.url, { data: entryPoints });
+  else {
+    initialize(entryPoints);
+    registerHooks({ resolve: resolveSync });
+  }
 }
 
 /** The module may export more, such as its state machine. But an export that is almost a field of a load is a typo. */

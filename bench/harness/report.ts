@@ -23,7 +23,7 @@ function timeText(us: number | null | undefined): string {
   return us < 999_500 ? durationText(us) : `${countText(us / 1e6)} s`;
 }
 
-/** One row for each measurement, and then notes on failures, the warm-up, uneven runs and rates that were not reached. */
+/** One row for each measurement, and notes on failures, the warm-up, uneven runs and rates that were not reached. */
 export function formatTable({ measurements }: BenchmarkResult): string {
   const hasRates = measurements.some(({ rate }) => rate !== undefined);
   const results = ['OPS/S', 'P50', 'P99', 'MAX'];

@@ -65,7 +65,8 @@ export function createStepProgress(screen: Screen): {
       else screen.write(`Measuring ${step.place}\n`);
     },
     showWarmUp({ elapsedMs, limitMs, isDone }) {
-      const [elapsed, limit] = [Math.round(elapsedMs / 1000), Math.round(limitMs / 1000)];
+      const elapsed = Math.round(elapsedMs / 1000);
+      const limit = Math.round(limitMs / 1000);
       const lines = Math.floor(elapsedMs / warmUpLineMs);
       if (screen.isTTY === true) draw(isDone ? step.place : `warm-up ${elapsed}/${limit} s  ${step.place}`);
       else if (isDone) screen.write(`  warmed up for ${elapsed} s\n`);

@@ -47,7 +47,8 @@ function withNoise(service: Service, seed: number): Service {
 
 for (const flag of ['--checkout', '--compare']) {
   const verdictsOf = async (before: Build, now: Build, scenario: Scenario, seed: number): Promise<string> => {
-    const [earlier, later] = [withNoise(before(), 2 * seed), withNoise(now(), 2 * seed + 1)];
+    const earlier = withNoise(before(), 2 * seed);
+    const later = withNoise(now(), 2 * seed + 1);
     const saved = flag === '--compare' ? await measureServices([earlier], scenario) : null;
     const rows = [await measureServices(saved === null ? [later, earlier] : [later], scenario)];
     const [row] =
