@@ -107,7 +107,7 @@ const parts = {
   'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },
   'launchers/node': {
     may: ['cli', 'index', 'cluster/helpers', 'cluster/start-cluster', 'typed/methods'],
-    types: ['cluster/cluster', 'cluster/replicas/machine-failures', 'service'],
+    types: ['cluster/cluster', 'cluster/replicas/machine-failures', 'service', 'typed/format'],
   },
   build: {},
 };

@@ -9,6 +9,7 @@ import { throwAtCaller } from '../errors/user-frames.js';
 import { openHostLogger } from '../runtime/logger.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';
+import type { Format } from '../typed/format.js';
 import { openClusterFolder, stepMs } from './hosts/cluster-folder.js';
 import { storeStaticSettings } from './hosts/static-settings.js';
 import { ClusterHost } from './hosts/cluster-host.js';
@@ -20,6 +21,7 @@ import type { NodeHost } from './hosts/node-host.js';
 import { DEFAULT_NODES, resolveOptions, type ClusterOptions, type ResolvedOptions } from './options/options.js';
 import { noteStart } from './own-cluster-note.js';
 import { compareLastResults } from './replicas/compare-last-results.js';
+import { compareStates } from './replicas/compare-states.js';
 import type { MachineFailure } from './replicas/machine-failures.js';
 import { RunningCluster } from './running-cluster.js';
 
@@ -35,8 +37,8 @@ export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
 export interface CheckedCluster {
   readonly cluster: Cluster;
   readonly listFailures: () => readonly MachineFailure[];
-  /** Lets the followers apply the last entries, so that the list is complete. */
-  readonly catchUp: () => Promise<void>;
+  /** Lets the followers apply the last entries, so that the list is complete. `format`: that of a definition. */
+  readonly check: (format: Format | undefined) => Promise<void>;
 }
 
 export async function startCheckedCluster(options: ClusterOptions): Promise<CheckedCluster> {
@@ -45,10 +47,11 @@ export async function startCheckedCluster(options: ClusterOptions): Promise<Chec
   return {
     cluster: new RunningCluster(host),
     listFailures: () => host.replicas?.failures.list() ?? [],
-    async catchUp() {
+    async check(format) {
       const leader = host.router.leader();
       if (leader === null) host.replicas?.compare();
       else await compareLastResults(host.sources, host.changes, leader.id);
+      if (format !== undefined) await compareStates(host, format);
     },
   };
 }

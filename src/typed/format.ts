@@ -8,6 +8,7 @@
  * | result           | the encoded value, or a `Failure`; snapshots contain results  |
  */
 import { parse, stringify } from 'devalue';
+import { findDifference } from './difference.js';
 import { copyValue, rootPath } from './values.js';
 
 const VERSION = 1;
@@ -35,7 +36,7 @@ export interface Description {
 }
 
 /** What a client needs. */
-export const format = { BuiltInQuery, decodeValue, encodeCall, withoutTime };
+export const format = { BuiltInQuery, compareSnapshots, decodeValue, encodeCall, withoutTime };
 export type Format = typeof format;
 
 /** `value` must come from `copyValue`. */
@@ -58,6 +59,12 @@ export function encodeRecord(values: readonly unknown[], now = 0): Uint8Array {
 /** The part of a call that is the same when it is repeated later. */
 function withoutTime(call: Uint8Array): Uint8Array {
   return call.subarray(call.indexOf('\n'.charCodeAt(0)));
+}
+
+/** The path at which two snapshots first differ. Null if they are equal, or if no definition has written them. */
+function compareSnapshots(one: Uint8Array, other: Uint8Array): string | null {
+  if (!HEADER.test(Buffer.from(one).toString())) return null;
+  return findDifference(decodeRecord(one).values[1], decodeRecord(other).values[1], rootPath('state'));
 }
 
 /** A later release has written the data. */

@@ -37,7 +37,7 @@ export function valueError(path: Path, problem: string): TypeError {
   return new TypeError(`${formatPath(path)} ${problem}`);
 }
 
-function formatPath({ parent, container, key, depth }: Path): string {
+export function formatPath({ parent, container, key, depth }: Path): string {
   if (parent === null) return String(key);
   const before = formatPath(parent);
   if (depth > SHOWN_DEPTH) return before.endsWith('…') ? before : `${before}…`;

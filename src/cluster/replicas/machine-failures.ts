@@ -16,6 +16,7 @@ export interface MachineFailure {
 }
 
 const MAX_SITES = 1_000;
+const DIVERGENCE = { key: 'divergence', node: null, summary: 'replicas have diverged' };
 
 export class MachineFailures {
   /** The latest failure of each kind on each node. */
@@ -50,8 +51,15 @@ export class MachineFailures {
   addDivergence(message: string, index: number): void {
     const error = new ClusterError('InvalidArgument', message, { index });
     const toError = (): ClusterError => withUserFrames(error, this.#sites.get(index));
-    this.#failures.set('divergence', { key: 'divergence', node: null, summary: 'replicas have diverged', toError });
+    this.#failures.set(DIVERGENCE.key, { ...DIVERGENCE, toError });
     warn(message);
+  }
+
+  /** Keeps an earlier divergence of results, which has the line of a call. */
+  addStateDifference(difference: string): void {
+    if (this.#failures.has(DIVERGENCE.key)) return;
+    const message = `The state machine's replicas have diverged: ${difference}. Use this.now instead of the clock, pass random values as arguments, and keep no state in variables of the module.`;
+    this.#failures.set(DIVERGENCE.key, { ...DIVERGENCE, toError: () => new ClusterError('InvalidArgument', message) });
   }
 
   /** Warns once of each crash, also of later ones. A failed start and a test fixture report them as errors instead. */

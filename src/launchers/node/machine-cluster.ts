@@ -7,7 +7,8 @@ import { invalid, messageOf } from '../../errors/errors.js';
 import { warnWithFrames } from '../../errors/user-frames.js';
 import type { Cluster, ClusterOptions, ClusterStatus } from '../../index.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
-import { createMethods, handlersOf } from '../../typed/methods.js';
+import type { Format } from '../../typed/format.js';
+import { createMethods, FORMAT, handlersOf } from '../../typed/methods.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
 import { UnseenFailures } from './unseen-failures.js';
 
@@ -64,6 +65,8 @@ export class MachineCluster implements ManagedCluster {
   /** During a replacement this is still the old cluster, so that late calls of a test do not reach the next one. */
   #started: Started | null = null;
   #wasUsed = false;
+  /** Known once a test has created a client of a definition. */
+  #format: Format | undefined;
   readonly #keepAliveTimers = new Map<object, NodeJS.Timeout>();
 
   constructor(options: MachineTestClusterOptions, owner: ClusterOwner) {
@@ -112,7 +115,7 @@ export class MachineCluster implements ManagedCluster {
 
   async takeFailure(): Promise<Error | undefined> {
     const started = this.#started;
-    await started?.catchUp();
+    await started?.check(this.#format);
     return started?.unseen.take()?.toError();
   }
 
@@ -136,7 +139,9 @@ export class MachineCluster implements ManagedCluster {
     const current = (): Record<string, (...args: unknown[]) => unknown> => this.#call('client', given) as never;
     const call = (name: string, args: unknown[]): unknown =>
       this.#current().unseen.observe('client', current()[name]?.(...args));
-    return createMethods(handlersOf(given[0]), (name, args) => this.#whenStarted(() => call(name, args)));
+    const handlers = handlersOf(given[0]);
+    this.#format = Reflect.get(given[0] as object, FORMAT) as Format;
+    return createMethods(handlers, (name, args) => this.#whenStarted(() => call(name, args)));
   }
 
   #current(): Started {

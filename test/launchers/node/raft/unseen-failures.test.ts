@@ -8,6 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventually } from '../../../support/deadline.js';
 import { asOneTest } from '../../../support/fixtures.js';
+import stamps from '../../../support/stamping-machine.js';
 import { inRepository } from '../../programs.js';
 
 const test = suite('unseen failures');
@@ -70,6 +71,22 @@ test('a rejected call counts only if it reports the crash', async () => {
     await rejects(cluster.propose(CRASH, { node: 9 }), { code: 'NodeNotFound' });
   });
   await rejects(unrelated, /has crashed/);
+});
+
+test("a definition's states are compared, also after a restore, and the error has the path", async () => {
+  const options = { ...OPTIONS, stateMachine: new URL('../../../support/stamping-machine.js', import.meta.url) };
+  const run = (isDeterministic: boolean) =>
+    asOneTest(options, async (cluster) => {
+      await cluster.client(stamps).add('a', true);
+      await cluster.waitForHealthy();
+      await cluster.node(3).takeSnapshot();
+      await cluster.node(3).kill();
+      await cluster.node(3).restart();
+      await cluster.client(stamps).add('b', isDeterministic);
+      await cluster.waitForHealthy();
+    });
+  await run(true);
+  await rejects(run(false), /diverged: state\.jobs\.get\(.b.\)\.at differs between nodes/);
 });
 
 test.run();
