@@ -27,7 +27,7 @@ import { findGroup } from './groups/group-image.js';
 import { keysOfDueResults } from './groups/held-results.js';
 import type { GroupHeartbeat } from './groups/queries.js';
 import { RebalanceHistory } from './groups/rebalance-history.js';
-import type { Image, ImageDraft, MutableImage } from './image.js';
+import type { Image, ImageDraft, MutableImage, RecordChange } from './image.js';
 import { emptyImage } from './image.js';
 import { draftOf, writeDraft } from './image-draft.js';
 import { digestImage } from './image-digest.js';
@@ -63,6 +63,8 @@ export interface MetadataMachine extends HostedStateMachine {
   dump(): MetadataDump;
   /** Do not call it between `begin` and `end`. For tests that check conditions on every image. */
   readonly image: () => Image;
+  /** An image whose topics, offsets and transactions may be out of date, which saves copying their buckets. */
+  readonly membershipImage: () => Image;
   /** The indexes of the current image. */
   readonly indexes: () => Indexes;
 }
@@ -107,6 +109,7 @@ export function createMetadataMachine(offsetVersions?: OffsetVersions): Metadata
       assert(isInBatch && draft !== null, 'a batch that ends has begun');
       isInBatch = false;
       changedKeys = keysOf(draft, changes);
+      draft.hasRegrouped ||= changes.some(({ records }) => records.some(regroups));
       committers = draft.committers.splice(0);
     },
     changedKeys: () => changedKeys,
@@ -134,12 +137,17 @@ export function createMetadataMachine(offsetVersions?: OffsetVersions): Metadata
     dump: () => dumpImage(settled()),
     digest: () => digestImage(settled()),
     image: settled,
+    membershipImage: () => (draft !== null && changesMembership(draft) ? settled() : image),
     indexes: () => indexes,
   };
 }
 
 function withDraft(image: Image, draft: ImageDraft): Image {
   return immer.produce<Image, MutableImage>(image, (next) => writeDraft(draft, next));
+}
+
+function changesMembership({ base, rules, changedBrokers, changedSettings, hasRegrouped }: ImageDraft): boolean {
+  return hasRegrouped || changedBrokers.size > 0 || changedSettings.size > 0 || rules !== base.rules;
 }
 
 function raiseRules(draft: ImageDraft | null, version: number): void {
@@ -168,11 +176,15 @@ function keysOf(draft: ImageDraft, changes: readonly MetadataChange[]): Readonly
   return keys;
 }
 
-function noteRecord(record: MetadataChange['records'][number], keys: Set<string>, regrouped: Map<string, Group>): void {
+/** Commits leave the group itself as it is. */
+function regroups({ kind, before, after }: RecordChange): boolean {
+  return kind === 'group' && before?.group !== after?.group;
+}
+
+function noteRecord(record: RecordChange, keys: Set<string>, regrouped: Map<string, Group>): void {
   const { kind, before, after } = record;
   if (kind === 'broker') keys.add(brokerKey(must(after ?? before, 'a side of the change').id));
-  // Commits leave the group itself as it is.
-  if (kind !== 'group' || before === undefined || before.group === after?.group) return;
+  if (kind !== 'group' || before === undefined || !regroups(record)) return;
   if (!regrouped.has(before.group.groupId)) regrouped.set(before.group.groupId, before.group);
 }
 

@@ -4,6 +4,8 @@ import type { Operation } from '../model.js';
 import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
 
 export interface ControllerPart {
+  /** Whether the last pass goes on as soon as the image shows its effect. */
+  readonly isUnfinished?: boolean;
   /** This node has become the leader. The part knows only what the image contains. */
   lead(moment: Moment): void;
   /** Returns operations to propose now. They must do no harm if they arrive twice or late. */

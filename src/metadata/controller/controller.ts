@@ -33,7 +33,7 @@ export interface ControllerOptions {
   readonly initialBrokerIds?: InitialIds;
 }
 
-type ControlledMachine = Pick<MetadataMachine, 'image' | 'takeCommitters' | 'showThrough'>;
+type ControlledMachine = Pick<MetadataMachine, 'image' | 'membershipImage' | 'takeCommitters' | 'showThrough'>;
 
 /**
  * How often the controller checks the clock per session timeout. A longer gap between two checks means that its own
@@ -107,8 +107,12 @@ class Controller implements HostedController {
   }
 
   takeProposals(moment: Moment): Uint8Array[] {
-    const image = this.#machine.image();
     const observed = this.#observed(moment);
+    // This runs after every batch, but only the periodic passes read topics, offsets and transactions.
+    const isPassDue =
+      observed.now >= this.#groups.nextDueAt ||
+      this.#periodic.some((part) => part.isUnfinished === true || observed.now >= part.nextDueAt());
+    const image = isPassDue ? this.#machine.image() : this.#machine.membershipImage();
     for (const committer of this.#machine.takeCommitters()) this.#groups.onCommit(image, committer, observed.now);
     const operations = [
       ...this.#brokers.operations(image, observed),

@@ -30,6 +30,10 @@ export class PeriodicElections implements ControllerPart {
     this.#intervalOf = intervalOf;
   }
 
+  get isUnfinished(): boolean {
+    return this.#hasMore;
+  }
+
   lead({ now }: Moment): void {
     this.#passedAt = now;
     this.#hasMore = false;
