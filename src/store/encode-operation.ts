@@ -46,7 +46,7 @@ export function encodeOperation(operation: PlainOperation, { random, refuseMalfo
 
 function withPlacementSeed(operation: PlainOperation, random: Random): PlainOperation {
   if (operation.placementSeed !== undefined || !PLACING.has(operation.type)) return operation;
-  return { ...operation, placementSeed: drawPlacementSeed(random) };
+  return Object.assign({}, operation, { placementSeed: drawPlacementSeed(random) });
 }
 
 export function drawPlacementSeed(random: Random): number {

@@ -5,7 +5,7 @@
  */
 import { must } from '../../errors/assert.js';
 import { compareCodeUnits } from '../code-units.js';
-import type { ReadableImage, RecordChange } from '../image.js';
+import type { ReadableImage, RecordChange, TopicRecord } from '../image.js';
 import { eachTopicRecord, findTopic, listPartitionsOf, PARTITIONS_PER_CHUNK } from '../image.js';
 import type { PartitionInfo } from '../model.js';
 
@@ -18,7 +18,7 @@ export class ReplicaIndex {
 
   static of(image: ReadableImage): ReplicaIndex {
     const index = new ReplicaIndex();
-    for (const record of eachTopicRecord(image)) index.#countAll(listPartitionsOf(record), 1);
+    for (const record of eachTopicRecord(image)) index.#addTopic(record);
     return index;
   }
 
@@ -31,8 +31,8 @@ export class ReplicaIndex {
         if (after !== undefined) this.#count(after, 1);
       } else if (change.kind === 'topicAndPartitions') {
         const { before, after } = change;
-        if (before !== undefined) this.#countAll(listPartitionsOf(before), -1);
-        if (after !== undefined) this.#countAll(listPartitionsOf(after), 1);
+        if (before !== undefined) this.#removeTopic(before);
+        if (after !== undefined) this.#addTopic(after);
       }
     }
   }
@@ -67,22 +67,54 @@ export class ReplicaIndex {
     return new Map([...(this.#counts.get(brokerId) ?? [])].sort(([a], [b]) => compareCodeUnits(a, b)));
   }
 
-  #countAll(partitions: readonly PartitionInfo[], by: 1 | -1): void {
-    for (const partition of partitions) this.#count(partition, by);
+  /** Counts in a small map first, since each lookup among a broker's topics misses the CPU's cache. */
+  #addTopic({ info, chunks }: TopicRecord): void {
+    const byBroker = new Map<number, CountsByChunk>();
+    for (const [position, chunk] of chunks.entries()) {
+      for (const partition of chunk) {
+        for (const brokerId of partition?.replicas ?? []) add(countsIn(byBroker, brokerId), position, 1);
+      }
+    }
+    for (const [brokerId, counts] of byBroker) this.#openTopics(brokerId).set(info.name, counts);
+  }
+
+  #removeTopic(record: TopicRecord): void {
+    const brokerIds = new Set<number>();
+    for (const { replicas } of listPartitionsOf(record)) for (const brokerId of replicas) brokerIds.add(brokerId);
+    for (const brokerId of brokerIds) this.#forget(brokerId, record.info.name);
   }
 
   #count({ topic, partition, replicas }: Readonly<PartitionInfo>, by: 1 | -1): void {
     const position = Math.floor(partition / PARTITIONS_PER_CHUNK);
     for (const brokerId of replicas) {
-      let topics = this.#counts.get(brokerId);
-      if (topics === undefined) this.#counts.set(brokerId, (topics = new Map<string, CountsByChunk>()));
-      let counts = topics.get(topic);
-      if (counts === undefined) topics.set(topic, (counts = []));
-      while (counts.length <= position) counts.push(0);
-      counts[position] = must(counts[position], 'a count') + by;
+      const counts = countsIn(this.#openTopics(brokerId), topic);
+      add(counts, position, by);
       while (counts.at(-1) === 0) counts.pop();
-      if (counts.length === 0) topics.delete(topic);
-      if (topics.size === 0) this.#counts.delete(brokerId);
+      if (counts.length === 0) this.#forget(brokerId, topic);
     }
   }
+
+  #openTopics(brokerId: number): Map<string, CountsByChunk> {
+    let topics = this.#counts.get(brokerId);
+    if (topics === undefined) this.#counts.set(brokerId, (topics = new Map<string, CountsByChunk>()));
+    return topics;
+  }
+
+  #forget(brokerId: number, topic: string): void {
+    const topics = this.#openTopics(brokerId);
+    topics.delete(topic);
+    if (topics.size === 0) this.#counts.delete(brokerId);
+  }
+}
+
+function countsIn<Key>(lists: Map<Key, CountsByChunk>, key: Key): CountsByChunk {
+  let counts = lists.get(key);
+  // Most topics have one chunk, and `push` would reserve room for 17.
+  if (counts === undefined) lists.set(key, (counts = [0]));
+  return counts;
+}
+
+function add(counts: CountsByChunk, position: number, by: 1 | -1): void {
+  while (counts.length <= position) counts.push(0);
+  counts[position] = must(counts[position], 'a count') + by;
 }

@@ -110,7 +110,7 @@ function createRacks(
   draw: Draw,
 ): { racks: Rack[]; start: number } {
   const byRack = [...groupByRack(brokers)];
-  const rackOf = new Map(brokers.map(({ id, rack }) => [id, rack]));
+  const rackOf = new Map(existing.length === 0 ? [] : brokers.map(({ id, rack }) => [id, rack]));
   const lastUsed = lastUsedIn(existing, rackOf, byRack.length);
   const beginIn = (size: number, last: number): number => {
     if (size === 0) return 0;
