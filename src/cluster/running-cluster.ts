@@ -8,6 +8,7 @@ import type { Finding } from '../broker/findings/findings.js';
 import type { Rebalance } from '../broker/findings/given-reasons.js';
 import type { AccessControl } from '../broker/security/access-rules.js';
 import { ClusterError, invalid } from '../errors/errors.js';
+import { throwAtCaller } from '../errors/user-frames.js';
 import { warn } from '../errors/warn.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import { MachineClients, type MachineClientOptions } from '../store/machine-clients.js';
@@ -544,12 +545,20 @@ export class RunningCluster implements Cluster {
     if (this.#host.stopped) throw new ClusterError('Stopped', 'The cluster is stopped.');
   }
 
-  #until<T>(poll: () => T | null | Promise<T | null>, deadline: Deadline): Promise<T> {
-    return this.#host.changes.until(() => {
-      this.#checkRuns();
-      this.#host.router.checkNotLost();
-      return poll();
-    }, deadline);
+  async #until<T>(poll: () => T | null | Promise<T | null>, deadline: Deadline): Promise<T> {
+    try {
+      return await this.#host.changes.until(() => {
+        this.#checkRuns();
+        this.#host.router.checkNotLost();
+        return poll();
+      }, deadline);
+    } catch (error) {
+      const crash = this.#host.machineError();
+      if (crash === null || !(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
+      return throwAtCaller(
+        new ClusterError('Timeout', `${error.message} ${crash.message}`, {}, { cause: crash.cause }),
+      );
+    }
   }
 
   async #restoreMembers(ids: readonly number[]): Promise<void> {

@@ -1,6 +1,7 @@
 /** `cluster.waitForHealthy`: waits for the Raft nodes, and on request for the brokers and their replicas too. */
 import { findBrokerProblems } from './broker-health.js';
 import { ClusterError, invalid } from '../errors/errors.js';
+import { throwAtCaller } from '../errors/user-frames.js';
 import { readFlag, type Wait } from '../store/options.js';
 import { timeoutMessage, callerDeadline, deadlineIn, remainingMs, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
@@ -58,7 +59,8 @@ export async function waitForHealthy(
   };
   return until(poll, current).catch((error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
-    throw new ClusterError('Timeout', timeoutMessage(current, lacking));
+    const withCause = 'cause' in error ? { cause: error.cause } : undefined;
+    return throwAtCaller(new ClusterError('Timeout', timeoutMessage(current, lacking), {}, withCause));
   });
 }
 

@@ -10,7 +10,7 @@ export function outcomeUnknown(write: Write, cause: Interruption): ClusterError 
   const requestId = write.options.requestId ?? write.session.requestId(write.sequence);
   return new ClusterError(
     'OutcomeUnknown',
-    `The write was sent, but no response arrived (${cause}). Retry it with the same request id.`,
+    `The write was sent, but no response arrived (${cause}). Retry it with the same request id. The error has it as details.requestId.`,
     {
       requestId,
       cause,

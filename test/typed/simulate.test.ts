@@ -31,6 +31,7 @@ test('an invariant sees the state', () => {
     invariants: { few: ({ notes }) => notes.length < 3 },
   });
   assert.is(failure?.check, 'invariant: few');
+  assert.match(failure?.message ?? '', /after note\(1\), in the state .*notes: \[/s);
 });
 
 test('a command that reads the real clock is found', () => {

@@ -269,6 +269,11 @@ export class ClusterHost {
     return leader === null ? null : (this.nodes.get(leader.id)?.instance?.raft ?? null);
   }
 
+  /** The failure of the user's state machine that keeps a node down, if any. */
+  machineError(): NodeHost['machineError'] {
+    return [...this.nodes.values()].find(({ machineError }) => machineError !== null)?.machineError ?? null;
+  }
+
   /** Throws the error that keeps a majority of the voters from running. */
   checkMajority(): void {
     if (this.membership.majorityRuns()) return;
@@ -323,8 +328,7 @@ export class ClusterHost {
   #checkMajority(): void {
     this.router.setPermanentlyLost(this.membership.lostForGood());
     // Every node applies the same entries, so a mistake in the user's state machine soon ends a majority.
-    const failed = [...this.nodes.values()].find(({ machineError }) => machineError !== null);
-    this.router.setMachineError(this.membership.majorityRuns() ? null : (failed?.machineError ?? null));
+    this.router.setMachineError(this.membership.majorityRuns() ? null : this.machineError());
   }
 
   #noticeEnd(id: number, stopReason: string): void {

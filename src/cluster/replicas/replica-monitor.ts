@@ -107,8 +107,8 @@ export class ReplicaMonitor {
 
 function explain(divergence: Divergence): string {
   return (
-    `The state machine's ${describeDivergence(divergence)}. Make apply() deterministic (no clocks, timers or random ` +
-    'numbers), and check that snapshot() and restore() cover the whole state. If the results differ on ' +
-    'purpose, set compareResults: false.'
+    `The state machine's ${describeDivergence(divergence)}. Make apply() deterministic, or the commands of a definition: ` +
+    'no clocks, timers, random numbers or variables of the module. With bytes, check that snapshot() and restore() cover the whole state. ' +
+    'If the results differ on purpose, set compareResults: false.'
   );
 }

@@ -1,10 +1,12 @@
 /** Turns the options for a defined state machine into those of the byte interface. */
+import { inspect } from 'node:util';
 import { isUint8Array } from 'node:util/types';
 import { invalid } from '../../errors/errors.js';
 import { userFramesOf } from '../../errors/user-frames.js';
 import type { ArgumentsOf, Replica, StateMachineDefinition } from '../../typed/definition.js';
 import { BuiltInQuery, decodeRecord, encodeCall, type Outcome } from '../../typed/format.js';
 import { createMethods } from '../../typed/methods.js';
+import { Violation } from '../checks/violation.js';
 import type { Plan } from '../plan.js';
 import { FIRST_UNIX_MS } from './user-globals.js';
 import { listInvariants, type Draw, type UserOptions } from './user-options.js';
@@ -29,6 +31,7 @@ export interface DefinitionWorkloadOptions<State, Commands, Queries> {
 const MAX_STEP_MS = 1_000;
 /** These errors are rarely thrown on purpose. */
 const BUG_NAMES = new Set(['TypeError', 'ReferenceError']);
+const BRIEFLY = { depth: 4, maxArrayLength: 20, maxStringLength: 100 };
 
 export class DefinitionWorkload implements Workload {
   readonly operation: Workload['operation'];
@@ -37,6 +40,8 @@ export class DefinitionWorkload implements Workload {
   readonly #errors = new Map<string, string | null>();
   /** By command or query: its first error of those in `BUG_NAMES`. */
   readonly #bugs = new Map<string, string>();
+  /** The last command of each replica, unless a restore has followed it. */
+  readonly #lastCalls = new WeakMap<object, Uint8Array>();
   #plan: Plan | null = null;
   #now = FIRST_UNIX_MS;
 
@@ -69,7 +74,7 @@ export class DefinitionWorkload implements Workload {
     const commandCalls = createMethods(stateMachine.commands, encode);
     const queryCalls = createMethods(stateMachine.queries, encode);
     const invariants = listInvariants<object>(options.invariants ?? {}).map(
-      ([name, holds]) => [name, (replica: Replica<object>) => holds(replica.state()) as boolean] as const,
+      ([name, holds]) => [name, (replica: Replica<object>) => this.#check(name, holds, replica)] as const,
     );
     return {
       ...options,
@@ -81,6 +86,18 @@ export class DefinitionWorkload implements Workload {
       queries: (random) => checkCall('queries', queries(random, queryCalls)),
       ...(invariants.length > 0 && { invariants: Object.fromEntries(invariants) }),
     };
+  }
+
+  /** Adds the call and the state to a failure, since the simulator's log shows neither. */
+  #check(name: string, holds: (state: object) => unknown, replica: Replica<object>): boolean {
+    const result = holds(replica.state());
+    if (result !== false) return result as boolean;
+    const call = this.#lastCalls.get(replica);
+    const when = call === undefined ? '' : ` after ${describeCall(call)}`;
+    throw new Violation(
+      `invariant: ${name}`,
+      `does not hold${when}, in the state ${inspect(replica.state(), BRIEFLY)}`,
+    );
   }
 
   #note(call: Uint8Array, outcome: Outcome, fetchFrames?: () => string): Outcome {
@@ -98,17 +115,27 @@ export class DefinitionWorkload implements Workload {
   }
 
   #watch(replica: Replica<object>): Replica<object> {
-    return {
+    const watched: Replica<object> = {
       apply: (entry, context) => {
+        this.#lastCalls.set(watched, entry);
         const frames = (): string => replica.query(encodeCall(BuiltInQuery.framesAt, [context.index])) as string;
         return this.#note(entry, replica.apply(entry, context) as Outcome, frames);
       },
       query: (request) => withoutFrames(this.#note(request, replica.query(request) as Outcome)),
       snapshot: () => replica.snapshot(),
-      restore: (bytes) => replica.restore(bytes),
+      restore: (bytes) => {
+        this.#lastCalls.delete(watched);
+        replica.restore(bytes);
+      },
       state: () => replica.state(),
     };
+    return watched;
   }
+}
+
+function describeCall(call: Uint8Array): string {
+  const [name, ...args] = decodeRecord(call).values;
+  return `${String(name)}(${args.map((each) => inspect(each, BRIEFLY)).join(', ')})`;
 }
 
 /** Query results are compared, and stacks may differ. */

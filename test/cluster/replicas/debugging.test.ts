@@ -75,6 +75,13 @@ for (const [name, methods, call] of [
   test(`an error in ${name} shows its line and the call`, () =>
     withMachine(methods, (cluster) => rejects(call(cluster), BOTH_LINES)));
 
+test('a wait that times out after a crash shows its line', () =>
+  withMachine('apply: () => null.x', async (cluster) => {
+    await rejects(cluster.propose(ENTRY), BOTH_LINES);
+    await rejects(cluster.waitForLeader({ timeoutMs: 1 }), { code: 'Timeout', ...BOTH_LINES });
+    await rejects(cluster.waitForHealthy({ timeoutMs: 1 }), { code: 'Timeout', ...BOTH_LINES });
+  }));
+
 test('an error of the factory and a syntax error show their line', async () => {
   for (const methods of ['x: null.x', 'x: = 1'])
     await withModule(
