@@ -15,10 +15,24 @@ export function declaredFields(initial: unknown): DeclaredFields {
 export function withAddedFields(stored: unknown, declared: DeclaredFields, initial: unknown): unknown {
   if (declared === null || !isPlainObject(stored) || !isPlainObject(initial)) return stored;
   const names = Object.keys(initial).filter((name) => Object.hasOwn(stored, name) || !declared.has(name));
-  const kept = names.filter((name) => Object.hasOwn(stored, name));
-  for (const name of kept) stored[name] = withAddedFields(stored[name], declared.get(name) ?? null, initial[name]);
-  if (kept.length === names.length) return stored;
+  for (const name of names) refuseNestedFields(declared.get(name) ?? null, initial[name], `state.${name}`);
+  if (JSON.stringify([...declared.keys()]) === JSON.stringify(Object.keys(initial))) return stored;
   // In the order of the definition, as on a replica that replays its whole log.
   const ordered = Object.fromEntries(names.map((name) => [name, initial[name]]));
   return Object.assign(Object.create(Reflect.getPrototypeOf(stored)), ordered, stored);
+}
+
+/**
+ * Commands may have replaced or copied a nested object. So no snapshot shows whether a replica that replays them has a
+ * new field there.
+ */
+function refuseNestedFields(declared: DeclaredFields, initial: unknown, path: string): void {
+  if (declared === null || !isPlainObject(initial)) return;
+  for (const [name, value] of Object.entries(initial)) {
+    if (!declared.has(name))
+      throw new Error(
+        `${path}.${name} is new, which could make replicas differ. Add the field at the top level of state(), or set it in a new command`,
+      );
+    refuseNestedFields(declared.get(name) ?? null, value, `${path}.${name}`);
+  }
 }

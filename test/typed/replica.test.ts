@@ -137,9 +137,17 @@ test('a restore adds new fields, keeps removed ones, and does not bring back wha
   const before = () => ({ old: 1, deleted: 2, limits: { low: 3 } });
   const replica = define(before, (state) => Reflect.deleteProperty(state, 'deleted'))();
   command(replica, 'run');
-  const after = define(() => ({ added: 4, deleted: 2, limits: { high: 5, low: 6 } }));
+  const after = define(() => ({ added: 4, deleted: 2, limits: { low: 6 } }));
   const restored = restoredFrom(restoredFrom(replica.snapshot(), after).snapshot(), after);
-  assert.is(JSON.stringify(restored.state()), '{"added":4,"limits":{"high":5,"low":3},"old":1}');
+  assert.is(JSON.stringify(restored.state()), '{"added":4,"limits":{"low":3},"old":1}');
+});
+
+test('a restore follows a new order of the fields, and refuses a new nested field', () => {
+  const snapshot = define(() => ({ a: 1, limits: { low: 3 } }))().snapshot();
+  const reordered = define(() => ({ limits: { low: 3 }, a: 1 }));
+  assert.is(JSON.stringify(restoredFrom(snapshot, reordered).state()), JSON.stringify(reordered().state()));
+  const nested = define(() => ({ a: 1, limits: { low: 3, high: 5 } }));
+  assert.throws(() => restoredFrom(snapshot, nested), /state\.limits\.high is new.*top level/);
 });
 
 test('an unknown command and a newer format are never skipped', () => {
