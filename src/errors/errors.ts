@@ -146,11 +146,12 @@ export function causesOf(thrown: unknown): Error[] {
 }
 
 export function toThrownError(thrown: unknown, depth = 1): ThrownError {
-  const error: Error & { code?: unknown } = isError(thrown) ? thrown : new Error(String(thrown));
+  // A user's error may have any value in these fields, even one that cannot be cloned.
+  const error: Partial<Record<keyof ThrownError, unknown>> = isError(thrown) ? thrown : new Error(String(thrown));
   const { name, message, stack, code, cause } = error;
   return {
-    name,
-    message,
+    name: String(name),
+    message: String(message),
     stack: String(stack),
     ...(typeof code === 'string' && { code }),
     ...(isError(cause) && depth < MAX_CAUSES && { cause: toThrownError(cause, depth + 1) }),

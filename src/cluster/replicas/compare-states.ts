@@ -9,7 +9,12 @@ import type { ClusterHost } from '../hosts/cluster-host.js';
 export async function compareStates({ nodes, replicas, options }: ClusterHost, format: Format): Promise<void> {
   if (!options.compareResults) return;
   const dumps = Array.from(nodes.values(), async ({ id, paused, instance }) => {
-    const dump = paused ? undefined : await instance?.store.dump(true).catch(() => undefined);
+    const dump = paused
+      ? undefined
+      : await instance?.store
+          .within(options.proposalTimeoutMs)
+          .dump(true)
+          .catch(() => undefined);
     return dump === undefined ? [] : [{ id, index: dump.appliedIndex, hex: String(dump.state) }];
   });
   const states = (await Promise.all(dumps)).flat();

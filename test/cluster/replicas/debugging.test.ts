@@ -82,6 +82,12 @@ test('a wait that times out after a crash shows its line', () =>
     await rejects(cluster.waitForHealthy({ timeoutMs: 1 }), { code: 'Timeout', ...BOTH_LINES });
   }));
 
+test("a query's error that cannot be cloned fails only that query", () =>
+  withMachine('query() { throw Object.assign(new Error(), { name: Error }); }', async (cluster) => {
+    await rejects(cluster.query(ENTRY), { code: 'InvalidArgument' });
+    await cluster.propose(ENTRY);
+  }));
+
 test('an error of the factory and a syntax error show their line', async () => {
   for (const methods of ['x: null.x', 'x: = 1'])
     await withModule(
