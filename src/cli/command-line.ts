@@ -57,6 +57,8 @@ interface Output {
 
 const EXAMPLES = `
 Examples:
+  $ conclave up --brokers 0         run three Raft nodes, with a console
+  $ conclave bench ops              measure the throughput of the store
   $ conclave run -- pytest          run your tests with a cluster of their own
   $ conclave drill -- pytest        find the faults of Kafka that break a test
   $ conclave up                     start brokers, and print bootstrap.servers
@@ -70,7 +72,9 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
   if (words.length === 0) throw usageError('A command is missing. Try: conclave up');
   let request: Request | undefined;
   const program = new Command('conclave')
-    .description('A Kafka cluster for development and tests, in one process and without Docker or a JVM.')
+    .description(
+      "A Raft cluster of actors in one Node.js process, for Kafka's metadata and brokers or your own state machine. Run it, benchmark it, or embed it in a test.",
+    )
     .addHelpText('after', EXAMPLES)
     .version(packageVersion(), '-V, --version');
   const ask = (parsed: Request): void => {

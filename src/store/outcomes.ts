@@ -29,7 +29,7 @@ export function neverSent(cause: Interruption, leader: number | null, problem: E
       if (problem !== null) return toClusterError(problem);
       return leader === null
         ? new ClusterError('NoLeader', 'Timed out waiting for a leader.')
-        : new ClusterError('Timeout', 'Timed out before the call could complete.');
+        : new ClusterError('Timeout', `Timed out before the call could complete, while node ${leader} was the leader.`);
     case 'Aborted':
       return new ClusterError('Aborted', 'The call was aborted by its signal.');
     case 'Stopped':

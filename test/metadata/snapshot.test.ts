@@ -123,7 +123,11 @@ test('bytes that are not a snapshot are refused, and the state stays unchanged',
     good.replace('"brokerEpoch":1', '"brokerEpoch":"1"'),
     JSON.stringify(JSON.parse(good)),
   ];
-  for (const text of texts) assert.throws(() => tester.machine.restore(new TextEncoder().encode(text)));
+  for (const text of texts)
+    assert.throws(
+      () => tester.machine.restore(new TextEncoder().encode(text)),
+      /ends too soon|not a snapshot|format \d is not known|version of the rules|Epoch must be an integer/,
+    );
   assert.is(tester.machine.digest(), digest);
 });
 
@@ -147,7 +151,11 @@ test('a snapshot contains a pending reassignment, which must match the replicas'
   ]) {
     const tampered = canonicalJson(JSON.parse(JSON.stringify({ ...moving, ...lists })));
     const bytes = new TextEncoder().encode(text.replace(canonicalJson(moving), tampered));
-    assert.throws(() => createMetadataMachine().restore(bytes), undefined, JSON.stringify(lists));
+    assert.throws(
+      () => createMetadataMachine().restore(bytes),
+      /(adding|removing)Replicas|must add or remove/,
+      JSON.stringify(lists),
+    );
   }
 });
 

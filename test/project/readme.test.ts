@@ -28,6 +28,7 @@ const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   'actors/README.md': ['ts', 'ts', 'ts'],
   'src/docs/guides/drill-example.md': ['javascript'],
   'src/docs/guides/state-machine.md': ['ts', 'ts'],
+  'src/docs/start/store.md': ['ts'],
 };
 
 /** Runs a program, and returns the results in its comments that are wrong. */

@@ -242,7 +242,11 @@ test('OAUTHBEARER takes unsigned tokens with any scope and extensions, and chall
     assert.throws(() => take('\x01'), /^wrong token: it/);
   }
   const others = [bearer(valid, { actingFor: 'a=bob' }), bearer(valid, { extensions: 'a1=b\x01' }), '\x01', ''];
-  for (const message of others) assert.throws(() => beginExchange(users, 'OAUTHBEARER')(message));
+  for (const message of others)
+    assert.throws(
+      () => beginExchange(users, 'OAUTHBEARER')(message),
+      /may not act for another user|does not send what OAUTHBEARER requires/,
+    );
 });
 
 test('a session ends with its token, unless the same user authenticates again', () => {

@@ -6,6 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterEvent } from '../../../src/index.js';
 import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
 
 const test = suite('links');
 
@@ -40,27 +41,28 @@ test('a link that loses, delays, repeats and reorders messages delays writes and
     await cluster.waitForHealthy();
   }));
 
-test('a follower that receives nothing does not disturb the leader, and catches up', () =>
-  withCluster('one way', { electionTimeoutMs: 100, heartbeatIntervalMs: 20 }, async (cluster) => {
+test('a follower that receives nothing does not disturb the leader, and catches up', () => {
+  const lines: { node?: number; msg: string }[] = [];
+  const logger = { level: 'debug' as const, write: (line: string) => void lines.push(JSON.parse(line) as never) };
+  // A busy machine must not cause an election of its own.
+  return withCluster('one way', { electionTimeoutMs: 2_000, logger }, async (cluster) => {
     const { leader, followers } = await leaderAndFollowers(cluster);
     const [deaf = 0, other = 0] = followers;
     const { term } = await cluster.status();
     await cluster.link(leader, deaf).cut({ from: leader });
     await cluster.link(other, deaf).cut({ from: other });
     assert.is((await cluster.link(leader, deaf).status()).state, 'cut');
-    const events = cluster.events();
-    const store = cluster.store();
-    await registerBrokers(store, 3);
-    // Many election time-outs of the isolated node pass during these writes.
-    for (let topic = 0; topic < 300; topic += 1) {
-      await store.createTopic(`t${topic}`, { partitions: 1, replicationFactor: 1 });
-    }
+    lines.length = 0;
+    // Its log is still up to date, so only the leader's heartbeats keep the others from voting for it.
+    await eventually(() => lines.some(({ node, msg }) => node === other && msg === 'pre-vote refused'), 'a refusal');
+    await registerBrokers(cluster.store(), 3);
     await cluster.heal();
     const status = await cluster.waitForHealthy();
     assert.is(status.leader, leader);
     assert.is(status.term, term);
-    assert.ok(events);
-  }));
+    assert.is((await cluster.store({ node: deaf }).listBrokers({ consistency: 'local' })).length, 3);
+  });
+});
 
 test('on a node that is cut off, a local read is old, and a linearizable one ends by its deadline', () =>
   withCluster('old reads', {}, async (cluster) => {
@@ -117,8 +119,8 @@ test('wrong arguments cause typed errors', () =>
     assert.is(await codeOf(link.setFaults({ refuseHandshakes: 0.5 })), 'InvalidArgument');
     assert.is(await codeOf(cluster.partition([[1], [1, 2]])), 'InvalidArgument');
     assert.is(await codeOf(cluster.partition([[1], [8]])), 'NodeNotFound');
-    assert.throws(() => cluster.link(1, 1));
-    assert.throws(() => cluster.link(1, 9));
+    assert.throws(() => cluster.link(1, 1), /two different nodes/);
+    assert.throws(() => cluster.link(1, 9), /Node 9 does not exist/);
     assert.is(await codeOf(cluster.node(1).restart()), 'InvalidArgument');
   }));
 

@@ -6,6 +6,7 @@ import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
+import { recordWaits } from '../../support/recorded-waits.js';
 import * as kafka from '../../support/kafka-client.js';
 import { PartitionClient } from '../../support/partition-client.js';
 import { pause } from '../../support/pause.js';
@@ -193,13 +194,19 @@ withClient('a member counts while its client is connected, also without its coor
   await cluster.waitForIdle(ALL);
 });
 
+/** Resolves once a running wait has found this reason in so many polls. */
+async function waitsFor(cluster: Cluster, reason: RegExp, polls = 1): Promise<void> {
+  for (let poll = 0; poll < polls; poll += 1)
+    await recordWaits(cluster, (reasons) => eventually(() => reason.test([...reasons].join()), `a wait: ${reason}`));
+}
+
 withClient('a clear waits by default, and returns the groups that stay behind', async (cluster, client) => {
   await client.join('billing', 'one');
   const { busy } = await cluster.clear({ ...ALL, idleTimeoutMs: 1_000 });
   assert.match(busy.join(), 'group billing has a lag of 2');
   await cluster.topic('orders').send('c');
   const clearing = cluster.clear(ALL);
-  await pause(200);
+  await waitsFor(cluster, /group billing has a lag of 1/);
   assert.equal(await cluster.countMessages(['orders']), [1]);
   await commit(cluster, client, 3);
   assert.equal(await clearing, { busy: [] });
@@ -214,7 +221,7 @@ withClient(
     await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1 });
     const fetcher = await PartitionClient.open(cluster, 'orders');
     const clearing = cluster.clear(ALL);
-    assert.is(await Promise.race([clearing, pause(500).then(() => 'it waits')]), 'it waits');
+    await waitsFor(cluster, /billing/, 20);
     await fetcher.fetch(0);
     assert.equal(await clearing, { busy: [] });
     fetcher.connection.close();

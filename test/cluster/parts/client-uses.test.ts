@@ -15,7 +15,7 @@ function connected(...names: string[]): ClientUses {
   return uses;
 }
 
-test('a client that closes takes its uses along, although others have its id', () => {
+test("a closed client's topics are no longer in use, although others have its id", () => {
   const uses = connected('service', 'test');
   uses.update({ kind: 'closed', connection: 'test', by: 'client' });
   assert.equal([...uses.all().topic], ['service']);

@@ -17,7 +17,7 @@ test('members are in code-unit order, even integer-like names, and undefined one
   assert.is(canonicalJson({ ...value, c: undefined }), '{"10":2,"9":3,"__proto__":4,"a":{"y":null,"z":[]},"b":1}');
   assert.is(canonicalJson(-0), '0');
   assert.is(canonicalJson('\ud800"'), '"\\ud800\\""');
-  assert.throws(() => canonicalJson(Number.NaN));
+  assert.throws(() => canonicalJson(Number.NaN), /NaN is not JSON/);
 });
 
 test('canonical JSON is JSON, and equal for values whose members came in another order', () => {

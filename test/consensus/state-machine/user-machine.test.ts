@@ -30,7 +30,7 @@ test('a capture keeps the state of its moment', () => {
 test('a snapshot that the machine refuses leaves it as it was', () => {
   const hosted = hostUserMachine(createListMachine());
   hosted.apply(bytes('a'), CONTEXT);
-  assert.throws(() => hosted.restore(bytes('{')));
+  assert.throws(() => hosted.restore(bytes('{')), /JSON/);
   assert.equal(hosted.dump(), ['a']);
   hosted.restore(bytes('["b"]'));
   assert.equal(hosted.query(bytes('')), ['b']);

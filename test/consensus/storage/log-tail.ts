@@ -39,7 +39,7 @@ const original = ((): { files: Map<string, Uint8Array>; end: number; syncedEnd: 
   crash = true;
   assert.throws(() => {
     storage.persist(persistOf({ entries: written.slice(ACKNOWLEDGED) }));
-  });
+  }, /could not sync/);
   return { files: disk.files, end: endOfContent(), syncedEnd };
 })();
 

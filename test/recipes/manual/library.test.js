@@ -39,8 +39,10 @@ test('place partitions', async () => {
 });
 
 test('change a leader', async () => {
-  const { leader, leaderEpoch, isr } = await store.getPartition('orders', 0);
-  const successor = isr.find((id) => id !== leader);
+  const partition = await store.getPartition('orders', 0);
+  assert.ok(partition);
+  const { leader, leaderEpoch, isr } = partition;
+  const successor = isr.find((id) => id !== leader) ?? leader;
   await store.updateLeader('orders', 0, successor, leaderEpoch + 1);
   assert.equal((await store.getPartition('orders', 0)).leader, successor);
 });

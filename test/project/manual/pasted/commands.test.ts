@@ -1,6 +1,6 @@
 /**
  * The `conclave` commands of the README, the guides and the pages for a start work when they are pasted in their order.
- * Each page has its own network, so its fixed ports stay as they are. CI follows one page, without its
+ * Each page has its own network, so its fixed ports stay as they are. CI follows two pages, without their
  * `conclave run`. The commands of all pages, including the references, are also parsed.
  * @long Most commands start a cluster.
  */
@@ -105,7 +105,7 @@ else
         await runProgram(home, 'unshare', words, PAGE_MS).catch((error: unknown) => failures.push(String(error)));
       });
     await runSideBySide(
-      casesOf(manual, 'src/docs/guides/run-a-cluster.md').map(
+      casesOf(manual, 'README.md', 'src/docs/guides/run-a-cluster.md').map(
         ([path]) =>
           () =>
             follow(path),
