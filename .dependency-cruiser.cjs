@@ -358,7 +358,7 @@ const shape = [
     from: {},
     to: {
       couldNotResolve: true,
-      pathNot: '^(conclave|conclave/(testing|bench|vitest|jest|node-test|uvu)|@platformatic/kafka)$',
+      pathNot: '^(conclave|conclave/(testing|state-machine|bench|vitest|jest|node-test|uvu)|@platformatic/kafka)$',
     },
   },
 ];

@@ -118,12 +118,8 @@ export function createMetadataMachine(offsetVersions?: OffsetVersions): Metadata
       return changes.splice(0);
     },
     takeCommitters: () => committers.splice(0),
-    showThrough(show) {
-      shown = show;
-    },
-    lookBackThrough(kept) {
-      ring = kept;
-    },
+    showThrough: (show) => void (shown = show),
+    lookBackThrough: (kept) => void (ring = kept),
     query: (request) => answerQuery({ image: shown(settled()), indexes, rebalances, ring }, decoded(request)),
     queryInPieces: (request) => answerInPieces(shown(settled()), request),
     capture: () => captured(settled()),

@@ -37,7 +37,7 @@ export async function attachToThreads(session: Session): Promise<InspectedThread
     if (!names.has(sessionId)) return {};
     const responded = new Promise<InspectorResponse>((resolve) => {
       pending.set(sessionId, resolve);
-      setTimeout(resolve, RESPONSE_TIMEOUT_MS, {}).unref();
+      setTimeout(() => resolve({}), RESPONSE_TIMEOUT_MS).unref();
     });
     const message = JSON.stringify({ id: 1, method, params });
     await session.post('NodeWorker.sendMessageToWorker', { sessionId, message });

@@ -2,8 +2,8 @@
 import { captureSite, throwAtCaller } from '../errors/user-frames.js';
 
 /**
- * Capturing a stack takes about 15 microseconds, so this limit keeps its cost below one percent. Further calls get the line
- * of their `await`, which is looked up only if they fail.
+ * Capturing a stack takes about 15 microseconds, so this limit keeps its cost below one percent. Further calls get
+ * the line of their `await`, which is looked up only if they fail.
  */
 const CAPTURES_PER_WINDOW = 200;
 const WINDOW_MS = 1_000;

@@ -4,7 +4,7 @@ import type { Cluster } from '../../src/index.js';
 
 export async function recordWaits(
   cluster: Cluster,
-  work: (soFar: ReadonlySet<string>) => Promise<void>,
+  work: (soFar: ReadonlySet<string>) => Promise<unknown>,
 ): Promise<string[]> {
   const reasons = new Set<string>();
   const record = (message: unknown): void => {
