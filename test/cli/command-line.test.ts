@@ -351,8 +351,8 @@ test('--help and --version print and start nothing', () => {
   assert.is(parse('--version').printed, `${version}\n`);
 });
 
-test('the help leads with Kafka, and says how clients connect', () => {
-  assert.match(parse('--help').printed, /^Usage: .*\n\nA Kafka cluster/);
+test('the help describes the product, and says how clients connect', () => {
+  assert.match(parse('--help').printed, /^Usage: .*\n\nA Raft cluster/);
   assert.match(parse('up --help').printed, 'bootstrap.servers');
 });
 
