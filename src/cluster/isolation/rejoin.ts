@@ -117,7 +117,9 @@ export async function waitForRejoin(
       if (isAbsent && mayReturn(consumers, groupId, hasUnheard)) return false;
       if (isAbsent) continue;
       const partitions = await listPartitions(cluster, subscriptionOf(group));
-      if ((await findMissing(group.members.length, partitions)) !== null) return false;
+      if ((await findMissing(group.members.length, partitions)) === null) continue;
+      cluster.onBusy?.([`group ${groupId} has not fetched all its partitions`]);
+      return false;
     }
     return true;
   });

@@ -194,10 +194,9 @@ withClient('a member counts while its client is connected, also without its coor
   await cluster.waitForIdle(ALL);
 });
 
-/** Resolves once a running wait has found this reason in so many polls. */
-async function waitsFor(cluster: Cluster, reason: RegExp, polls = 1): Promise<void> {
-  for (let poll = 0; poll < polls; poll += 1)
-    await recordWaits(cluster, (reasons) => eventually(() => reason.test([...reasons].join()), `a wait: ${reason}`));
+/** Resolves once a running wait has found this reason. */
+async function waitsFor(cluster: Cluster, reason: RegExp): Promise<void> {
+  await recordWaits(cluster, (reasons) => eventually(() => reason.test([...reasons].join()), `a wait: ${reason}`));
 }
 
 withClient('a clear waits by default, and returns the groups that stay behind', async (cluster, client) => {
@@ -221,7 +220,7 @@ withClient(
     await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1 });
     const fetcher = await PartitionClient.open(cluster, 'orders');
     const clearing = cluster.clear(ALL);
-    await waitsFor(cluster, /billing/, 20);
+    await waitsFor(cluster, /group billing has not fetched/);
     await fetcher.fetch(0);
     assert.equal(await clearing, { busy: [] });
     fetcher.connection.close();

@@ -43,7 +43,8 @@ for (const page of pages.filter(hasGeneratedParts)) {
   });
 }
 
-for (const page of pages.filter(({ path }) => path.startsWith('src/docs/start/'))) {
+// `typescript-pages.test.ts` runs the page of the store as it is.
+for (const page of pages.filter(({ path }) => /^src\/docs\/start\/(?!store)/.test(path))) {
   test(`${page.path} shows only code from recipes`, () => {
     assert.equal(blocksWithoutRecipe(page), []);
   });
