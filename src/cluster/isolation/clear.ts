@@ -145,7 +145,7 @@ async function awaitAssignments(
   if (repartitioned.size === 0) return false;
   const isAffected = (group: GroupDescription): boolean => [...topicsOf(group)].some((name) => repartitioned.has(name));
   // A consumer keeps its position in a replaced topic until its handler returns.
-  const reading = await findReadingGroups(clearing, isAffected, clearing.waitForCommits);
+  const reading = await findReadingGroups(clearing, deadline, isAffected, clearing.waitForCommits);
   await waitForRejoin(clearing, reading, deadline);
   clearing.snapshots.invalidate();
   return reading.length > 0;

@@ -22,7 +22,7 @@ export async function resetAndRejoin(
   const cluster = watch(parts);
   // A paused broker could not report its consumers.
   cluster.brokers.resume();
-  const reading = await findReadingGroups(cluster);
+  const reading = await findReadingGroups(cluster, deadlineIn(LOOKUP_TIMEOUT_MS, null, 'groups', cluster.clock));
   await reset();
   await waitForRejoin(cluster, reading, deadlineIn(timeoutMs, null, 'consumers', cluster.clock));
 }
@@ -39,12 +39,13 @@ export interface ReadingGroup {
 /** The groups that are consuming, or are about to. `slow`: patterns of groups whose handlers may take any time. */
 export async function findReadingGroups(
   cluster: WatchedCluster,
+  deadline: Deadline,
   isWanted?: (group: GroupDescription) => boolean,
   slow: readonly string[] = [],
 ): Promise<ReadingGroup[]> {
   let reading: ReadingGroup[] = [];
   if (!cluster.brokers.clientUses().hasClients) return reading;
-  await repeatUntil(cluster, deadlineIn(LOOKUP_TIMEOUT_MS, null, 'groups', cluster.clock), async () => {
+  await repeatUntil(cluster, deadline, async () => {
     const consumers = await getConsumers(cluster);
     const { unixMs } = consumers.facts;
     const groups = consumers.facts.groups.filter(isWanted ?? (() => true));
