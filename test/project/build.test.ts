@@ -81,7 +81,7 @@ test.before(() => {
     'broker',
     'schema-registry',
   ]) {
-    write(`actors/${actor}.ts`, 'export {};\n');
+    write(`actors/${actor}.ts`, 'export default 0;\n');
   }
 });
 test.after(() => rmSync(folder, { recursive: true, force: true }));
@@ -127,7 +127,7 @@ test('a change reaches the bundles of a copied checkout', async () => {
   cpSync(folder, copy, { recursive: true, verbatimSymlinks: true });
   try {
     assert.is(await build(copy), '');
-    writeFileSync(join(copy, 'actors/broker.ts'), 'export const five = 5;\n');
+    writeFileSync(join(copy, 'actors/broker.ts'), 'export const five = 5;\nexport default 0;\n');
     writeFileSync(join(copy, 'src/index.ts'), 'export const six = 6;\n');
     await build(copy);
     assert.match(readFileSync(join(copy, 'dist/threads/broker.cjs'), 'utf8'), 'five = 5');
@@ -200,12 +200,12 @@ test('the licence of a bundled package lies beside its bundle, for as long as th
   const licences = (): string[] => listFiles(inFolder('dist')).filter((path) => /licen[cs]e/i.test(path));
   const ofLibrary = ['commonjs/piscina.LICENSE'];
   write('src/page/trace/main.tsx', "import { h } from 'preact';\nconsole.log(h);\n");
-  write('actors/broker.ts', "export { produce } from 'immer';\n");
+  write('actors/broker.ts', "export { produce } from 'immer';\nexport default 0;\n");
   await build();
   assert.equal(licences(), [...ofLibrary, 'page/preact.LICENSE', 'threads/immer.LICENSE']);
   assert.is(read('dist/page/preact.LICENSE'), read('node_modules/preact/LICENSE'));
   write('src/page/trace/main.tsx', "document.title = 'small';\n");
-  write('actors/broker.ts', 'export {};\n');
+  write('actors/broker.ts', 'export default 0;\n');
   await build();
   assert.equal(licences(), ofLibrary);
 });

@@ -84,7 +84,7 @@ for (const { path, blocks } of pages) {
     examples(
       `${path}: the program at line ${line} runs to its end, and prints the results that it states`,
       async () => {
-        const name = /^\/\/ ([\w-]+\.js)\n/.exec(code)?.[1] ?? `block-${at}.js`;
+        const name = /^\/\/ ([\w-]+\.m?js)\n/.exec(code)?.[1] ?? `block-${at}.js`;
         assert.equal(await runExample(join(folder, path.replaceAll('/', '-')), name, code), []);
       },
     );

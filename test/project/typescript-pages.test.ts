@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withDataDir } from '../support/data-dirs.js';
+import { isInFull } from '../support/in-full.js';
 import { readCodeBlocks } from '../support/pages.js';
 import { readProjectFile, repositoryRoot } from '../support/repository.js';
 
@@ -38,8 +39,9 @@ test('the example of the store prints what its page shows', async () => {
   assert.is(await follow(page, 'example.mts'), blocksOf(page).find(({ language }) => language === 'text')?.code);
 });
 
-test('the project of a state machine passes its uvu tests', async () => {
-  assert.match(await follow('src/docs/guides/state-machine.md', 'tally.ts', 'tally.test.ts'), /Passed: +2\b/);
-});
+if (isInFull)
+  test('the project of a state machine passes its uvu tests', async () => {
+    assert.match(await follow('src/docs/guides/state-machine.md', 'tally.ts', 'tally.test.ts'), /Passed: +2\b/);
+  });
 
 test.run();
