@@ -15,13 +15,18 @@ export class CallSites {
   #windowEndsAt = 0;
   #captures = 0;
 
-  /** Call this while the caller is on the stack. */
-  attach<Result>(outcome: Promise<Result>, calledAtMs: number, onSuccess?: OnSuccess): Promise<Result> {
+  /** Whether a call at this time is beyond the limit. */
+  isExhausted(calledAtMs: number): boolean {
     if (calledAtMs >= this.#windowEndsAt) {
       this.#windowEndsAt = calledAtMs + WINDOW_MS;
       this.#captures = 0;
     }
-    if (this.#captures === CAPTURES_PER_WINDOW) return outcome.catch(throwAtCaller);
+    return this.#captures === CAPTURES_PER_WINDOW;
+  }
+
+  /** Call this while the caller is on the stack. */
+  attach<Result>(outcome: Promise<Result>, calledAtMs: number, onSuccess?: OnSuccess): Promise<Result> {
+    if (this.isExhausted(calledAtMs)) return outcome.catch(throwAtCaller);
     this.#captures += 1;
     const site = captureSite();
     const succeed = (result: Result): Result => {
@@ -30,4 +35,10 @@ export class CallSites {
     };
     return outcome.then(succeed, (error: unknown) => throwAtCaller(error, site));
   }
+}
+
+/** Replaces the `reject` of a write beyond the limit. Unlike `attach`, it needs no second promise. */
+export function rejectAtCaller(resolve: (outcome: unknown) => void): (error: Error) => void {
+  // The promises are linked one microtask later, and only then can V8 find the caller.
+  return (error) => resolve(Promise.resolve(error).then().then(throwAtCaller));
 }

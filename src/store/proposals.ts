@@ -14,6 +14,7 @@ import { openEnvelope, sealEnvelope, sealOpening } from '../consensus/state-mach
 import { uuidOfSession } from '../consensus/state-machine/request-id.js';
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
 import type { AbortWatch, ResultForm, Interruption } from './call.js';
+import { rejectAtCaller, type CallSites } from './call-sites.js';
 import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import { machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded, withStall } from './outcomes.js';
@@ -37,6 +38,7 @@ export type Trace = (details: object, message: string) => void;
 export type Explain = (error: ClusterError) => ClusterError;
 
 export interface ProposalsHost {
+  readonly callSites?: CallSites | undefined;
   readonly trace?: Trace | undefined;
   readonly aborts: AbortWatch;
   /** Null: none known. */
@@ -94,7 +96,8 @@ export class Proposals {
       } else if (writer.nodeId !== null && writer.nodeId !== this.#target?.nodeId) {
         reject(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
       } else {
-        const write = this.#append(writer, command, options, { form, resolve, reject });
+        const fail = this.#host.callSites?.isExhausted(options.calledAtMs) === true ? rejectAtCaller(resolve) : reject;
+        const write = this.#append(writer, command, options, { form, resolve, reject: fail });
         this.#deferrable = command.isDeferrable === true ? write : null;
         if (options.signal !== undefined) this.#host.aborts.add(options.signal, write);
         this.#host.scheduleFlush();

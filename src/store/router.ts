@@ -78,6 +78,7 @@ export class Router {
       neverSent: (cause: Interruption) => this.neverSent(cause),
       describeStall: options.describeStall,
       trace: options.trace,
+      callSites: options.callSites,
       route: (lane: ReadLane) => this.#route(lane),
       scheduleFlush: () => this.#scheduleFlush(),
     };
@@ -169,6 +170,7 @@ export class Router {
     if (refusal !== null) return this.#withCallSite(Promise.reject(refusal), call);
     const outcome = this.#proposals.submit(writer, command, call, form);
     this.#deadlines.add(call.deadline);
+    if (this.options.callSites?.isExhausted(call.calledAtMs) === true) return outcome;
     return this.#withCallSite(outcome, call, this.options.onWritten);
   }
 
