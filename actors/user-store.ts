@@ -28,6 +28,8 @@ export default function userStore(task: ActorTask<'metadata-store'>): Promise<Ac
       controller: null,
       pendingRules: () => null,
       publish: () => null,
+      // A cheap `apply` would lose more through the additional messages than it gains.
+      maxUnsplitEntries: Number.POSITIVE_INFINITY,
     });
   });
 }

@@ -8,7 +8,7 @@ import type { HostToStore, StoreInput, StoreToHost } from '../ports/messages.js'
 import { unreachable } from '../errors/assert.js';
 import type { Publisher } from '../metadata/watching/publisher.js';
 import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
-import { payloadBytes } from '../consensus/raft/entries.js';
+import { halveRuns, payloadBytes, type EntryRun } from '../consensus/raft/entries.js';
 import type { SnapshotWrite } from '../consensus/raft/messages.js';
 import { toResultRuns, type ResultRun } from '../consensus/state-machine/result-runs.js';
 import { ControllerHolder } from '../consensus/state-machine/controller-holder.js';
@@ -39,6 +39,8 @@ export interface Hosted {
   /** The rules version that this store must activate, or null if there is none. */
   readonly pendingRules: () => number | null;
   readonly publish: (appliedIndex: number, post: Post) => Publisher | null;
+  /** A larger batch is applied and answered in two halves. At least 1. */
+  readonly maxUnsplitEntries: number;
 }
 
 export interface NodeStoreOptions extends Hosted {
@@ -74,6 +76,7 @@ export class NodeStore {
   readonly #meters: MetadataStoreMeters | undefined;
   readonly #tracer: WriteTracer | null;
   readonly #pullAgainBytes: number;
+  readonly #maxUnsplitEntries: number;
   /** Null for a custom state machine, which has no controller. */
   readonly #controllerHolder: ControllerHolder | null;
   /** Null for a custom state machine, which cannot be watched. */
@@ -96,6 +99,7 @@ export class NodeStore {
     this.#meters = meters;
     this.#tracer = options.isTracing ? new WriteTracer(shell.log) : null;
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
+    this.#maxUnsplitEntries = options.maxUnsplitEntries;
     this.snapshots = new SnapshotKeeping({
       shell,
       store: options.snapshotStore,
@@ -131,7 +135,7 @@ export class NodeStore {
   receiveFromNode(message: StoreInput): void {
     switch (message.kind) {
       case 'committed':
-        this.#apply(message);
+        for (const runs of this.#partsOf(message)) this.#apply(runs, message.answer);
         return;
       case 'reads':
         this.#read(this.#host.reads, message);
@@ -165,7 +169,16 @@ export class NodeStore {
     }
   }
 
-  #apply({ runs, answer }: Extract<EngineToStore, { kind: 'committed' }>): void {
+  /**
+   * Callers that wait for their results tend to gather in one batch, so that only one thread at a time would work. With
+   * two halves, they prepare their next writes while the second half is applied.
+   */
+  #partsOf({ runs, answer }: Extract<EngineToStore, { kind: 'committed' }>): (readonly EntryRun[])[] {
+    const entries = runs.reduce((sum, { count }) => sum + count, 0);
+    return answer && entries > this.#maxUnsplitEntries ? halveRuns(runs) : [runs];
+  }
+
+  #apply(runs: readonly EntryRun[], answer: boolean): void {
     const results = this.#state.applyRuns(runs);
     this.#tracer?.entries('entry applied', runs);
     // Publish before responding, so that views have reached a response's index by the time it arrives.

@@ -26,6 +26,8 @@ import { happened, log, logOf, type World } from './world.js';
 
 /** The minimum of `setTimeout`. */
 const SHORTEST_TIMER_MS = 1;
+/** For the quarter of the seeds whose proposals can have more entries. The others split no batch. */
+const MAX_UNSPLIT_ENTRIES = 3;
 
 export class SimulatedStore implements StoreThread {
   readonly inbox: (() => void)[] = [];
@@ -54,6 +56,8 @@ export class SimulatedStore implements StoreThread {
       controller: inner.controlled?.controller ?? null,
       pendingRules: () => null,
       publish: () => null,
+      maxUnsplitEntries:
+        world.plan.maxProposalEntries > MAX_UNSPLIT_ENTRIES ? MAX_UNSPLIT_ENTRIES : Number.POSITIVE_INFINITY,
       state: this.#checkedState(),
       snapshotStore: openSnapshots(node.files, node.disk),
       snapshotEntries: world.plan.snapshotEntries,

@@ -114,3 +114,14 @@ export function entriesWithin(run: EntryRun, from: number, bytes: number): numbe
   }
   return low - first + 1;
 }
+
+/** Splits consecutive runs with at least two entries in the middle. */
+export function halveRuns(runs: readonly EntryRun[]): [EntryRun[], EntryRun[]] {
+  const middle = Math.floor((must(runs[0], 'a run').firstIndex + lastIndexOf(must(runs.at(-1), 'a run'))) / 2);
+  const first = [...runs];
+  truncateRuns(first, middle);
+  const second = runs
+    .filter((run) => lastIndexOf(run) > middle)
+    .map((run) => sliceRun(run, Math.max(run.firstIndex, middle + 1), lastIndexOf(run)));
+  return [first, second];
+}

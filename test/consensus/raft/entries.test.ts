@@ -3,6 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
   entriesWithin,
+  halveRuns,
   lastIndexOf,
   packPayloads,
   payloadAt,
@@ -67,6 +68,15 @@ test('how many entries fit: at least one, then as many as the bytes allow', () =
     [0, 5, 6, 7].map((bytes) => fitting(11, bytes)),
     [1, 1, 2, 3],
   );
+});
+
+test('runs are halved within a run, or between two', () => {
+  assert.equal(halveRuns([run(5, [1, 2])]), [[run(5, [1])], [run(6, [2])]]);
+  assert.equal(halveRuns([run(5, [1]), run(6, [2], 2)]), [[run(5, [1])], [run(6, [2], 2)]]);
+  assert.equal(halveRuns([run(5, [1]), run(6, [2, 3, 4], 2), run(9, [5], 3)]), [
+    [run(5, [1]), run(6, [2, 3], 2)],
+    [run(8, [4], 2), run(9, [5], 3)],
+  ]);
 });
 
 test.run();

@@ -1,0 +1,43 @@
+/** When a store sends the results of a committed batch. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { packPayloads } from '../../src/consensus/raft/entries.js';
+import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../src/node/node-store.js';
+
+const test = suite('node store');
+
+function stepsOf(entries: number, answer: boolean): string[] {
+  const steps: string[] = [];
+  const applyRuns: NodeStoreOptions['state']['applyRuns'] = (runs) =>
+    runs.map(({ firstIndex, count }) => {
+      steps.push(`apply ${count} from ${firstIndex}`);
+      return { session: 'one', sequence: firstIndex, index: firstIndex };
+    });
+  const store = new NodeStore({ postNode: () => undefined } as never, {
+    machine: {} as never,
+    controller: null,
+    pendingRules: () => null,
+    publish: () => null,
+    maxUnsplitEntries: 4,
+    state: { appliedIndex: 0, applyRuns } as never,
+    snapshotStore: { index: 0 } as never,
+    snapshotEntries: Infinity,
+    pullWindowBytes: PULL_WINDOW_BYTES,
+    postHost: ({ kind }) => steps.push(kind),
+    isTracing: false,
+  });
+  const payloads = packPayloads(Array.from({ length: entries }, () => new Uint8Array(1)));
+  store.receiveFromNode({ kind: 'committed', runs: [{ firstIndex: 1, term: 1, ...payloads }], answer });
+  return steps;
+}
+
+test('the first half of a large batch is answered before the second half is applied', () => {
+  assert.equal(stepsOf(5, true), ['apply 3 from 1', 'answers', 'apply 2 from 4', 'answers']);
+});
+
+test('a small batch is not split, nor one for which no client waits', () => {
+  assert.equal(stepsOf(4, true), ['apply 4 from 1', 'answers']);
+  assert.equal(stepsOf(5, false), ['apply 5 from 1']);
+});
+
+test.run();
