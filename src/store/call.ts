@@ -22,6 +22,11 @@ export interface CallLimits {
   readonly signal: AbortSignal | undefined;
 }
 
+export interface TimedCall extends CallLimits {
+  /** On the same clock. */
+  readonly calledAtMs: number;
+}
+
 export interface Call extends CallLimits {
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: ClusterError) => void;

@@ -93,7 +93,7 @@ export class MetadataCalls {
     this.#readForms = this.#forms<Read>({
       held: () => undefined,
       released: () => undefined,
-      errorOf: (_read, cause) => router.neverSent(cause),
+      errorOf: (read, cause) => router.neverSent(cause, read),
     });
   }
 

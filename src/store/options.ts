@@ -2,7 +2,7 @@
 import { ClusterError, invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
 import { performance } from '../time/real-time.js';
-import type { CallLimits } from './call.js';
+import type { TimedCall } from './call.js';
 import { clientLimits } from './limits.js';
 
 export interface Wait {
@@ -37,9 +37,7 @@ export interface WatchOptions {
   signal?: AbortSignal;
 }
 
-export interface CallArguments extends CallLimits {
-  /** On the clock of `performance.now()`. */
-  readonly calledAtMs: number;
+export interface CallArguments extends TimedCall {
   readonly requestId: string | undefined;
   /** Whether the read may skip the linearizability check. */
   readonly local: boolean;

@@ -2,7 +2,7 @@
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
 import { ClusterError, invalid, toClusterError, type ErrorValue } from '../errors/errors.js';
 import { asSentence } from '../text/words.js';
-import type { Interruption } from './call.js';
+import type { Interruption, TimedCall } from './call.js';
 import type { Write } from './write.js';
 
 /** The write was sent, and may take effect now or later. Only a retry with the same request id reveals which. */
@@ -23,18 +23,27 @@ export function otherOperation({ options: { requestId } }: Write): ClusterError 
 }
 
 /** For reads, and for writes that were never sent: they have no effect. `problem`: why nothing could be done. */
-export function neverSent(cause: Interruption, leader: number | null, problem: ErrorValue | null): ClusterError {
+export function neverSent(
+  cause: Interruption,
+  leader: number | null,
+  problem: ErrorValue | null,
+  call?: TimedCall,
+): ClusterError {
   switch (cause) {
     case 'Timeout':
       if (problem !== null) return toClusterError(problem);
       return leader === null
-        ? new ClusterError('NoLeader', 'Timed out waiting for a leader.')
-        : new ClusterError('Timeout', `Timed out before the call could complete, while node ${leader} was the leader.`);
+        ? new ClusterError('NoLeader', `Timed out waiting for a leader${after(call)}.`)
+        : new ClusterError('Timeout', `Timed out${after(call)}, while node ${leader} was the leader.`);
     case 'Aborted':
       return new ClusterError('Aborted', 'The call was aborted by its signal.');
     case 'Stopped':
       return stopped();
   }
+}
+
+function after(call: TimedCall | undefined): string {
+  return call === undefined ? '' : ` after ${Math.round(call.deadline - call.calledAtMs)} ms`;
 }
 
 export function notLeader(nodeId: number, leader: number | null): ClusterError {

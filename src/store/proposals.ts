@@ -13,7 +13,7 @@ import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import { openEnvelope, sealEnvelope, sealOpening } from '../consensus/state-machine/envelope.js';
 import { uuidOfSession } from '../consensus/state-machine/request-id.js';
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
-import type { AbortWatch, ResultForm, Interruption } from './call.js';
+import type { AbortWatch, ResultForm, Interruption, TimedCall } from './call.js';
 import { rejectAtCaller, type CallSites } from './call-sites.js';
 import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
@@ -44,7 +44,7 @@ export interface ProposalsHost {
   /** Null: none known. */
   leaderId(): number | null;
   /** The error for a call that was not sent in time. */
-  neverSent(cause: Interruption): ClusterError;
+  neverSent(cause: Interruption, call: TimedCall): ClusterError;
   readonly describeStall?: (() => string | null) | undefined;
   scheduleFlush(): void;
 }
@@ -162,7 +162,7 @@ export class Proposals {
 
   interrupt(write: Write, cause: Interruption): void {
     if (write.opensSession || write.settled) return;
-    if (write.timesSent === 0) this.#fail(write, this.#host.neverSent(cause));
+    if (write.timesSent === 0) this.#fail(write, this.#host.neverSent(cause, write.options));
     else this.#expire(write, cause);
   }
 

@@ -51,8 +51,8 @@ export function createProposer(router: Router, checkNode?: (id: number) => unkno
   }
 
   function writerOf(nodeId: number | null): Writer {
-    const writer = writers.get(nodeId) ?? { nodeId, session: null };
-    writers.set(nodeId, writer);
+    let writer = writers.get(nodeId);
+    if (writer === undefined) writers.set(nodeId, (writer = { nodeId, session: null }));
     return writer;
   }
 

@@ -16,7 +16,7 @@ import {
 import { ClusterError, toClusterError } from '../errors/errors.js';
 import { CollectedResult, type ResultPiece } from '../metadata/queries/result-pieces.js';
 import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
-import type { AbortWatch, ResultForm, Call, CallLimits, Interruption } from './call.js';
+import type { AbortWatch, ResultForm, Call, CallLimits, Interruption, TimedCall } from './call.js';
 import { ResultMeter } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import { notLeader, overloaded } from './outcomes.js';
@@ -36,7 +36,7 @@ export interface ReadLink {
 export interface ReadsHost {
   readonly aborts: AbortWatch;
   leaderId(): number | null;
-  neverSent(cause: Interruption): ClusterError;
+  neverSent(cause: Interruption, call: TimedCall): ClusterError;
   /** The node that can answer reads of this lane now. Null: none. */
   route(lane: ReadLane): ReadLink | null;
   scheduleFlush(): void;
@@ -104,7 +104,7 @@ export class Reads {
         return;
       }
       const { calledAtMs, deadline, signal, form } = options;
-      const interrupt = (cause: Interruption): void => this.#fail(read, this.#host.neverSent(cause));
+      const interrupt = (cause: Interruption): void => this.#fail(read, this.#host.neverSent(cause, read));
       const read: Read = {
         request,
         lane,

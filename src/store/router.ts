@@ -11,7 +11,14 @@ import type { NodeToHost, StoreToHost } from '../ports/messages.js';
 import { unpackResults } from './packed-results.js';
 import type { Encoding } from './encode-operation.js';
 import { nextTick, performance, setImmediate } from '../time/real-time.js';
-import { AbortWatch, type ResultForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
+import {
+  AbortWatch,
+  type ResultForm,
+  type CallLimits,
+  type Interruption,
+  type TimedCall,
+  DeadlineWatch,
+} from './call.js';
 import type { CallSites, OnSuccess } from './call-sites.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
 import { leaderLostForGood, machineFailed, neverSent, stopped, withStall } from './outcomes.js';
@@ -75,7 +82,7 @@ export class Router {
     const host = {
       aborts: this.#aborts,
       leaderId: () => this.#leaderLink?.id ?? null,
-      neverSent: (cause: Interruption) => this.neverSent(cause),
+      neverSent: (cause: Interruption, call: TimedCall) => this.neverSent(cause, call),
       describeStall: options.describeStall,
       trace: options.trace,
       callSites: options.callSites,
@@ -198,8 +205,8 @@ export class Router {
   }
 
   /** The error for calls that were not sent, or have no effect. */
-  neverSent(cause: Interruption): ClusterError {
-    const error = neverSent(cause, this.#leaderLink?.id ?? null, this.problem);
+  neverSent(cause: Interruption, call?: TimedCall): ClusterError {
+    const error = neverSent(cause, this.#leaderLink?.id ?? null, this.problem, call);
     return withStall(error, cause, this.options.describeStall?.());
   }
 

@@ -3,7 +3,7 @@
  * call order.
  */
 import { assert } from '../errors/assert.js';
-import type { ResultForm, Call, CallLimits, Interruption } from './call.js';
+import type { ResultForm, Call, Interruption, TimedCall } from './call.js';
 import { clientLimits } from './limits.js';
 import { ClusterError } from '../errors/errors.js';
 import { generatedRequestId, sessionOfUuid } from '../consensus/state-machine/request-id.js';
@@ -18,8 +18,7 @@ export interface EncodedCommand {
   readonly isDeferrable?: boolean;
 }
 
-export interface PendingWriteOptions extends CallLimits {
-  readonly calledAtMs: number;
+export interface PendingWriteOptions extends TimedCall {
   readonly requestId: string | undefined;
 }
 
@@ -177,7 +176,7 @@ export class PendingWindow<Item> {
 
   /** Sequence numbers must grow. */
   add(sequence: number, item: Item): void {
-    assert(sequence >= this.#end, `sequence ${sequence} after ${this.#end - 1}`);
+    assert(sequence >= this.#end, 'sequence numbers grow');
     if (this.size === 0) this.#lowest = sequence;
     while (sequence - this.#lowest >= this.#ring.length) this.#grow();
     this.#ring[this.#placeOf(sequence)] = item;

@@ -38,7 +38,7 @@ test('the window returns all items that were not deleted, in order, whatever the
 test('sequences only grow', () => {
   const window = new PendingWindow<string>();
   window.add(3, 'three');
-  assert.throws(() => window.add(3, 'again'), /sequence 3 after/);
+  assert.throws(() => window.add(3, 'again'), /sequence numbers grow/);
 });
 
 test.run();

@@ -150,7 +150,8 @@ test(
     await node.receivesReads(1);
     node.failReads({ code: 'StorageFailed', message: 'broken' });
     assert.is((await rejection(failing, 'StorageFailed')).message, 'broken');
-    await rejection(bench.read('b', { timeoutMs: 20 }), 'Timeout');
+    const { message } = await rejection(bench.read('b', { timeoutMs: 20 }), 'Timeout');
+    assert.is(message, 'Timed out after 20 ms, while node 1 was the leader.');
     const controller = new AbortController();
     const aborted = bench.read('c', { signal: controller.signal });
     await node.receivesReads(3);
