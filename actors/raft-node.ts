@@ -22,6 +22,7 @@ import { createRandom } from '../src/random/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
+import { performance } from '../src/time/real-time.js';
 
 export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
 
@@ -218,9 +219,8 @@ class RaftNodeActor implements RaftNodeControl {
   #performEffects(): void {
     if (this.#stopped) return;
     const node = this.#node;
-    for (let effect = node.nextEffect(performance.now()); effect; effect = node.nextEffect(performance.now())) {
-      this.#perform(effect);
-    }
+    const nowMs = performance.now();
+    for (let effect = node.nextEffect(nowMs); effect !== null; effect = node.nextEffect(nowMs)) this.#perform(effect);
     if (node.needsTurn) this.#scheduleTurn();
   }
 

@@ -28,7 +28,8 @@ export function createDeadlines<Name extends string>(onWake: () => void): Deadli
     if (at >= wakeAt) return;
     if (timeout !== null) clearTimeout(timeout);
     wakeAt = at;
-    timeout = setTimeout(wake, Math.max(0, at - performance.now()));
+    // Node rounds a delay down, and an early wake-up would need a second one.
+    timeout = setTimeout(wake, Math.max(0, Math.ceil(at - performance.now())));
   };
   const armEarliest = (): void => {
     const earliest = Math.min(...deadlines.values());
