@@ -52,8 +52,10 @@ export class InputReader {
 
   value(name: string): unknown {
     const value = this.#fields[name];
-    // Checked last, since most requested fields exist: a field that only the prototype has counts as absent.
-    return value === undefined || Object.hasOwn(this.#fields, name) ? value : undefined;
+    // An inherited field counts as absent. JSON data inherits only methods and `__proto__`.
+    return (typeof value === 'function' || name === '__proto__') && !Object.hasOwn(this.#fields, name)
+      ? undefined
+      : value;
   }
 
   names(): string[] {
