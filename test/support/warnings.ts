@@ -1,7 +1,7 @@
 /** Collects Conclave's process warnings. */
 import { setImmediate } from 'node:timers/promises';
 
-export async function warningsOf(work: () => unknown): Promise<string[]> {
+export async function warningsOf(work: (soFar: readonly string[]) => unknown): Promise<string[]> {
   const messages: string[] = [];
   const collect = ({ name, message }: Error): void => {
     if (name === 'ConclaveWarning') messages.push(message);
@@ -10,7 +10,7 @@ export async function warningsOf(work: () => unknown): Promise<string[]> {
   await setImmediate();
   process.on('warning', collect);
   try {
-    await work();
+    await work(messages);
     await setImmediate();
   } finally {
     process.off('warning', collect);

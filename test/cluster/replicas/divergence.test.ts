@@ -4,13 +4,13 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
+import { warningsOf } from '../../support/warnings.js';
 import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.js';
-import { divergenceWarnings } from './warnings.js';
 
 const test = suite('replicas: divergence');
 
 test('one warning comes unasked, the status names the nodes and the first index, and writes go on', async () => {
-  const warnings = await divergenceWarnings((soFar) =>
+  const warnings = await warningsOf((soFar) =>
     withCluster('diverged', { stateMachine }, async (cluster) => {
       const { index } = await cluster.propose(entryOf('threadId'));
       await cluster.propose(entryOf('threadId'));
@@ -25,20 +25,22 @@ test('one warning comes unasked, the status names the nodes and the first index,
     }),
   );
   assert.is(warnings.length, 1);
+  assert.match(warnings.join(), 'diverged');
 });
 
 test('stop() compares the last write, which the followers have not applied yet', async () => {
-  const warnings = await divergenceWarnings(() =>
+  const warnings = await warningsOf(() =>
     withCluster('last write', { stateMachine }, async (cluster) => {
       await cluster.waitForHealthy({ timeoutMs: 60_000 });
       await cluster.propose(entryOf('threadId'));
     }),
   );
   assert.is(warnings.length, 1);
+  assert.match(warnings.join(), 'diverged');
 });
 
 test('a single node is compared with its own results before a restart', async () => {
-  const warnings = await divergenceWarnings(() =>
+  const warnings = await warningsOf(() =>
     withCluster('replay', { stateMachine, nodes: 1 }, async (cluster) => {
       await cluster.propose(entryOf('threadId'));
       await cluster.node(1).kill();
@@ -62,7 +64,7 @@ for (const snapshotEntries of [1, 1_000])
     }));
 
 test('with compareResults: false, results may differ', async () => {
-  const warnings = await divergenceWarnings(() =>
+  const warnings = await warningsOf(() =>
     withCluster('not compared', { stateMachine, compareResults: false }, async (cluster) => {
       await cluster.propose(entryOf('threadId'));
       assert.equal((await cluster.waitForHealthy()).problems, []);
