@@ -9,8 +9,8 @@ import { passInSpring } from './spring-project.js';
 
 const test = suite('the JVM launcher under Spring');
 
-test('clients live from test to test, set-up ends with its class, failures are explained, and drop-ins run', () =>
-  isInFull ? passInSpring(43) : passInSpring(31, '-Dtest=*Test,!LivingServiceTest,!StreamsTest'));
+test('clients live from test to test and drop-ins run; in full, also set-up of classes, containers and reports', () =>
+  isInFull ? passInSpring(43) : passInSpring(12, '-Dtest=EmbeddedTest,ResetTest,ValuesTest,WithoutKafkaTest'));
 
 if (isInFull)
   test('a context needs no library of Kafka', () => {

@@ -15,6 +15,7 @@ import { findProgram } from '../../bench/peers/availability.js';
 import { must } from '../../src/errors/assert.js';
 import { mainFile } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
+import { isInFull } from '../support/in-full.js';
 import { inRepository, prepareGo, prepareJava, preparePython, READ, sourceOf, writeSchemas } from './programs.js';
 
 type Variables = Readonly<Record<string, string>>;
@@ -157,11 +158,12 @@ test('Node calls no proxy, neither for a loan nor for a helper', async () => {
   assert.is(proxied, 0);
 });
 
-testWith('go', 'Go works with a command that is older than --from-stdin', async () => {
-  const refusal = `[ "$2" = --from-stdin ] && echo "conclave: unknown option '$2'" >&2 && exit 2`;
-  writeProgram(at('older/conclave'), `${refusal}\necho '{"level":"info"}'\n${NODE} '${mainFile}' "$@"`);
-  assert.match(await run([at('start.exe')], { PATH: at('older') }), READ);
-});
+if (isInFull)
+  testWith('go', 'Go works with a command that is older than --from-stdin', async () => {
+    const refusal = `[ "$2" = --from-stdin ] && echo "conclave: unknown option '$2'" >&2 && exit 2`;
+    writeProgram(at('older/conclave'), `${refusal}\necho '{"level":"info"}'\n${NODE} '${mainFile}' "$@"`);
+    assert.match(await run([at('start.exe')], { PATH: at('older') }), READ);
+  });
 
 testWith('python3', "the wheel's command hides foreign variables from its Node, but not from a command", async () => {
   const words = [...python(), '-c', 'from conclave.runtime import main; main()', ...PRINT_OPTIONS];
@@ -179,14 +181,18 @@ test("the archive's command does so too, and takes the Node on PATH if its own d
   assert.match(await run([command], { PATH: fresh() }), /bin\/node does not run here .*node was not found on PATH/);
 });
 
-testWith('python3', 'Python takes the Node on PATH if its own does not run, or names both', async () => {
-  const own = writeProgram(at('conclave/runtime_files/bin/node'), NO_LOADER);
-  const words = [...python(), 'start.py'];
-  assert.match(await run(words), READ);
-  assert.match(await run(words, { PATH: fresh() }), /bin\/node does not run here .*glibc.*node was not found on PATH/);
-  writeProgram(own, `${NODE} "$@"`);
-  assert.match(await run(words, { ...FOREIGN, PATH: fresh() }), READ);
-});
+if (isInFull)
+  testWith('python3', 'Python takes the Node on PATH if its own does not run, or names both', async () => {
+    const own = writeProgram(at('conclave/runtime_files/bin/node'), NO_LOADER);
+    const words = [...python(), 'start.py'];
+    assert.match(await run(words), READ);
+    assert.match(
+      await run(words, { PATH: fresh() }),
+      /bin\/node does not run here .*glibc.*node was not found on PATH/,
+    );
+    writeProgram(own, `${NODE} "$@"`);
+    assert.match(await run(words, { ...FOREIGN, PATH: fresh() }), READ);
+  });
 
 /** Returns the flag for a class path on which the jar carries this Node. */
 function carrying(node: string): string {
@@ -199,51 +205,54 @@ function carrying(node: string): string {
   return `--class-path=${classes}:.:conclave.jar`;
 }
 
-testWith('javac', 'the JVM takes the Node on PATH if its own does not run, or names both', async () => {
-  const words = java(carrying(NO_LOADER), `-Duser.home=${fresh()}`);
-  assert.match(await run(words), READ);
-  assert.match(
-    await run(words, { PATH: fresh() }),
-    /bin\/node does not run on this system.*\n.*No usable node was found on PATH/,
-  );
-});
+if (isInFull)
+  testWith('javac', 'the JVM takes the Node on PATH if its own does not run, or names both', async () => {
+    const words = java(carrying(NO_LOADER), `-Duser.home=${fresh()}`);
+    assert.match(await run(words), READ);
+    assert.match(
+      await run(words, { PATH: fresh() }),
+      /bin\/node does not run on this system.*\n.*No usable node was found on PATH/,
+    );
+  });
 
-testWith('javac', 'the JVM leaves a cache in which no program may run', async () => {
-  const unshare = [findProgram('unshare') ?? 'unshare', '--map-root-user', '--mount', '/bin/sh', '-c'];
-  const cache = fresh();
-  const mount = `'${findProgram('mount') ?? 'mount'}' -t tmpfs -o noexec,mode=700 none '${cache}'`;
-  if (spawnSync('env', [...unshare, mount]).status !== 0) {
-    console.log('skipped: a noexec cache: this user cannot mount one');
-    return;
-  }
-  const words = java(carrying(`#!/bin/sh\n${NODE} "$@"`), `-Duser.home=${fresh()}`);
-  const variables = { XDG_CACHE_HOME: cache, PATH: fresh() };
-  assert.match(await run([...unshare, `${mount} && exec "$@"`, 'sh', ...words], variables), READ);
-});
+if (isInFull)
+  testWith('javac', 'the JVM leaves a cache in which no program may run', async () => {
+    const unshare = [findProgram('unshare') ?? 'unshare', '--map-root-user', '--mount', '/bin/sh', '-c'];
+    const cache = fresh();
+    const mount = `'${findProgram('mount') ?? 'mount'}' -t tmpfs -o noexec,mode=700 none '${cache}'`;
+    if (spawnSync('env', [...unshare, mount]).status !== 0) {
+      console.log('skipped: a noexec cache: this user cannot mount one');
+      return;
+    }
+    const words = java(carrying(`#!/bin/sh\n${NODE} "$@"`), `-Duser.home=${fresh()}`);
+    const variables = { XDG_CACHE_HOME: cache, PATH: fresh() };
+    assert.match(await run([...unshare, `${mount} && exec "$@"`, 'sh', ...words], variables), READ);
+  });
 
-testWith('javac', 'the JVM needs no home, and mends its cache between two starts', async () => {
-  const temporary = fresh();
-  const running = start([...java('-Duser.home=?', `-Djava.io.tmpdir=${temporary}`), 'stay']);
-  try {
-    await hasRead(running);
-    const files = fs.readdirSync(temporary, { recursive: true, encoding: 'utf8' });
-    const pathOf = (end: string): string =>
-      join(
-        temporary,
-        must(
-          files.find((file) => file.endsWith(end)),
-          end,
-        ),
-      );
-    fs.rmSync(pathOf('dist/src/runtime/load-library.js'));
-    fs.truncateSync(pathOf('dist/src/cli/main.js'));
-    running.child.stdin.write('x');
-  } finally {
-    await running.end();
-  }
-  assert.match(running.said(), /read tea.*read tea/s);
-  assert.not(fs.existsSync(at('?')));
-});
+if (isInFull)
+  testWith('javac', 'the JVM needs no home, and mends its cache between two starts', async () => {
+    const temporary = fresh();
+    const running = start([...java('-Duser.home=?', `-Djava.io.tmpdir=${temporary}`), 'stay']);
+    try {
+      await hasRead(running);
+      const files = fs.readdirSync(temporary, { recursive: true, encoding: 'utf8' });
+      const pathOf = (end: string): string =>
+        join(
+          temporary,
+          must(
+            files.find((file) => file.endsWith(end)),
+            end,
+          ),
+        );
+      fs.rmSync(pathOf('dist/src/runtime/load-library.js'));
+      fs.truncateSync(pathOf('dist/src/cli/main.js'));
+      running.child.stdin.write('x');
+    } finally {
+      await running.end();
+    }
+    assert.match(running.said(), /read tea.*read tea/s);
+    assert.not(fs.existsSync(at('?')));
+  });
 
 testWith('javac', 'the JVM runs nothing from a cache that others can change, and names all that it tried', async () => {
   const home = fresh();

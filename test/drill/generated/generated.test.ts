@@ -4,6 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { isInFull } from '../../support/in-full.js';
 import type { Checked } from './checked.js';
 import { Ledger, TEST } from './ledger.js';
 import { checkMistakes, checkService, textOf } from './oracle.js';
@@ -82,28 +83,30 @@ test('drills permit no harm, fail no harmless pass, and say only what is true', 
   assert.ok(drills.every((runs) => runs.some(({ checked }) => checked > 0)));
 });
 
-test('a consumer that skips or retries all that it cannot decode fails under one fault, and a careful one under none', async () => {
-  const drills = await Promise.all([13, 34, 30].map((seed) => checkService(seed, ['unreadable', 'registry-outage'])));
-  assertTrue(drills.flat());
-  assert.equal(
-    drills.map((runs) => runs.map(({ kind }) => kind.split(' ')[0]).join()),
-    ['passed,failed', 'failed,passed', 'passed,passed'],
-  );
-});
+if (isInFull)
+  test('a consumer that skips or retries all that it cannot decode fails under one fault, and a careful one under none', async () => {
+    const drills = await Promise.all([13, 34, 30].map((seed) => checkService(seed, ['unreadable', 'registry-outage'])));
+    assertTrue(drills.flat());
+    assert.equal(
+      drills.map((runs) => runs.map(({ kind }) => kind.split(' ')[0]).join()),
+      ['passed,failed', 'failed,passed', 'passed,passed'],
+    );
+  });
 
-test('a lost row and a dead worker are not permitted, and the write that a kill drops is named', async () => {
-  const usual = { ...programPlanOf(1), output: 'topic', isStarted: true, partitions: 1, test: 'complete' } as const;
-  const cases: [Partial<ProgramPlan>, string][] = [
-    [{ output: 'database', commits: 'buffered', hasProducer: true, patienceMs: null }, 'service-killed-after-commit'],
-    [{ commits: 'after', errors: 'dies', patienceMs: 5_000 }, 'coordinator-moved'],
-    [{ commits: 'before', test: 'lax', patienceMs: null }, 'service-killed-after-delivery'],
-  ];
-  const drills = await Promise.all(cases.map(([own, fault]) => checkPrograms({ ...usual, ...own }, [fault])));
-  assertTrue(drills.flat());
-  assert.equal(
-    drills.flat().map(({ kind }) => kind),
-    ['failed with harm', 'failed with a dead worker', 'passed with a loss, named'],
-  );
-});
+if (isInFull)
+  test('a lost row and a dead worker are not permitted, and the write that a kill drops is named', async () => {
+    const usual = { ...programPlanOf(1), output: 'topic', isStarted: true, partitions: 1, test: 'complete' } as const;
+    const cases: [Partial<ProgramPlan>, string][] = [
+      [{ output: 'database', commits: 'buffered', hasProducer: true, patienceMs: null }, 'service-killed-after-commit'],
+      [{ commits: 'after', errors: 'dies', patienceMs: 5_000 }, 'coordinator-moved'],
+      [{ commits: 'before', test: 'lax', patienceMs: null }, 'service-killed-after-delivery'],
+    ];
+    const drills = await Promise.all(cases.map(([own, fault]) => checkPrograms({ ...usual, ...own }, [fault])));
+    assertTrue(drills.flat());
+    assert.equal(
+      drills.flat().map(({ kind }) => kind),
+      ['failed with harm', 'failed with a dead worker', 'passed with a loss, named'],
+    );
+  });
 
 test.run();
