@@ -1,6 +1,6 @@
 /**
  * Resolve hooks for the checkout's instance of a load. They pass the module's query on to the user's files that it
- * imports, so each is loaded anew, and they resolve `conclave` to the checkout.
+ * imports, so each is loaded again, and they resolve `conclave` to the checkout.
  */
 import type { ResolveFnOutput, ResolveHook, ResolveHookContext } from 'node:module';
 
