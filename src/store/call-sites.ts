@@ -1,11 +1,10 @@
 /** Makes the error of a write or read show the line of its call, although it arises in a message handler or timer. */
 import { captureSite, throwAtCaller } from '../errors/user-frames.js';
 
-/**
- * Capturing a stack takes about 15 microseconds, so this limit keeps its cost below one percent. Further calls get
- * the line of their `await`, which is looked up only if they fail.
- */
+/** Further calls get the line of their `await`, which is looked up only if they fail. */
 const CAPTURES_PER_WINDOW = 200;
+/** The limit after a window with more calls. The full one would cost a client under load 5 % of its rate. */
+const CAPTURES_UNDER_LOAD = 20;
 const WINDOW_MS = 1_000;
 
 /** Receives the result of a call whose stack was captured. */
@@ -13,21 +12,27 @@ export type OnSuccess = (result: unknown, site: Error) => void;
 
 export class CallSites {
   #windowEndsAt = 0;
-  #captures = 0;
+  #calls = 0;
+  #limit = CAPTURES_PER_WINDOW;
 
-  /** Whether a call at this time is beyond the limit. */
-  isExhausted(calledAtMs: number): boolean {
+  /** Call this once for each call, before the other members. */
+  count(calledAtMs: number): void {
     if (calledAtMs >= this.#windowEndsAt) {
       this.#windowEndsAt = calledAtMs + WINDOW_MS;
-      this.#captures = 0;
+      this.#limit = this.#calls > CAPTURES_PER_WINDOW ? CAPTURES_UNDER_LOAD : CAPTURES_PER_WINDOW;
+      this.#calls = 0;
     }
-    return this.#captures === CAPTURES_PER_WINDOW;
+    this.#calls += 1;
+  }
+
+  /** Whether the latest call is beyond the limit. */
+  get isExhausted(): boolean {
+    return this.#calls > this.#limit;
   }
 
   /** Call this while the caller is on the stack. */
-  attach<Result>(outcome: Promise<Result>, calledAtMs: number, onSuccess?: OnSuccess): Promise<Result> {
-    if (this.isExhausted(calledAtMs)) return outcome.catch(throwAtCaller);
-    this.#captures += 1;
+  attach<Result>(outcome: Promise<Result>, onSuccess?: OnSuccess): Promise<Result> {
+    if (this.isExhausted) return outcome.catch(throwAtCaller);
     const site = captureSite();
     const succeed = (result: Result): Result => {
       onSuccess?.(result, site);

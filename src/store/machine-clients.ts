@@ -51,9 +51,10 @@ export class MachineClients {
       if (running.commands.includes(name)) return await this.#command(client, name, bytes);
       throw invalid(`The running definition of "${running.name}" has no command "${name}". Is its module out of date?`);
     };
-    const methods = createMethods(handlers, (name, args) =>
-      this.#callSites.attach(call(name, args), performance.now()),
-    );
+    const methods = createMethods(handlers, (name, args) => {
+      this.#callSites.count(performance.now());
+      return this.#callSites.attach(call(name, args));
+    });
     return methods as StateMachineClient<Definition>;
   }
 

@@ -96,7 +96,7 @@ export class Proposals {
       } else if (writer.nodeId !== null && writer.nodeId !== this.#target?.nodeId) {
         reject(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
       } else {
-        const fail = this.#host.callSites?.isExhausted(options.calledAtMs) === true ? rejectAtCaller(resolve) : reject;
+        const fail = this.#host.callSites?.isExhausted === true ? rejectAtCaller(resolve) : reject;
         const write = this.#append(writer, command, options, { form, resolve, reject: fail });
         this.#deferrable = command.isDeferrable === true ? write : null;
         if (options.signal !== undefined) this.#host.aborts.add(options.signal, write);

@@ -173,24 +173,26 @@ export class Router {
 
   /** Settles with the value that `form` makes of the response, or rejects with a ClusterError. */
   propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: ResultForm<Write>): Promise<unknown> {
+    this.options.callSites?.count(call.calledAtMs);
     const refusal = this.#refusal(call, false);
-    if (refusal !== null) return this.#withCallSite(Promise.reject(refusal), call);
+    if (refusal !== null) return this.#withCallSite(Promise.reject(refusal));
     const outcome = this.#proposals.submit(writer, command, call, form);
     this.#deadlines.add(call.deadline);
-    if (this.options.callSites?.isExhausted(call.calledAtMs) === true) return outcome;
-    return this.#withCallSite(outcome, call, this.options.onWritten);
+    if (this.options.callSites?.isExhausted === true) return outcome;
+    return this.#withCallSite(outcome, this.options.onWritten);
   }
 
   /** `nodeId`: only this node is asked. */
   read(nodeId: number | null, request: unknown, call: CallArguments, form: ResultForm<Read>): Promise<unknown> {
+    this.options.callSites?.count(call.calledAtMs);
     const refusal = this.#refusal(call, call.local);
-    if (refusal !== null) return this.#withCallSite(Promise.reject(refusal), call);
+    if (refusal !== null) return this.#withCallSite(Promise.reject(refusal));
     const { calledAtMs, deadline, signal, local } = call;
     const options = { calledAtMs, deadline, signal, form };
     const lane = { nodeId, local, toController: isControllerRequest(request) };
     const outcome = this.#reads.submit(this.#reads.laneOf(lane), request, options);
     this.#deadlines.add(deadline);
-    return this.#withCallSite(outcome, call);
+    return this.#withCallSite(outcome);
   }
 
   /** An index up to which a linearizable read has seen everything. */
@@ -231,8 +233,8 @@ export class Router {
     this.#target = null;
   }
 
-  #withCallSite(outcome: Promise<unknown>, call: CallArguments, onSuccess?: OnSuccess): Promise<unknown> {
-    return this.options.callSites?.attach(outcome, call.calledAtMs, onSuccess) ?? outcome;
+  #withCallSite(outcome: Promise<unknown>, onSuccess?: OnSuccess): Promise<unknown> {
+    return this.options.callSites?.attach(outcome, onSuccess) ?? outcome;
   }
 
   #refusal(call: CallArguments, local: boolean): ClusterError | null {
