@@ -70,6 +70,8 @@ export class Quiescence {
 
   #unquiesce(): readonly StartTimer[] {
     this.#quietBeats = 0;
+    // Nearly every turn gets here, and even an empty Map allocates a new table when it is cleared.
+    if (this.#slow.size === 0) return [];
     const timers = [...this.#slow.values()];
     this.#slow.clear();
     return timers;
