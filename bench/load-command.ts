@@ -45,6 +45,8 @@ interface Flags extends Omit<BenchmarkOptions, 'onProgress'> {
 
 /** Runs in turns differ less than runs at different times. */
 const THRESHOLD_PERCENT = { checkout: 15, compare: 20 };
+/** Three runs of the default length would often miss a stall that recurs every two seconds. */
+const SAVED_RUN_MS = 1_500;
 const STORE_LOADS = storeLoads.map(({ name }) => name);
 
 const HELP = `
@@ -71,17 +73,26 @@ export function isLoad(word = ''): boolean {
   return word === 'ops' || (!word.startsWith('-') && /[./\\]/.test(word));
 }
 
+/** A compared run is as long as the saved one. `ops` saves short runs, since it has 16 rows. Undefined: as usual. */
+function runMsForComparison(target: string, flags: Flags, before: SavedRun | null): number | undefined {
+  if ((flags.runMs ?? flags.rate ?? flags.checkout) !== undefined) return undefined;
+  if (before === null) return flags.json === undefined || target === 'ops' ? undefined : SAVED_RUN_MS;
+  const { runMs } = { ...DEFAULTS, ...before.configuration };
+  return runMs;
+}
+
 /** When `end` is aborted, the finished rows are reported at once, since the load's teardown may hang. */
 export async function runLoadCommand(target: string, words: readonly string[], end: AbortController): Promise<number> {
   const flags = parseFlags(target, words);
   if (flags === undefined) return ExitCode.ok;
   const { only, json = null, charts = null, compare = null, threshold: _, ...given } = flags;
   // The store's loads clean up after themselves, so they share a cluster, whose code stays warm.
-  const options = resolveOptions({ ...given, isolate: target !== 'ops' });
+  const checked = resolveOptions({ ...given, isolate: target !== 'ops' });
   const loadsFrom = async (read: typeof importLoads): Promise<readonly Load[]> =>
     select(target === 'ops' ? storeLoads : await read(target), only);
   const loads = await loadsFrom(importLoads);
   const before = openFiles({ json, charts, compare });
+  const options = resolveOptions({ ...checked, runMs: runMsForComparison(target, flags, before) ?? checked.runMs });
   const circumstances = {
     ...describeMachine(),
     configuration: { conclave: packageVersion(), warmUpMs: 'until level', ...options },
@@ -178,7 +189,7 @@ function parseFlags(target: string, words: readonly string[]): Flags | undefined
     .option('--warm-up-ms <ms>', 'unmeasured time before the runs (default: until the cost is level)', parseInteger)
     .option(
       '--run-ms <ms>',
-      `length of a run (default: ${DEFAULTS.runMs}, ${RATE_DEFAULTS.runMs} with --rate, or else ${CHECKOUT_DEFAULTS.runMs} with --checkout)`,
+      `length of a run (default: ${DEFAULTS.runMs}, ${RATE_DEFAULTS.runMs} with --rate, ${CHECKOUT_DEFAULTS.runMs} with --checkout, ${SAVED_RUN_MS} for your load with --json, and the saved length with --compare)`,
       parseInteger,
     )
     .option(

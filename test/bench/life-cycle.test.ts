@@ -153,6 +153,18 @@ test('--compare reads a byte order mark, warns of other settings and of failures
   assert.match(await compare('{"figures":[null]}'), 'is not a file written by --json');
 });
 
+test('a saved run is long enough for recurring stalls, and a compared run takes the saved length', async () => {
+  const path = save('lengths.mjs', `export const operation = ${READ};`);
+  const json = join(folder, 'lengths.json');
+  const savedLength = async (...flags: string[]): Promise<unknown> => {
+    await startCommand(['bench', path, '--nodes=1', '--warm-up-ms=0', '--repeats=1', '--json', json, ...flags]).ended;
+    return /"runMs": (\d+)/.exec(readFileSync(json, 'utf8'))?.[1];
+  };
+  assert.is(await savedLength(), '1500');
+  const earlier = save('earlier.json', readFileSync(json, 'utf8').replace('"runMs": 1500', '"runMs": 120'));
+  assert.is(await savedLength('--compare', earlier), '120');
+});
+
 test('the examples run, and a profile survives a killed leader', async () => {
   const produced = await bench(join(root, 'bench/examples/producer.mjs'), '--rate', '50', '--charts', folder).ended;
   assert.is(produced.exitCode, 0, produced.stderr);
