@@ -14,6 +14,8 @@ export interface Sample {
 const MIN_SAMPLES = 6;
 /** Before this many operations or this much CPU time, V8 compiles so steadily that twice the final cost looks level. */
 const COMPILED_AFTER = { operations: 60_000, cpuMs: 15_000 };
+/** Up to this many operations, the mix gains another quarter. */
+const BATCHES_COMPILED_AFTER = 350_000;
 /** A load that uses less of a core mostly waits, so the compiler hardly affects it. */
 const BUSY_SHARE = 0.15;
 /** A change counts as noise up to the usual change from one run to the next, within these bounds. */
@@ -23,8 +25,19 @@ const TOLERANCE = { least: 0.05, most: 0.15 };
 export function isLevel(samples: readonly Sample[], earlier: readonly Sample[] = []): boolean {
   if (samples.length < MIN_SAMPLES) return false;
   if (!isFlat(samples.map(({ latencyUs, tookMs, operations }) => latencyUs ?? tookMs / operations))) return false;
-  if (median(samples.map(({ cpuMs, tookMs }) => cpuMs / tookMs)) < BUSY_SHARE) return true;
+  if (!isBusy(samples)) return true;
   return isCompiled([...earlier, ...samples]) && isFlat(samples.map(({ cpuMs, operations }) => cpuMs / operations));
+}
+
+/** Whether V8 may still be compiling the code that runs once for a batch. That gains too slowly to show in noisy runs. */
+export function maySpeedUp(samples: readonly Sample[]): boolean {
+  return (
+    samples.length > 0 && isBusy(samples) && sum(samples.map(({ operations }) => operations)) < BATCHES_COMPILED_AFTER
+  );
+}
+
+function isBusy(samples: readonly Sample[]): boolean {
+  return median(samples.map(({ cpuMs, tookMs }) => cpuMs / tookMs)) >= BUSY_SHARE;
 }
 
 function isCompiled(samples: readonly Sample[]): boolean {

@@ -1,13 +1,15 @@
 /** The default warm-up: short unmeasured runs until the cost of an operation is level, or a time limit is reached. */
 import { realClock, type Clock } from './clock.js';
 import type { LoopResult } from './closed-loop.js';
-import { isLevel, type Sample } from './level.js';
+import { isLevel, maySpeedUp, type Sample } from './level.js';
 
 const RUN_MS = 250;
 const MIN_WARM_UP_MS = 3_000;
+/** The minimum for a cluster's first row, while it may still speed up. */
+const FIRST_WARM_UP_MS = 20_000;
 export const MAX_WARM_UP_MS = 30_000;
 /** The rows of a cluster share `totalMs`, which keeps `bench ops` within two minutes. Each is sure of `reservedMs`. */
-const BUDGET = { totalMs: 80_000, perRowMs: 5_000, reservedMs: 4_000 };
+const BUDGET = { totalMs: 88_000, perRowMs: 5_500, reservedMs: 4_000 };
 
 /** The times are those of one build. */
 export interface WarmUpProgress {
@@ -43,6 +45,8 @@ export class WarmUp {
       for (const { run, samples } of builds) samples.push(...sampleOf(await run(RUN_MS)));
       elapsedMs = (this.#clock.now() - startedAt) / builds.length;
       if (elapsedMs < MIN_WARM_UP_MS) continue;
+      const isCold = builds.some(({ samples, earlier }) => earlier.length === 0 && maySpeedUp(samples));
+      if (isCold && elapsedMs < FIRST_WARM_UP_MS) continue;
       for (const build of builds) build.isLevel ||= isLevel(build.samples, build.earlier);
       // A load whose operations all fail has nothing to wait for.
       if (builds.every((build) => build.isLevel || build.samples.length === 0)) break;

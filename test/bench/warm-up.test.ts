@@ -28,6 +28,25 @@ test('earlier rows on the same cluster count towards the compiled code', () => {
   assert.ok(isLevel(steady, coldMix));
 });
 
+test("a cluster's first busy row continues for 20 seconds or 350,000 operations, although it looks level", async () => {
+  const secondsOfRows = (count: number) =>
+    simulate(async (clock) => {
+      const warmUp = new WarmUp(2, clock);
+      const run = async (tookMs: number) => {
+        await clock.waitUntil(clock.now() + tookMs);
+        return { latencyNs: { count }, tookMs, cpuUs: 100 } as never;
+      };
+      const ends: number[] = [];
+      while (ends.length < 2) {
+        assert.equal(await warmUp.untilLevel([run]), [true]);
+        ends.push(Math.round(clock.now() / 1000));
+      }
+      return ends;
+    });
+  assert.equal(await secondsOfRows(3_000), [20, 23]);
+  assert.equal(await secondsOfRows(17_500), [5, 8]);
+});
+
 test('a slow start is not measured', async () => {
   for (const scenario of [{}, { rate: 40 }, { load: { maxOperations: 20, isRepeatable: true } }]) {
     const row = await measureServices([warmingForTenSeconds], { clients: 2, ...scenario });
@@ -59,7 +78,7 @@ test('with maxOperations, the default warm-up is one run', async () => {
   assert.match(tableOf(await measureServices([() => 10], { ...scenario, warmUpMs: 1000 })), 'beforeRun');
 });
 
-test('the rows of "bench ops" share 80 seconds, even if none becomes level', async () => {
+test('the rows of "bench ops" share 88 seconds, even if none becomes level', async () => {
   const totalMs = await simulate(async (clock) => {
     const warmUp = new WarmUp(storeLoads.length, clock);
     for (const { name } of storeLoads) {
@@ -70,7 +89,7 @@ test('the rows of "bench ops" share 80 seconds, even if none becomes level', asy
     }
     return clock.now();
   });
-  assertNear(totalMs, 80_000);
+  assertNear(totalMs, 88_000);
 });
 
 test.run();
