@@ -34,8 +34,8 @@ Questions:
 
 Examples:
   $ conclave bench ops                              operations a second, within two minutes
-  $ conclave bench --quick                          only the figures with a goal, in about four minutes
-  $ conclave bench --json before.json               everything, in about 20 minutes; over 30 more with Apache Kafka
+  $ conclave bench --quick                          only the figures with a goal, in several minutes
+  $ conclave bench --json before.json               everything, in over 20 minutes; 30 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
   $ conclave bench --only clients,failover          only these questions
   $ conclave bench --only kafka-warm                only beside a warm Apache Kafka, in about ten minutes
