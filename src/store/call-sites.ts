@@ -6,6 +6,7 @@ const CAPTURES_PER_WINDOW = 200;
 /** The limit after a window with more calls. The full one would cost a client under load 5 % of its rate. */
 const CAPTURES_UNDER_LOAD = 20;
 const WINDOW_MS = 1_000;
+const LOAD_ENDS_AFTER_MS = 3_000;
 
 /** Receives the result of a call whose stack was captured. */
 export type OnSuccess = (result: unknown, site: Error) => void;
@@ -18,8 +19,9 @@ export class CallSites {
   /** Call this once for each call, before the other members. */
   count(calledAtMs: number): void {
     if (calledAtMs >= this.#windowEndsAt) {
+      const isUnderLoad = this.#calls > CAPTURES_PER_WINDOW && calledAtMs < this.#windowEndsAt + LOAD_ENDS_AFTER_MS;
       this.#windowEndsAt = calledAtMs + WINDOW_MS;
-      this.#limit = this.#calls > CAPTURES_PER_WINDOW ? CAPTURES_UNDER_LOAD : CAPTURES_PER_WINDOW;
+      this.#limit = isUnderLoad ? CAPTURES_UNDER_LOAD : CAPTURES_PER_WINDOW;
       this.#calls = 0;
     }
     this.#calls += 1;

@@ -33,8 +33,11 @@ export function neverSent(
     case 'Timeout':
       if (problem !== null) return toClusterError(problem);
       return leader === null
-        ? new ClusterError('NoLeader', `Timed out waiting for a leader${after(call)}.`)
-        : new ClusterError('Timeout', `Timed out${after(call)}, while node ${leader} was the leader.`);
+        ? new ClusterError('NoLeader', `Timed out waiting for a leader.${limitOf(call)}`)
+        : new ClusterError(
+            'Timeout',
+            `Timed out before the call could complete. Node ${leader} was the leader.${limitOf(call)}`,
+          );
     case 'Aborted':
       return new ClusterError('Aborted', 'The call was aborted by its signal.');
     case 'Stopped':
@@ -42,8 +45,8 @@ export function neverSent(
   }
 }
 
-function after(call: TimedCall | undefined): string {
-  return call === undefined ? '' : ` after ${Math.round(call.deadline - call.calledAtMs)} ms`;
+function limitOf(call: TimedCall | undefined): string {
+  return call === undefined ? '' : ` The timeout was ${Math.round(call.deadline - call.calledAtMs)} ms.`;
 }
 
 export function notLeader(nodeId: number, leader: number | null): ClusterError {

@@ -5,7 +5,7 @@ import { CallSites } from '../../src/store/call-sites.js';
 
 test('a load gets few captures, and the full limit returns after it', () => {
   const sites = new CallSites();
-  const captures = [200, 500, 500, 100, 100].map((calls, second) => {
+  const captures = [200, 500, 500, 100, 500, 0, 0, 0, 100].map((calls, second) => {
     let captured = 0;
     for (let call = 0; call < calls; call += 1) {
       sites.count(second * 1_000);
@@ -13,7 +13,7 @@ test('a load gets few captures, and the full limit returns after it', () => {
     }
     return captured;
   });
-  assert.equal(captures, [200, 200, 20, 20, 100]);
+  assert.equal(captures, [200, 200, 20, 20, 200, 0, 0, 0, 100]);
 });
 
 test.run();
