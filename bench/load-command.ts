@@ -76,9 +76,9 @@ export function isLoad(word = ''): boolean {
 /** A compared run is as long as the saved one. `ops` saves short runs, since it has 16 rows. Undefined: as usual. */
 function runMsForComparison(target: string, flags: Flags, before: SavedRun | null): number | undefined {
   if ((flags.runMs ?? flags.rate ?? flags.checkout) !== undefined) return undefined;
-  if (before === null) return flags.json === undefined || target === 'ops' ? undefined : SAVED_RUN_MS;
-  const { runMs } = { ...DEFAULTS, ...before.configuration };
-  return runMs;
+  if (before !== null) return { ...DEFAULTS, ...before.configuration }.runMs;
+  // A load with an explicit warm-up may have data only for the default length.
+  return flags.json !== undefined && flags.warmUpMs === undefined && target !== 'ops' ? SAVED_RUN_MS : undefined;
 }
 
 /** When `end` is aborted, the finished rows are reported at once, since the load's teardown may hang. */
@@ -189,7 +189,7 @@ function parseFlags(target: string, words: readonly string[]): Flags | undefined
     .option('--warm-up-ms <ms>', 'unmeasured time before the runs (default: until the cost is level)', parseInteger)
     .option(
       '--run-ms <ms>',
-      `length of a run (default: ${DEFAULTS.runMs}, ${RATE_DEFAULTS.runMs} with --rate, ${CHECKOUT_DEFAULTS.runMs} with --checkout, ${SAVED_RUN_MS} for your load with --json, and the saved length with --compare)`,
+      `length of a run (default: ${DEFAULTS.runMs}, ${RATE_DEFAULTS.runMs} with --rate, ${CHECKOUT_DEFAULTS.runMs} with --checkout, ${SAVED_RUN_MS} for your load with --json and the default warm-up, and the saved length with --compare)`,
       parseInteger,
     )
     .option(

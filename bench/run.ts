@@ -63,7 +63,11 @@ process.exitCode = signalExitCode ?? exitCode;
 // A timer or a socket of a load must not keep the command alive, but its `beforeExit` handlers may finish.
 if (signalExitCode !== undefined || process.listenerCount('beforeExit') === 0) process.exit();
 const exitTimer = setTimeout(() => process.exit(), TEARDOWN_MS).unref();
-process.once('beforeExit', () => clearTimeout(exitTimer));
+process.once('beforeExit', () => {
+  clearTimeout(exitTimer);
+  // A handler that starts work would otherwise be called again and again.
+  process.prependOnceListener('beforeExit', () => process.exit());
+});
 
 async function main(words: readonly string[]): Promise<number> {
   try {

@@ -101,6 +101,8 @@ function notesOnWarmUp(name: string, { warmUp, isLevel, maxOperations, failed }:
     notes.push(
       `${name}: --warm-up-ms repeats runs of maxOperations.\n  If they use up the data of setup(), prepare it in beforeRun().`,
     );
+  if (isLevel !== undefined && maxOperations === undefined && failed > 0)
+    notes.push(`${name}: if the warm-up has used up the data of setup(), shorten it with --warm-up-ms 1000.`);
   return notes;
 }
 

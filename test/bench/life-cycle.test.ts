@@ -154,12 +154,13 @@ test('--compare reads a byte order mark, warns of other settings and of failures
 });
 
 test('a saved run is long enough for recurring stalls, and a compared run takes the saved length', async () => {
-  const path = save('lengths.mjs', `export const operation = ${READ};`);
+  const path = save('lengths.mjs', `export const maxOperations = 5, operation = ${READ};`);
   const json = join(folder, 'lengths.json');
   const savedLength = async (...flags: string[]): Promise<unknown> => {
-    await startCommand(['bench', path, '--nodes=1', '--warm-up-ms=0', '--repeats=1', '--json', json, ...flags]).ended;
+    await startCommand(['bench', path, '--nodes=1', '--repeats=1', '--json', json, ...flags]).ended;
     return /"runMs": (\d+)/.exec(readFileSync(json, 'utf8'))?.[1];
   };
+  assert.is(await savedLength('--warm-up-ms=0'), '400');
   assert.is(await savedLength(), '1500');
   const earlier = save('earlier.json', readFileSync(json, 'utf8').replace('"runMs": 1500', '"runMs": 120'));
   assert.is(await savedLength('--compare', earlier), '120');
@@ -174,12 +175,12 @@ test('the examples run, and a profile survives a killed leader', async () => {
   assert.match(stdout, /\nleader killed +3 .*BUSY TIME/s);
 });
 
-test("a load's beforeExit handler runs to its end", async () => {
+test("a load's beforeExit handler runs to its end, and only once", async () => {
   const source = `export const operation = ${READ};
-    process.once('beforeExit', () => setTimeout(() => console.log('flushed'), 10));`;
+    process.on('beforeExit', () => setTimeout(() => console.log('flushed'), 10));`;
   const { exitCode, stdout } = await bench(save('before-exit.mjs', source)).ended;
   assert.is(exitCode, 0);
-  assert.match(stdout, 'flushed');
+  assert.equal(stdout.match(/flushed/g), ['flushed']);
 });
 
 test.run();

@@ -78,6 +78,11 @@ test('with maxOperations, the default warm-up is one run', async () => {
   assert.match(tableOf(await measureServices([() => 10], { ...scenario, warmUpMs: 1000 })), 'beforeRun');
 });
 
+test('a load that fails after the default warm-up is told how to shorten it', async () => {
+  const row = await measureServices([() => 10], { clients: 1, fails: (sequence) => sequence >= 350 });
+  assert.match(tableOf(row), '--warm-up-ms 1000');
+});
+
 test('the rows of "bench ops" share 88 seconds, even if none becomes level', async () => {
   const totalMs = await simulate(async (clock) => {
     const warmUp = new WarmUp(storeLoads.length, clock);
