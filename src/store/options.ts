@@ -54,7 +54,8 @@ const SHARED_NAMES: readonly (keyof (CallOptions & ReadOptions))[] = [
 /** `more`: the names of this call's additional options. Throws like `readCallArguments`. */
 export function readOptions(options: unknown, more: readonly string[] = []): Readonly<Record<string, unknown>> {
   if (options === undefined) return {};
-  if (typeof options !== 'object' || options === null) throw invalid('options must be an object.');
+  if (typeof options !== 'object' || options === null)
+    throw invalid('options must be an object. They are the last argument, such as { timeoutMs }.');
   refuseUnknown(options, more.length === 0 ? SHARED_NAMES : [...more, ...SHARED_NAMES], 'option');
   return options as Record<string, unknown>;
 }
