@@ -7,8 +7,7 @@ import type { PlantedDefect } from './planted-defects.js';
 import type { search } from './search.js';
 
 const COPIED = [
-  'src/errors/assert.js',
-  'src/errors/errors.js',
+  'src/errors',
   'src/random/random.js',
   'src/consensus/raft',
   'src/simulation',
