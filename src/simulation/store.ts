@@ -26,7 +26,7 @@ import { happened, log, logOf, type World } from './world.js';
 
 /** The minimum of `setTimeout`. */
 const SHORTEST_TIMER_MS = 1;
-/** For the quarter of the seeds whose proposals can have more entries. The others split no batch. */
+/** As in the threads, only the metadata's store splits batches: here in the seeds whose proposals can be larger. */
 const MAX_UNSPLIT_ENTRIES = 3;
 
 export class SimulatedStore implements StoreThread {
@@ -51,13 +51,13 @@ export class SimulatedStore implements StoreThread {
     this.#node = node;
     this.#fromNode = createPort(world, node);
     this.#toNode = createPort(world, node);
+    const splits = inner.controlled !== undefined && world.plan.maxProposalEntries > MAX_UNSPLIT_ENTRIES;
     this.#store = new NodeStore(this.#shell(), {
       machine: { ...inner.hosted, changedKeys: () => changedKeys },
       controller: inner.controlled?.controller ?? null,
       pendingRules: () => null,
       publish: () => null,
-      maxUnsplitEntries:
-        world.plan.maxProposalEntries > MAX_UNSPLIT_ENTRIES ? MAX_UNSPLIT_ENTRIES : Number.POSITIVE_INFINITY,
+      maxUnsplitEntries: splits ? MAX_UNSPLIT_ENTRIES : Number.POSITIVE_INFINITY,
       state: this.#checkedState(),
       snapshotStore: openSnapshots(node.files, node.disk),
       snapshotEntries: world.plan.snapshotEntries,
