@@ -2,10 +2,8 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BrokerSet } from '../../../src/cluster/hosts/broker-set.js';
 import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
-import { LOOKUP_TIMEOUT_MS } from '../../../src/time/wait-durations.js';
 import { codeOf, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { recordWaits } from '../../support/recorded-waits.js';
@@ -211,30 +209,6 @@ withClient('a clear waits by default, and returns the groups that stay behind', 
   assert.equal(await cluster.countMessages(['orders']), [1]);
   await commit(cluster, client, 3);
   assert.equal(await clearing, { busy: [] });
-});
-
-async function clearReplacedTopic(cluster: Cluster, client: PartitionClient): Promise<void> {
-  await client.join('billing', 'one');
-  await cluster.clear();
-  await cluster.store().deleteTopic('orders');
-  await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1 });
-  const fetcher = await PartitionClient.open(cluster, 'orders');
-  const clearing = cluster.clear(ALL);
-  await waitsFor(cluster, /group billing has not fetched/);
-  await fetcher.fetch(0);
-  assert.equal(await clearing, { busy: [] });
-  fetcher.connection.close();
-}
-
-withClient('after its topic was replaced, a clear waits for the next fetch of a slow member', clearReplacedTopic);
-
-withClient('the clear also waits for that member if the brokers respond slowly', async (cluster, client) => {
-  const activity = Reflect.get(BrokerSet.prototype, 'activity');
-  BrokerSet.prototype.activity = async function (...given) {
-    await pause(LOOKUP_TIMEOUT_MS + 100);
-    return activity.apply(this, given);
-  };
-  await clearReplacedTopic(cluster, client).finally(() => (BrokerSet.prototype.activity = activity));
 });
 
 withClient('the wait follows a cycle of services to its end', async (cluster) => {

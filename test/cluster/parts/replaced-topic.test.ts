@@ -1,0 +1,42 @@
+/** After its topic was replaced, a clear waits for the next fetch of a slow member. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { BrokerSet } from '../../../src/cluster/hosts/broker-set.js';
+import { LOOKUP_TIMEOUT_MS } from '../../../src/time/wait-durations.js';
+import { withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
+import { PartitionClient } from '../../support/partition-client.js';
+import { pause } from '../../support/pause.js';
+import { recordWaits } from '../../support/recorded-waits.js';
+
+const test = suite('a clear after a replaced topic');
+
+const clearReplacedTopic = () =>
+  withCluster('replaced topic', { nodes: 1, brokers: 1, proposalTimeoutMs: 120_000 }, async (cluster) => {
+    await cluster.topic('orders').send(['a', 'b']);
+    const member = await PartitionClient.open(cluster, 'orders');
+    await member.join('billing', 'one');
+    await cluster.clear();
+    await cluster.store().deleteTopic('orders');
+    await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1 });
+    const fetcher = await PartitionClient.open(cluster, 'orders');
+    const clearing = cluster.clear({ waitForCommits: ['*'] });
+    const reason = 'group billing has not fetched all its partitions';
+    await recordWaits(cluster, (reasons) => eventually(() => reasons.has(reason), reason));
+    await fetcher.fetch(0);
+    assert.equal(await clearing, { busy: [] });
+    for (const { connection } of [member, fetcher]) connection.close();
+  });
+
+test('waits for the next fetch of a slow member', clearReplacedTopic);
+
+test('also waits if the brokers respond slowly', async () => {
+  const activity = Reflect.get(BrokerSet.prototype, 'activity');
+  BrokerSet.prototype.activity = async function (...given) {
+    await pause(LOOKUP_TIMEOUT_MS + 100);
+    return activity.apply(this, given);
+  };
+  await clearReplacedTopic().finally(() => (BrokerSet.prototype.activity = activity));
+});
+
+test.run();
