@@ -29,7 +29,7 @@ export function isLevel(samples: readonly Sample[], earlier: readonly Sample[] =
   return isCompiled([...earlier, ...samples]) && isFlat(samples.map(({ cpuMs, operations }) => cpuMs / operations));
 }
 
-/** Whether V8 may still be compiling the code that runs once for a batch. That gains too slowly to show in noisy runs. */
+/** Whether V8 may still be compiling the code that runs once for a batch. Noisy runs hide that slow gain. */
 export function maySpeedUp(samples: readonly Sample[]): boolean {
   return (
     samples.length > 0 && isBusy(samples) && sum(samples.map(({ operations }) => operations)) < BATCHES_COMPILED_AFTER
