@@ -78,7 +78,7 @@ test('with maxOperations, the default warm-up is one run', async () => {
   assert.match(tableOf(await measureServices([() => 10], { ...scenario, warmUpMs: 1000 })), 'beforeRun');
 });
 
-test('a load that fails after the default warm-up is told how to shorten it', async () => {
+test('the report suggests a shorter warm-up if operations fail after the default one', async () => {
   const row = await measureServices([() => 10], { clients: 1, fails: (sequence) => sequence >= 350 });
   assert.match(tableOf(row), '--warm-up-ms 1000');
 });
