@@ -553,11 +553,12 @@ export class RunningCluster implements Cluster {
         return poll();
       }, deadline);
     } catch (error) {
+      if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
       const crash = this.#host.machineError();
-      if (crash === null || !(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
-      return throwAtCaller(
-        new ClusterError('Timeout', `${error.message} ${crash.message}`, {}, { cause: crash.cause }),
-      );
+      const reason = crash?.message ?? this.#host.describeLostMajority();
+      if (reason === null) throw error;
+      const withCause = crash === null ? undefined : { cause: crash.cause };
+      return throwAtCaller(new ClusterError('Timeout', `${error.message} ${reason}`, {}, withCause));
     }
   }
 

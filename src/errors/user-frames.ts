@@ -43,7 +43,12 @@ function isUserFrame(frame: string): boolean {
 
 /** Replaces the stack with the user's frames of the error's cause and of `site`, if there are any. */
 export function withUserFrames<Thrown extends Error>(error: Thrown, site?: Error): Thrown {
-  const frames = [...userFramesOf(error.cause), ...userFramesOf(site)];
+  return withFrames(error, userFramesOf(site));
+}
+
+/** Like `withUserFrames`, with the frames of a site that is no longer kept. */
+export function withFrames<Thrown extends Error>(error: Thrown, ofSite: readonly string[] = []): Thrown {
+  const frames = [...userFramesOf(error.cause), ...ofSite];
   if (frames.length > 0) error.stack = [`${error.name}: ${error.message}`, ...frames].join('\n');
   return error;
 }

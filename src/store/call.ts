@@ -3,7 +3,7 @@
  * response arrives.
  */
 import { clientLimits } from './limits.js';
-import type { ClusterError } from '../errors/errors.js';
+import type { Caller } from './call-sites.js';
 import { clearImmediate, clearTimeout, performance, setImmediate, setTimeout } from '../time/real-time.js';
 
 /** The reasons for ending a call without its response. */
@@ -25,11 +25,12 @@ export interface CallLimits {
 export interface TimedCall extends CallLimits {
   /** On the same clock. */
   readonly calledAtMs: number;
+  /** The method that was called, for errors. Its arguments may follow, as in "getTopic(name)". */
+  readonly method?: string | undefined;
 }
 
 export interface Call extends CallLimits {
-  readonly resolve: (value: unknown) => void;
-  readonly reject: (error: ClusterError) => void;
+  readonly caller: Caller;
   /** Does nothing once the call is settled. */
   interrupt(cause: Interruption): void;
 }

@@ -127,16 +127,15 @@ export class GroupCalls implements GroupApi {
   }
 
   leave(request: LeaveGroup, o?: CallOptions): Promise<void> {
-    return this.#calls.write('leave_group', () => request, o).then(() => undefined);
+    return this.#calls.write('leave_group', () => request, o, 'noValue');
   }
 
   commitOffsets(request: CommitOffsets, o?: CallOptions): Promise<RefusedOffset[]> {
-    const written = this.#calls.write<RefusedOffset[] | null>('commit_offsets', () => request, o);
-    return written.then((refused) => refused ?? []);
+    return this.#calls.write('commit_offsets', () => request, o, 'listOrEmpty');
   }
 
   deleteOffsets(request: DeleteOffsets, o?: CallOptions): Promise<void> {
-    return this.#calls.write('delete_offsets', () => request, o).then(() => undefined);
+    return this.#calls.write('delete_offsets', () => request, o, 'noValue');
   }
 
   fetchOffsets(groupId: string, o?: ReadOptions): Promise<GroupQueryValue['fetch_offsets']> {
@@ -156,7 +155,7 @@ export class GroupCalls implements GroupApi {
   }
 
   delete(groupId: string, o?: CallOptions): Promise<void> {
-    return this.#calls.write('delete_group', () => ({ groupId }), o).then(() => undefined);
+    return this.#calls.write('delete_group', () => ({ groupId }), o, 'noValue');
   }
 }
 

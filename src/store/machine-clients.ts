@@ -5,7 +5,7 @@ import { performance } from '../time/real-time.js';
 import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
 import type { Description, Failure, Format, Outcome } from '../typed/format.js';
 import { createMethods, FORMAT, handlersOf } from '../typed/methods.js';
-import { CallSites } from './call-sites.js';
+import { Caller, CallSites } from './call-sites.js';
 import { readOptions, type CallOptions, type ReadOptions } from './options.js';
 import type { NodeOption, Proposer } from './proposer.js';
 
@@ -44,7 +44,7 @@ export class MachineClients {
     const client = { format: Reflect.get(definition, FORMAT) as Format, options };
     const call = async (name: string, args: unknown[]): Promise<unknown> => {
       const bytes = encode(client, name, args, typeof now === 'function' ? now() : now);
-      const running = this.#running ?? (await this.#describe(client));
+      const running = this.#running ?? (await this.#describe(client, name));
       if (running.name !== definition.name)
         throw invalid(`This client is for the state machine "${definition.name}", but "${running.name}" is running.`);
       if (Object.hasOwn(definition.queries, name)) return await this.#query(client, name, bytes);
@@ -52,20 +52,21 @@ export class MachineClients {
       throw invalid(`The running definition of "${running.name}" has no command "${name}". Is its module out of date?`);
     };
     const methods = createMethods(handlers, (name, args) => {
-      this.#callSites.count(performance.now());
-      return this.#callSites.attach(call(name, args));
+      const caller = new Caller(this.#callSites.capture(performance.now()));
+      caller.settle(call(name, args));
+      return caller.promise;
     });
     return methods as StateMachineClient<Definition>;
   }
 
   async #query({ format, options }: Client, query: string, request: Uint8Array): Promise<unknown> {
-    const outcome = (await this.#proposer.query(request, options)) as Outcome;
+    const outcome = (await this.#proposer.query(request, options, query)) as Outcome;
     if (typeof outcome === 'string') return format.decodeValue(outcome);
     throw toError(outcome, { query });
   }
 
   async #command({ format, options }: Client, command: string, entry: Uint8Array): Promise<unknown> {
-    const { index, result } = await this.#proposer.propose(entry, options, format.withoutTime(entry));
+    const { index, result } = await this.#proposer.propose(entry, options, format.withoutTime(entry), command);
     if (typeof result === 'string') return format.decodeValue(result);
     const request = format.encodeCall(format.BuiltInQuery.framesAt, [index]);
     // The command's error matters more than a failure to get its frames.
@@ -77,12 +78,12 @@ export class MachineClients {
    * Each call asks with its own options, and the first response serves them all. A local read would not move on from a
    * paused leader, so it is only used for a named node, which may be in a minority.
    */
-  #describe({ format, options }: Client): Promise<Description> {
+  #describe({ format, options }: Client, method: string): Promise<Description> {
     const request = format.encodeCall(format.BuiltInQuery.describe, []);
     return new Promise((resolve, reject) => {
       this.#waiting.add(resolve);
       this.#proposer
-        .query(request, options.node === undefined ? options : { ...options, consistency: 'local' })
+        .query(request, options.node === undefined ? options : { ...options, consistency: 'local' }, method)
         .then((response) => this.#onDescription(response))
         .catch(reject)
         .finally(() => this.#waiting.delete(resolve));

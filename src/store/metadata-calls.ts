@@ -5,7 +5,7 @@
  */
 import { AssertionError } from '../errors/assert.js';
 import type { ErrorValue } from '../errors/errors.js';
-import { ClusterError, toClusterError } from '../errors/errors.js';
+import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
 import type { OperationResult } from '../metadata/operation-result.js';
 import type { TopicInfo } from '../metadata/model.js';
 import type { PlainOperation } from '../metadata/operation-codec.js';
@@ -14,6 +14,7 @@ import type { ControllerRequestType, QueryType } from '../metadata/queries/queri
 import { Date } from '../time/real-time.js';
 import type { ResultForm, Call } from './call.js';
 import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';
+import { METHOD_FORMS } from './method-forms.js';
 import type { MetadataView } from './metadata-view.js';
 import { readCallArguments, readFlag, readWatchOptions, unreadable } from './options.js';
 import { outcomeUnknown, stopped } from './outcomes.js';
@@ -25,6 +26,8 @@ import { StoreViews } from './store-views.js';
 import type { Holding } from './store-views.js';
 import type { Watch } from './watch.js';
 import type { Write, Writer } from './write.js';
+
+const MISPLACED_ARGUMENT = /^(An argument|options|data) must be an object/;
 
 /** The result for one topic of several. */
 export type TopicResult = { name: string; topic: TopicInfo } | { name: string; error: ClusterError };
@@ -40,6 +43,12 @@ const valueWithIndex: ValueOf = (index, result) => {
   const answer = result as OperationResult;
   return 'error' in answer ? toClusterError(answer.error) : { index, value: answer.value };
 };
+
+const noValue: ValueOf = (_index, result) => {
+  const answer = result as OperationResult;
+  return 'error' in answer ? toClusterError(answer.error) : undefined;
+};
+const listOrEmpty: ValueOf = (index, result) => valueAlone(index, result) ?? [];
 
 const topicResults: ValueOf = (_index, result) => {
   const answer = result as OperationResult;
@@ -59,20 +68,32 @@ export interface Sequel {
 }
 
 /** If the wait is interrupted, the caller must repeat the request to get its result. */
-const holdingWrites: Holding<Write> = {
-  held({ session, sequence }) {
-    session.addUnknown(sequence);
-  },
-  released({ session, sequence }) {
-    session.dropUnknown(sequence);
-  },
-  errorOf: outcomeUnknown,
-};
+function holdWrites(router: Router): Holding<Write> {
+  return {
+    held: ({ session, sequence }) => session.addUnknown(sequence),
+    released: ({ session, sequence }) => session.dropUnknown(sequence),
+    errorOf(write, cause) {
+      const error = outcomeUnknown(write, cause);
+      return cause === 'Timeout' ? router.explainTimeout(error, write.options) : error;
+    },
+  };
+}
 
 interface Forms<Asked extends Call> {
   readonly valueAlone: ResultForm<Asked>;
   readonly valueWithIndex: ResultForm<Asked>;
+  readonly noValue: ResultForm<Asked>;
+  readonly listOrEmpty: ResultForm<Asked>;
   readonly topicResults: ResultForm<Asked>;
+}
+
+/** How a method reads its options and shapes its result. */
+interface Method {
+  /** See `METHOD_FORMS`. */
+  readonly usage: string | undefined;
+  readonly form: keyof Forms<Call>;
+  /** See `readCallArguments`. */
+  readonly more?: readonly string[];
 }
 
 export class MetadataCalls {
@@ -89,7 +110,7 @@ export class MetadataCalls {
     this.#encoding = encoding;
     this.#writer = { nodeId, session: null };
     this.#views = new StoreViews(router, nodeId);
-    this.#writeForms = this.#forms(holdingWrites);
+    this.#writeForms = this.#forms(holdWrites(router));
     this.#readForms = this.#forms<Read>({
       held: () => undefined,
       released: () => undefined,
@@ -97,9 +118,18 @@ export class MetadataCalls {
     });
   }
 
-  /** `data` reads the caller's arguments, so it may throw anything. The same holds for the next three methods. */
-  write<Value>(type: OperationType, data: () => object, options: unknown): Promise<Value> {
-    return this.#submit(() => ({ type, data: plainCopy(data(), OPERATIONS[type]) }), options, 'valueAlone');
+  /**
+   * `data` reads the caller's arguments, so it may throw anything. The same holds for the next three methods. Shape the
+   * result with `form`: a `then` would let the results of later writes overtake it.
+   */
+  write<Value>(
+    type: OperationType,
+    data: () => object,
+    options: unknown,
+    form: keyof Forms<Call> = 'valueAlone',
+  ): Promise<Value> {
+    const operation = (): PlainOperation => ({ type, data: plainCopy(data(), OPERATIONS[type]) });
+    return this.#submit(operation, options, { usage: METHOD_FORMS[type], form });
   }
 
   createTopics(data: () => object, options: unknown): Promise<TopicResult[]> {
@@ -117,7 +147,7 @@ export class MetadataCalls {
     options: unknown,
     more: readonly string[] = [],
   ): Promise<Value> {
-    return this.#ask(() => ({ ...fields(), type }), options, 'valueAlone', more);
+    return this.#ask(() => ({ ...fields(), type }), options, { usage: METHOD_FORMS[type], form: 'valueAlone', more });
   }
 
   /**
@@ -131,7 +161,7 @@ export class MetadataCalls {
     options: unknown,
   ): Promise<Value> {
     try {
-      const call = readCallArguments(options, this.#router.options.proposalTimeoutMs);
+      const call = readCallArguments(options, this.#router.options.proposalTimeoutMs, [], METHOD_FORMS[type]);
       const plainData = plainCopy(data(), OPERATIONS[type]);
       const command = encodeOperation({ type, data: plainData }, this.#encoding);
       if (this.#closed) throw stopped();
@@ -144,16 +174,19 @@ export class MetadataCalls {
           });
       }) as Promise<Value>;
     } catch (thrown) {
-      return refuse(thrown);
+      return refuse(thrown, METHOD_FORMS[type]);
     }
   }
 
   propose(operation: () => unknown, options: unknown): Promise<{ index: number; value: unknown }> {
-    return this.#submit(() => plainOperation(operation()), options, 'valueWithIndex');
+    return this.#submit(() => plainOperation(operation()), options, {
+      usage: 'propose({ type, data })',
+      form: 'valueWithIndex',
+    });
   }
 
   query(query: () => unknown, options: unknown): Promise<{ index: number; value: unknown }> {
-    return this.#ask(query, options, 'valueWithIndex');
+    return this.#ask(query, options, { usage: 'query({ type })', form: 'valueWithIndex' });
   }
 
   watch(options: unknown): Watch {
@@ -187,13 +220,14 @@ export class MetadataCalls {
     form: keyof Forms<Call>,
   ): Promise<Value> {
     const operation = (): PlainOperation => ({ type, data: plainCopy(data(), OPERATIONS[type]) });
+    const method = { usage: METHOD_FORMS[type], form, more: ['validateOnly'] };
     try {
-      if (!readFlag(options, 'validateOnly')) return this.#submit(operation, options, form, ['validateOnly']);
+      if (!readFlag(options, 'validateOnly')) return this.#submit(operation, options, method);
     } catch (thrown) {
-      return refuse(thrown);
+      return refuse(thrown, method.usage);
     }
     const validate = (): object => ({ type: 'validate', operation: { ...operation(), timestamp: Date.now() } });
-    return this.#ask(validate, options, form, ['validateOnly']);
+    return this.#ask(validate, options, method);
   }
 
   #forms<Asked extends Call>(holding: Holding<Asked>): Forms<Asked> {
@@ -203,34 +237,31 @@ export class MetadataCalls {
     return {
       valueAlone: form(valueAlone),
       valueWithIndex: form(valueWithIndex),
+      noValue: form(noValue),
+      listOrEmpty: form(listOrEmpty),
       topicResults: form(topicResults),
     };
   }
 
-  #submit<Value>(
-    read: () => PlainOperation,
-    o: unknown,
-    form: keyof Forms<Write>,
-    more: readonly string[] = [],
-  ): Promise<Value> {
+  #submit<Value>(read: () => PlainOperation, o: unknown, { usage, form, more }: Method): Promise<Value> {
     try {
-      const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more);
+      const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
       const command = encodeOperation(read(), this.#encoding);
       if (this.#closed) throw stopped();
       return this.#router.propose(this.#writer, command, call, this.#writeForms[form]) as Promise<Value>;
     } catch (thrown) {
-      return refuse(thrown);
+      return refuse(thrown, usage);
     }
   }
 
-  #ask<Value>(query: () => unknown, o: unknown, form: keyof Forms<Read>, more: readonly string[] = []): Promise<Value> {
+  #ask<Value>(query: () => unknown, o: unknown, { usage, form, more }: Method): Promise<Value> {
     try {
-      const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more);
+      const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
       const request = plainQuery(query());
       if (this.#closed) throw stopped();
       return this.#router.read(this.#writer.nodeId, request, call, this.#readForms[form]) as Promise<Value>;
     } catch (thrown) {
-      return refuse(thrown);
+      return refuse(thrown, usage);
     }
   }
 }
@@ -252,8 +283,11 @@ function plainQuery(given: unknown): unknown {
   return plainCopy(query, shapeIn(QUERIES, query['type']));
 }
 
-function refuse(thrown: unknown): Promise<never> {
+/** `usage` is shown if the arguments are in the wrong places. */
+function refuse(thrown: unknown, usage: string | undefined): Promise<never> {
   // A bug in this program, not in the caller's.
   if (thrown instanceof AssertionError) throw thrown;
-  return Promise.reject(unreadable(thrown));
+  const error = unreadable(thrown);
+  if (usage === undefined || !MISPLACED_ARGUMENT.test(error.message)) return Promise.reject(error);
+  return Promise.reject(invalid(`${error.message} Call it as ${usage}.`, error.details));
 }

@@ -65,15 +65,17 @@ export function readCallArguments(
   options: unknown,
   defaultTimeoutMs: number,
   more: readonly string[] = [],
+  method?: string,
 ): CallArguments {
   const now = performance.now();
   if (options === undefined) {
     const deadline = now + defaultTimeoutMs;
-    return { calledAtMs: now, deadline, signal: undefined, requestId: undefined, local: false };
+    return { calledAtMs: now, method, deadline, signal: undefined, requestId: undefined, local: false };
   }
   const { timeoutMs, signal, requestId, consistency } = readOptions(options, more);
   return {
     calledAtMs: now,
+    method,
     deadline: now + readTimeout(timeoutMs, defaultTimeoutMs),
     signal: readSignal(signal),
     requestId: readRequestId(requestId),

@@ -23,30 +23,18 @@ export function otherOperation({ options: { requestId } }: Write): ClusterError 
 }
 
 /** For reads, and for writes that were never sent: they have no effect. `problem`: why nothing could be done. */
-export function neverSent(
-  cause: Interruption,
-  leader: number | null,
-  problem: ErrorValue | null,
-  call?: TimedCall,
-): ClusterError {
+export function neverSent(cause: Interruption, leader: number | null, problem: ErrorValue | null): ClusterError {
   switch (cause) {
     case 'Timeout':
       if (problem !== null) return toClusterError(problem);
       return leader === null
-        ? new ClusterError('NoLeader', `Timed out waiting for a leader.${limitOf(call)}`)
-        : new ClusterError(
-            'Timeout',
-            `Timed out before the call could complete. Node ${leader} was the leader.${limitOf(call)}`,
-          );
+        ? new ClusterError('NoLeader', 'Timed out waiting for a leader.')
+        : new ClusterError('Timeout', `Timed out before the call could complete. Node ${leader} was the leader.`);
     case 'Aborted':
       return new ClusterError('Aborted', 'The call was aborted by its signal.');
     case 'Stopped':
       return stopped();
   }
-}
-
-function limitOf(call: TimedCall | undefined): string {
-  return call === undefined ? '' : ` The timeout was ${Math.round(call.deadline - call.calledAtMs)} ms.`;
 }
 
 export function notLeader(nodeId: number, leader: number | null): ClusterError {
@@ -76,10 +64,23 @@ export function machineFailed(
   return new ClusterError(ended.code, text, { ...ended.details, method, index }, { cause });
 }
 
-/** `stall`: what holds up the user's state machine, if anything. The code and details of the error stay. */
-export function withStall(error: ClusterError, cause: Interruption, stall: string | null = null): ClusterError {
-  if (cause !== 'Timeout' || stall === null) return error;
-  return new ClusterError(error.code, `${stall} ${error.message}`, error.details);
+interface TimeoutCauses {
+  readonly call: TimedCall | undefined;
+  /** What holds up the user's state machine. */
+  readonly stall: string | null | undefined;
+  readonly lostMajority: string | null | undefined;
+}
+
+/** Adds sentences to the error of a call that has timed out. Its code and details stay. */
+export function withTimeoutCauses(error: ClusterError, { call, stall, lostMajority }: TimeoutCauses): ClusterError {
+  const sentences = [
+    stall,
+    asSentence(error.message),
+    call && `The timeout was ${Math.round(call.deadline - call.calledAtMs)} ms.`,
+    call?.method !== undefined && `The call was ${call.method.replace(/\(.*/, '')}().`,
+    lostMajority,
+  ];
+  return new ClusterError(error.code, sentences.filter(Boolean).join(' '), error.details);
 }
 
 export function overloaded(what: string): ClusterError {

@@ -13,11 +13,10 @@ import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import { openEnvelope, sealEnvelope, sealOpening } from '../consensus/state-machine/envelope.js';
 import { uuidOfSession } from '../consensus/state-machine/request-id.js';
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
-import type { AbortWatch, ResultForm, Interruption, TimedCall } from './call.js';
-import { rejectAtCaller, type CallSites } from './call-sites.js';
+import type { AbortWatch, Interruption, TimedCall } from './call.js';
 import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
-import { machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded, withStall } from './outcomes.js';
+import { machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
 import type { Target } from './attached-node.js';
 import {
   SendWindow,
@@ -38,14 +37,14 @@ export type Trace = (details: object, message: string) => void;
 export type Explain = (error: ClusterError) => ClusterError;
 
 export interface ProposalsHost {
-  readonly callSites?: CallSites | undefined;
   readonly trace?: Trace | undefined;
   readonly aborts: AbortWatch;
   /** Null: none known. */
   leaderId(): number | null;
   /** The error for a call that was not sent in time. */
   neverSent(cause: Interruption, call: TimedCall): ClusterError;
-  readonly describeStall?: (() => string | null) | undefined;
+  /** Adds what is known about the cause of a timeout. */
+  explainTimeout?(error: ClusterError, call: TimedCall): ClusterError;
   scheduleFlush(): void;
 }
 
@@ -83,26 +82,19 @@ export class Proposals {
     return this.#list.operations;
   }
 
-  submit(
-    writer: Writer,
-    command: EncodedCommand,
-    options: PendingWriteOptions,
-    form: ResultForm<Write>,
-  ): Promise<unknown> {
-    return new Promise((resolve, reject) => {
-      const bytes = this.#list.bytes + command.bytes.length;
-      if (this.#list.operations >= clientLimits.maxPendingOperations || bytes > clientLimits.maxPendingBytes) {
-        reject(this.failures.counted(overloaded('writes')));
-      } else if (writer.nodeId !== null && writer.nodeId !== this.#target?.nodeId) {
-        reject(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
-      } else {
-        const fail = this.#host.callSites?.isExhausted === true ? rejectAtCaller(resolve) : reject;
-        const write = this.#append(writer, command, options, { form, resolve, reject: fail });
-        this.#deferrable = command.isDeferrable === true ? write : null;
-        if (options.signal !== undefined) this.#host.aborts.add(options.signal, write);
-        this.#host.scheduleFlush();
-      }
-    });
+  submit(writer: Writer, command: EncodedCommand, options: PendingWriteOptions, settlement: Settlement): void {
+    const { caller } = settlement;
+    const bytes = this.#list.bytes + command.bytes.length;
+    if (this.#list.operations >= clientLimits.maxPendingOperations || bytes > clientLimits.maxPendingBytes) {
+      caller.reject(this.failures.counted(overloaded('writes')));
+    } else if (writer.nodeId !== null && writer.nodeId !== this.#target?.nodeId) {
+      caller.reject(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
+    } else {
+      const write = this.#append(writer, command, options, settlement);
+      this.#deferrable = command.isDeferrable === true ? write : null;
+      if (options.signal !== undefined) this.#host.aborts.add(options.signal, write);
+      this.#host.scheduleFlush();
+    }
   }
 
   /** Sends waiting writes, as far as the window allows. */
@@ -163,7 +155,8 @@ export class Proposals {
   interrupt(write: Write, cause: Interruption): void {
     if (write.opensSession || write.settled) return;
     if (write.timesSent === 0) this.#fail(write, this.#host.neverSent(cause, write.options));
-    else this.#expire(write, cause);
+    else if (cause !== 'Timeout') this.#expire(write, cause);
+    else this.#expire(write, cause, (error) => this.#host.explainTimeout?.(error, write.options) ?? error);
   }
 
   /** Ends the writes that are due. Returns the earliest deadline left. */
@@ -264,7 +257,7 @@ export class Proposals {
     else if (refusal === 'forgotten') this.#fail(write, outcomeUnknown(write, 'Timeout'));
     else {
       this.#settle(write);
-      write.conclude(refusal === null ? write.form(index, result, write) : otherOperation(write));
+      write.caller.settle(refusal === null ? write.form(index, result, write) : otherOperation(write));
     }
   }
 
@@ -301,13 +294,13 @@ export class Proposals {
     write.session.addUnknown(write.sequence);
     if (this.#window.holds(write.batch)) this.#expired.add(write);
     else this.#forget(write);
-    const error = withStall(outcomeUnknown(write, cause), cause, this.#host.describeStall?.());
-    write.reject(this.failures.counted(explain?.(error) ?? error));
+    const error = outcomeUnknown(write, cause);
+    write.caller.reject(this.failures.counted(explain?.(error) ?? error));
   }
 
   #fail(write: Write, error: ClusterError): void {
     this.#settle(write);
-    write.reject(this.failures.counted(error));
+    write.caller.reject(this.failures.counted(error));
   }
 
   #settle(write: Write): void {

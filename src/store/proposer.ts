@@ -24,15 +24,16 @@ export interface NodeOption {
 export interface Proposer {
   /**
    * Resolves after commit and apply with the result of `StateMachine.apply`. `compared`: the part of the entry that
-   * must be equal when a request id is used again. Default: all of it.
+   * must be equal when a request id is used again. Default: all of it. `method`: the name of the call in errors.
    */
   propose(
     entry: Uint8Array,
     options?: CallOptions & NodeOption,
     compared?: Uint8Array,
+    method?: string,
   ): Promise<{ index: number; result: unknown }>;
   /** Resolves with the result of `StateMachine.query`. */
-  query(request: Uint8Array, options?: ReadOptions & NodeOption): Promise<unknown>;
+  query(request: Uint8Array, options?: ReadOptions & NodeOption, method?: string): Promise<unknown>;
 }
 
 const withIndex: ResultForm = (index, result) => ({ index, result });
@@ -57,9 +58,9 @@ export function createProposer(router: Router, checkNode?: (id: number) => unkno
   }
 
   return {
-    propose(entry, options, compared) {
+    propose(entry, options, compared, method = 'propose') {
       try {
-        const call = readCallArguments(options, proposalTimeoutMs, ownOptions);
+        const call = readCallArguments(options, proposalTimeoutMs, ownOptions, method);
         const writer = writerOf(nodeOf(options));
         const bytes = checkBytes(entry); // copied once, into its envelope
         const command = { bytes, fingerprint: crc32(compared ?? bytes) };
@@ -69,9 +70,9 @@ export function createProposer(router: Router, checkNode?: (id: number) => unkno
         return Promise.reject(unreadable(thrown));
       }
     },
-    query(request, options) {
+    query(request, options, method = 'query') {
       try {
-        const call = readCallArguments(options, proposalTimeoutMs, ownOptions);
+        const call = readCallArguments(options, proposalTimeoutMs, ownOptions, method);
         // Copied, since the caller may change its bytes as soon as the call returns, and posting a view would copy its
         // whole buffer.
         return router.read(nodeOf(options), new Uint8Array(checkBytes(request)), call, resultAlone);

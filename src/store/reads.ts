@@ -16,7 +16,8 @@ import {
 import { ClusterError, toClusterError } from '../errors/errors.js';
 import { CollectedResult, type ResultPiece } from '../metadata/queries/result-pieces.js';
 import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
-import type { AbortWatch, ResultForm, Call, CallLimits, Interruption, TimedCall } from './call.js';
+import type { AbortWatch, ResultForm, Call, Interruption, TimedCall } from './call.js';
+import type { Caller } from './call-sites.js';
 import { ResultMeter } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import { notLeader, overloaded } from './outcomes.js';
@@ -52,13 +53,12 @@ export interface ReadLane {
   readonly waiting: Set<Read>;
 }
 
-export interface PendingReadOptions extends CallLimits {
-  readonly calledAtMs: number;
+export interface PendingReadOptions extends TimedCall {
+  readonly caller: Caller;
   readonly form: ResultForm<Read>;
 }
 
-export interface Read extends Call {
-  readonly calledAtMs: number;
+export interface Read extends Call, TimedCall {
   readonly request: unknown;
   readonly lane: ReadLane;
   readonly form: ResultForm<Read>;
@@ -97,33 +97,31 @@ export class Reads {
     return lane;
   }
 
-  submit(lane: ReadLane, request: unknown, options: PendingReadOptions): Promise<unknown> {
-    return new Promise((resolve, reject) => {
-      if (this.#pending.size >= clientLimits.maxPendingReads) {
-        reject(overloaded('reads'));
-        return;
-      }
-      const { calledAtMs, deadline, signal, form } = options;
-      const interrupt = (cause: Interruption): void => this.#fail(read, this.#host.neverSent(cause, read));
-      const read: Read = {
-        request,
-        lane,
-        calledAtMs,
-        deadline,
-        signal,
-        form,
-        link: null,
-        parked: null,
-        collected: null,
-        resolve,
-        reject,
-        interrupt,
-      };
-      this.#pending.add(read);
-      lane.waiting.add(read);
-      if (signal !== undefined) this.#host.aborts.add(signal, read);
-      this.#host.scheduleFlush();
-    });
+  submit(lane: ReadLane, request: unknown, options: PendingReadOptions): void {
+    const { calledAtMs, method, deadline, signal, form, caller } = options;
+    if (this.#pending.size >= clientLimits.maxPendingReads) {
+      caller.reject(overloaded('reads'));
+      return;
+    }
+    const interrupt = (cause: Interruption): void => this.#fail(read, this.#host.neverSent(cause, read));
+    const read: Read = {
+      request,
+      lane,
+      calledAtMs,
+      method,
+      deadline,
+      signal,
+      form,
+      link: null,
+      parked: null,
+      collected: null,
+      caller,
+      interrupt,
+    };
+    this.#pending.add(read);
+    lane.waiting.add(read);
+    if (signal !== undefined) this.#host.aborts.add(signal, read);
+    this.#host.scheduleFlush();
   }
 
   /** While a node has the maximum number of batches, new reads collect for the next one: see `SendWindow`. */
@@ -274,8 +272,7 @@ export class Reads {
       return;
     }
     this.#settle(read);
-    if (value instanceof ClusterError) read.reject(value);
-    else read.resolve(value);
+    read.caller.settle(value);
   }
 
   /**
@@ -297,7 +294,7 @@ export class Reads {
 
   #fail(read: Read, error: ClusterError): void {
     if (!this.#settle(read)) return;
-    read.reject(error);
+    read.caller.reject(error);
   }
 
   #settle(read: Read): boolean {

@@ -64,7 +64,7 @@ export class RoutedStore implements MetadataStore {
   }
 
   unregisterBroker(id: number, o?: CallOptions): Promise<void> {
-    return this.#calls.write('unregister_broker', () => ({ id }), o).then(() => undefined);
+    return this.#calls.write('unregister_broker', () => ({ id }), o, 'noValue');
   }
 
   updateBroker(id: number, change: BrokerChange, o?: CallOptions): Promise<BrokerInfo> {
@@ -84,7 +84,7 @@ export class RoutedStore implements MetadataStore {
   }
 
   deleteTopic(name: string, o?: CallOptions): Promise<void> {
-    return this.#calls.write('delete_topic', () => ({ name }), o).then(() => undefined);
+    return this.#calls.write('delete_topic', () => ({ name }), o, 'noValue');
   }
 
   updateTopic(name: string, change: { config: Partial<TopicConfig> }, o?: CallOptions): Promise<TopicInfo> {

@@ -19,9 +19,9 @@ import {
   type TimedCall,
   DeadlineWatch,
 } from './call.js';
-import type { CallSites, OnSuccess } from './call-sites.js';
+import { Caller, type CallSites, type OnSuccess } from './call-sites.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
-import { leaderLostForGood, machineFailed, neverSent, stopped, withStall } from './outcomes.js';
+import { leaderLostForGood, machineFailed, neverSent, stopped, withTimeoutCauses } from './outcomes.js';
 import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
 import type { CallArguments } from './options.js';
 import { Proposals, type Explain, type Trace } from './proposals.js';
@@ -37,6 +37,8 @@ export interface RouterOptions extends Encoding {
   readonly proposalTimeoutMs: number;
   /** Names a method of the user's state machine that has not returned, if there is one. */
   readonly describeStall?: () => string | null;
+  /** Names the faults that leave the Raft nodes without a majority, if there are any. */
+  readonly describeLostMajority?: () => string | null;
   /** The failure of the user's state machine that has ended this node, if any. */
   readonly crashOf?: (nodeId: number) => StateMachineError | null;
   /** Absent in a broker, whose errors no user sees. */
@@ -83,9 +85,8 @@ export class Router {
       aborts: this.#aborts,
       leaderId: () => this.#leaderLink?.id ?? null,
       neverSent: (cause: Interruption, call: TimedCall) => this.neverSent(cause, call),
-      describeStall: options.describeStall,
+      explainTimeout: (error: ClusterError, call: TimedCall) => this.explainTimeout(error, call),
       trace: options.trace,
-      callSites: options.callSites,
       route: (lane: ReadLane) => this.#route(lane),
       scheduleFlush: () => this.#scheduleFlush(),
     };
@@ -173,26 +174,26 @@ export class Router {
 
   /** Settles with the value that `form` makes of the response, or rejects with a ClusterError. */
   propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: ResultForm<Write>): Promise<unknown> {
-    this.options.callSites?.count(call.calledAtMs);
+    const caller = new Caller(this.options.callSites?.capture(call.calledAtMs), this.options.onWritten);
     const refusal = this.#refusal(call, false);
-    if (refusal !== null) return this.#withCallSite(Promise.reject(refusal));
-    const outcome = this.#proposals.submit(writer, command, call, form);
-    this.#deadlines.add(call.deadline);
-    if (this.options.callSites?.isExhausted === true) return outcome;
-    return this.#withCallSite(outcome, this.options.onWritten);
+    if (refusal === null) {
+      this.#proposals.submit(writer, command, call, { form, caller });
+      this.#deadlines.add(call.deadline);
+    } else caller.reject(refusal);
+    return caller.promise;
   }
 
   /** `nodeId`: only this node is asked. */
   read(nodeId: number | null, request: unknown, call: CallArguments, form: ResultForm<Read>): Promise<unknown> {
-    this.options.callSites?.count(call.calledAtMs);
-    const refusal = this.#refusal(call, call.local);
-    if (refusal !== null) return this.#withCallSite(Promise.reject(refusal));
-    const { calledAtMs, deadline, signal, local } = call;
-    const options = { calledAtMs, deadline, signal, form };
-    const lane = { nodeId, local, toController: isControllerRequest(request) };
-    const outcome = this.#reads.submit(this.#reads.laneOf(lane), request, options);
-    this.#deadlines.add(deadline);
-    return this.#withCallSite(outcome);
+    const { calledAtMs, method, deadline, signal, local } = call;
+    const caller = new Caller(this.options.callSites?.capture(calledAtMs));
+    const refusal = this.#refusal(call, local);
+    if (refusal === null) {
+      const lane = this.#reads.laneOf({ nodeId, local, toController: isControllerRequest(request) });
+      this.#reads.submit(lane, request, { calledAtMs, method, deadline, signal, form, caller });
+      this.#deadlines.add(deadline);
+    } else caller.reject(refusal);
+    return caller.promise;
   }
 
   /** An index up to which a linearizable read has seen everything. */
@@ -208,8 +209,13 @@ export class Router {
 
   /** The error for calls that were not sent, or have no effect. */
   neverSent(cause: Interruption, call?: TimedCall): ClusterError {
-    const error = neverSent(cause, this.#leaderLink?.id ?? null, this.problem, call);
-    return withStall(error, cause, this.options.describeStall?.());
+    const error = neverSent(cause, this.#leaderLink?.id ?? null, this.problem);
+    return cause === 'Timeout' ? this.explainTimeout(error, call) : error;
+  }
+
+  explainTimeout(error: ClusterError, call?: TimedCall): ClusterError {
+    const { describeStall, describeLostMajority } = this.options;
+    return withTimeoutCauses(error, { call, stall: describeStall?.(), lostMajority: describeLostMajority?.() });
   }
 
   metrics(): ClientMetrics {
@@ -231,10 +237,6 @@ export class Router {
     this.#links.clear();
     this.#leaderLink = null;
     this.#target = null;
-  }
-
-  #withCallSite(outcome: Promise<unknown>, onSuccess?: OnSuccess): Promise<unknown> {
-    return this.options.callSites?.attach(outcome, onSuccess) ?? outcome;
   }
 
   #refusal(call: CallArguments, local: boolean): ClusterError | null {

@@ -5,7 +5,7 @@
 import { assert } from '../errors/assert.js';
 import type { ResultForm, Call, Interruption, TimedCall } from './call.js';
 import { clientLimits } from './limits.js';
-import { ClusterError } from '../errors/errors.js';
+import { Caller } from './call-sites.js';
 import { generatedRequestId, sessionOfUuid } from '../consensus/state-machine/request-id.js';
 import { randomUuid } from '../random/random-uuid.js';
 
@@ -32,8 +32,7 @@ export interface Writer {
 
 export interface Settlement {
   readonly form: ResultForm<Write>;
-  readonly resolve: (value: unknown) => void;
-  readonly reject: (error: ClusterError) => void;
+  readonly caller: Caller;
 }
 
 /** For the opening of a session, for which no caller waits. */
@@ -43,7 +42,9 @@ export const openingOptions: PendingWriteOptions = {
   signal: undefined,
   requestId: undefined,
 };
-export const nobody: Settlement = { form: () => undefined, resolve: () => undefined, reject: () => undefined };
+export const nobody: Settlement = { form: () => undefined, caller: new Caller() };
+// So that a failed opening is no unhandled rejection.
+nobody.caller.settle(undefined);
 
 export class Write implements Call {
   previous: Write | null = null;
@@ -62,8 +63,7 @@ export class Write implements Call {
   readonly options: PendingWriteOptions;
   readonly form: ResultForm<Write>;
   readonly deadline: number;
-  readonly resolve: (value: unknown) => void;
-  readonly reject: (error: ClusterError) => void;
+  readonly caller: Caller;
   readonly #owner: { interrupt(write: Write, cause: Interruption): void };
 
   constructor(owner: WriteOwner, position: WritePosition, options: PendingWriteOptions, settlement: Settlement) {
@@ -75,8 +75,7 @@ export class Write implements Call {
     this.options = options;
     this.deadline = options.deadline;
     this.form = settlement.form;
-    this.resolve = settlement.resolve;
-    this.reject = settlement.reject;
+    this.caller = settlement.caller;
   }
 
   get signal(): AbortSignal | undefined {
@@ -85,12 +84,6 @@ export class Write implements Call {
 
   get opensSession(): boolean {
     return this.sequence === 0;
-  }
-
-  /** `value`: what the call's `ResultForm` returned. */
-  conclude(value: unknown): void {
-    if (value instanceof ClusterError) this.reject(value);
-    else this.resolve(value);
   }
 
   interrupt(cause: Interruption): void {

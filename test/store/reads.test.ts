@@ -151,7 +151,10 @@ test(
     node.failReads({ code: 'StorageFailed', message: 'broken' });
     assert.is((await rejection(failing, 'StorageFailed')).message, 'broken');
     const { message } = await rejection(bench.read('b', { timeoutMs: 20 }), 'Timeout');
-    assert.is(message, 'Timed out before the call could complete. Node 1 was the leader. The timeout was 20 ms.');
+    assert.is(
+      message,
+      'Timed out before the call could complete. Node 1 was the leader. The timeout was 20 ms. The call was query().',
+    );
     const controller = new AbortController();
     const aborted = bench.read('c', { signal: controller.signal });
     await node.receivesReads(3);

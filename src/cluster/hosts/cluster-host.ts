@@ -21,6 +21,7 @@ import { HealthMonitor } from '../health-monitor.js';
 import { compareLastResults } from '../replicas/compare-last-results.js';
 import { ReplicaMonitor } from '../replicas/replica-monitor.js';
 import { LinkTable } from './link-table.js';
+import { describeLostMajority } from './lost-majority.js';
 import { MembershipView, NO_MEMBERS } from './membership-view.js';
 import { NodeHost, type NodeInstance } from './node-host.js';
 import type { ResolvedOptions } from '../options/options.js';
@@ -81,6 +82,7 @@ export class ClusterHost {
       random: createRandom(seed),
       refuseMalformed,
       describeStall,
+      describeLostMajority: () => this.describeLostMajority(),
       crashOf: (id) => this.nodes.get(id)?.machineError ?? null,
       callSites: new CallSites(),
       onWritten: (result, site) => this.replicas?.failures.noteProposal((result as { index: number }).index, site),
@@ -272,6 +274,11 @@ export class ClusterHost {
   /** The failure of the user's state machine that keeps a node down, if any. */
   machineError(): NodeHost['machineError'] {
     return [...this.nodes.values()].find(({ machineError }) => machineError !== null)?.machineError ?? null;
+  }
+
+  describeLostMajority(): string | null {
+    const voters = this.membership.configuration.voters.map(({ id }) => id);
+    return describeLostMajority(voters, this.nodes, this.links);
   }
 
   /** Throws the error that keeps a majority of the voters from running. */

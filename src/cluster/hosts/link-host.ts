@@ -48,6 +48,11 @@ export class LinkHost {
     return [...this.#faults.values()].some(({ dropRate }) => dropRate === 1);
   }
 
+  /** Whether no message passes in at least one direction. */
+  get isBlocked(): boolean {
+    return this.#cuts.size > 0 || this.dropsAll;
+  }
+
   /** Returns a port for a node's raft-node, which must identify itself as `expected`. */
   attach(expected: Hello): MessagePort {
     const { port1, port2 } = new MessageChannel();

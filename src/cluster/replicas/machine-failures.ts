@@ -1,6 +1,6 @@
 /** The crashes and the divergence of a user's state machine. A majority hides both from its callers. */
 import { ClusterError } from '../../errors/errors.js';
-import { warnWithFrames, withUserFrames } from '../../errors/user-frames.js';
+import { userFramesOf, warnWithFrames, withFrames } from '../../errors/user-frames.js';
 import { warn } from '../../errors/warn.js';
 import type { StateMachineError } from '../../consensus/state-machine/state-machine.js';
 
@@ -22,8 +22,8 @@ export class MachineFailures {
   /** The latest failure of each kind on each node. */
   readonly #failures = new Map<string, MachineFailure>();
   readonly #warnedKeys = new Set<string>();
-  /** The stacks of the latest proposals, by log index. */
-  readonly #sites = new Map<number, Error>();
+  /** The frames of the latest proposals, by log index. As strings, since an unread stack keeps its callers alive. */
+  readonly #sites = new Map<number, readonly string[]>();
   #warnsOfCrashes = false;
 
   list(): MachineFailure[] {
@@ -31,7 +31,7 @@ export class MachineFailures {
   }
 
   noteProposal(index: number, site: Error): void {
-    const [oldest = index] = this.#sites.set(index, site).keys();
+    const [oldest = index] = this.#sites.set(index, userFramesOf(site)).keys();
     if (this.#sites.size > MAX_SITES) this.#sites.delete(oldest);
   }
 
@@ -43,14 +43,14 @@ export class MachineFailures {
       { node, method, index },
       { cause },
     );
-    const toError = (): ClusterError => withUserFrames(error, method === 'apply' ? this.#sites.get(index) : undefined);
+    const toError = (): ClusterError => withFrames(error, method === 'apply' ? this.#sites.get(index) : undefined);
     this.#failures.set(`${key} ${node}`, { key, node, summary, toError });
     if (this.#warnsOfCrashes) this.warnOfCrashes();
   }
 
   addDivergence(message: string, index: number): void {
     const error = new ClusterError('InvalidArgument', message, { index });
-    const toError = (): ClusterError => withUserFrames(error, this.#sites.get(index));
+    const toError = (): ClusterError => withFrames(error, this.#sites.get(index));
     this.#failures.set(DIVERGENCE.key, { ...DIVERGENCE, toError });
     warn(message);
   }

@@ -4,6 +4,7 @@
  */
 import { clientLimits } from '../../../src/store/limits.js';
 import { AbortWatch } from '../../../src/store/call.js';
+import { Caller } from '../../../src/store/call-sites.js';
 import { neverSent } from '../../../src/store/outcomes.js';
 import { Proposals } from '../../../src/store/proposals.js';
 import type { Writer } from '../../../src/store/write.js';
@@ -160,7 +161,9 @@ class ClientRun {
     const writer = this.#writers[call.writer] as Writer;
     const command = { bytes, fingerprint: call.name.length };
     const form = (index: number): unknown => ({ index });
-    this.#proposals.submit(writer, command, { ...terms, calledAtMs: 0, signal: abort.signal }, form).then(
+    const caller = new Caller();
+    this.#proposals.submit(writer, command, { ...terms, calledAtMs: 0, signal: abort.signal }, { form, caller });
+    caller.promise.then(
       (value) => (call.outcome = value as { index: number }),
       (error: unknown) => (call.outcome = error as ClusterError),
     );
