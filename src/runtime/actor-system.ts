@@ -5,6 +5,7 @@
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
 import { transfer, wrap, type Remote as ComlinkProxy } from 'comlink';
 import { ClusterError, toClusterError } from '../errors/errors.js';
+import { warn } from '../errors/warn.js';
 import { capitalized } from '../text/words.js';
 import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
 import type { ActorKind, Actors } from './actor-table.js';
@@ -12,7 +13,7 @@ import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
 import { forwardRecords, isTracing, type HostLogger } from './logger.js';
 import { createRemote, type Remote } from './remote.js';
-import type { ActorControl, ActorEnd, ActorPorts, ActorTask } from './task.js';
+import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorWarning } from './task.js';
 import { runInThread, type ActorRun } from './thread-host.js';
 
 /** A thread that takes longer to stop its actor is not worth keeping. */
@@ -70,6 +71,8 @@ export interface ActorSystem {
    * process alive.
    */
   hold(port: MessagePort): void;
+  /** Emits the first warning of each cause. */
+  warnOnce(cause: string, message: string): void;
   /** From now on, actors do not keep the process alive. */
   unref(): void;
   /** The error of the first actor that crashed. */
@@ -81,6 +84,7 @@ export interface ActorSystem {
 export function createActorSystem(logger: HostLogger | null, reusesThreads = false): ActorSystem {
   const live = new Set<ActorLifecycle>();
   const held = new Set<MessagePort>();
+  const warnedCauses = new Set<string>();
   let isUnref = false;
   let crash: ClusterError | null = null;
   const system: ActorSystem = {
@@ -99,6 +103,10 @@ export function createActorSystem(logger: HostLogger | null, reusesThreads = fal
       held.add(port);
       port.once('close', () => held.delete(port));
       if (isUnref) port.unref();
+    },
+    warnOnce(cause, message) {
+      if (!warnedCauses.has(cause)) warn(message);
+      warnedCauses.add(cause);
     },
     unref() {
       isUnref = true;
@@ -166,6 +174,9 @@ function spawnActor<Kind extends ActorKind>(
     return end;
   });
   const remote = wrap<ActorControl>(endpointOf(control.port1));
+  control.port1.on('message', (message: ActorWarning | { readonly kind?: undefined }) => {
+    if (message.kind === 'warning') system.warnOnce(message.cause, message.message);
+  });
   system.hold(control.port1);
   const unlessGone = unlessEnded(name, ended);
   const methods: unknown = remote.control;

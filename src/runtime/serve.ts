@@ -9,7 +9,7 @@ import { setImmediate } from '../time/real-time.js';
 import type { ActorKind, Actors } from './actor-table.js';
 import { endpointOf } from './control-endpoint.js';
 import { createActorLog, type ActorLog } from './logger.js';
-import type { ActorControl, ActorOutcome, ActorTask } from './task.js';
+import type { ActorControl, ActorOutcome, ActorTask, ActorWarning } from './task.js';
 
 export interface ActorContext<Kind extends ActorKind> {
   readonly instanceId: number;
@@ -19,6 +19,8 @@ export interface ActorContext<Kind extends ActorKind> {
   readonly isTracing: boolean;
   /** A port of the task, by name. It is closed when the actor ends. */
   port(name: Actors[Kind]['ports']): MessagePort;
+  /** Emits a `ConclaveWarning` in the host, unless an actor of the same system has warned of this cause. */
+  readonly warn: (cause: string, message: string) => void;
   /** Ends the actor with this error at once, without calling its `stop`. The caller must do nothing more. */
   fail(error: unknown): void;
 }
@@ -47,6 +49,8 @@ export async function serveActor<Kind extends ActorKind>(
         log: createActorLog(task.logPort),
         isTracing: task.isTracing,
         port: (name) => task.ports[name],
+        warn: (cause, message) =>
+          task.controlPort.postMessage({ kind: 'warning', cause, message } satisfies ActorWarning),
         fail,
       };
       const serve = (control: Stoppable): void => {

@@ -44,6 +44,14 @@ export interface ThreadEnd {
   readonly isClean: boolean;
 }
 
+/** An actor's warning for the user, on its control port. comlink ignores a message without an id. */
+export interface ActorWarning {
+  readonly kind: 'warning';
+  /** The actors of one system warn only once for each cause. */
+  readonly cause: string;
+  readonly message: string;
+}
+
 /** Why an actor ended: it was stopped, killed like kill -9, reported an error, or crashed because of a bug. */
 export type ActorEnd =
   | { readonly kind: 'stopped' }
