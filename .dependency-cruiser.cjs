@@ -21,7 +21,7 @@ const parts = {
   'consensus/storage': { may: ['consensus/raft'] },
   'consensus/transport': { may: ['consensus/raft'] },
   'consensus/state-machine': { may: ['consensus/raft', 'consensus/engine'] },
-  typed: { types: ['consensus/state-machine'] },
+  typed: { may: ['consensus/state-machine/state-machine'] },
   metrics: { types: ['consensus/raft'] },
   metadata: { may: ['consensus/state-machine'], types: ['kafka/protocol'] },
   ports: { types: ['consensus', 'metadata', 'metrics'] },

@@ -31,7 +31,7 @@ function refuseNestedFields(declared: DeclaredFields, initial: unknown, path: st
   for (const [name, value] of Object.entries(initial)) {
     if (!declared.has(name))
       throw new Error(
-        `${path}.${name} is new, which could make replicas differ. Add the field at the top level of state(), or set it in a new command`,
+        `${path}.${name} is new, which could make replicas differ. Add the field at the top level of state(), or set it in a new command, or in the migrate() of a new version`,
       );
     refuseNestedFields(declared.get(name) ?? null, value, `${path}.${name}`);
   }

@@ -26,12 +26,35 @@ export interface DefinitionOptions<State, Commands, Queries> {
   readonly queries?: Queries;
 }
 
+export interface VersionOptions<State, Previous> {
+  /** Raise it whenever a command is changed, added or removed. Without it, the version counts as 1. */
+  readonly version?: number | undefined;
+  /** The definition of the version before this one. It runs the log entries from before the upgrade. */
+  readonly previous?: StateMachineDefinition<Previous> | undefined;
+  /** Gets a copy of the previous version's state, and returns this version's. It must be deterministic. */
+  readonly migrate?: ((state: Previous) => State) | undefined;
+}
+
+export interface CheckOptions {
+  /** False: a command that reads the clock or a random source, such as for a log line, gets no warning. */
+  readonly checkDeterminism?: boolean | undefined;
+}
+
 /** The result of `defineStateMachine()`. It is also the function that creates a replica with the byte interface. */
 export interface StateMachineDefinition<State = object, Commands = object, Queries = object> extends Required<
   DefinitionOptions<State, Commands, Queries>
 > {
+  readonly version?: number;
   (): Replica<State>;
 }
+
+/** A definition whose types are not known. */
+export type AnyDefinition = Required<DefinitionOptions<object, object, object>> &
+  CheckOptions & {
+    readonly version?: number | undefined;
+    readonly previous?: AnyDefinition | undefined;
+    readonly migrate?: ((state: object) => unknown) | undefined;
+  };
 
 export interface Replica<State> extends Required<StateMachine> {
   /** Returns a deep copy of the state. */

@@ -1,6 +1,7 @@
 /** Builds the objects that have one method for each command or query of a definition. */
 import { invalid } from '../errors/errors.js';
 import type { StateMachineDefinition } from './definition.js';
+import type { Description } from './format.js';
 
 /**
  * The property in which a definition brings its `Format`, so that other clusters do not load the serializer. The symbol
@@ -20,4 +21,16 @@ export function handlersOf(definition: unknown): object {
 
 export function createMethods(handlers: object, call: (name: string, args: unknown[]) => unknown): object {
   return Object.fromEntries(Object.keys(handlers).map((name) => [name, (...args: unknown[]) => call(name, args)]));
+}
+
+/** The refusal of a call that the version in force lacks. It is a logged result too, so it names nothing local. */
+export function notInVersion(
+  { name, version, limitedBy }: Omit<Description, 'commands'>,
+  kind: 'command' | 'query',
+  method: string,
+): string {
+  const inForce = `Version ${version} of the state machine "${name}" is in force`;
+  return limitedBy === 'missingPrevious'
+    ? `${inForce}, and this process lacks it, so it cannot run the ${kind} "${method}". Call upgrade(), or pass version ${version} as previous.`
+    : `${inForce}, and has no ${kind} "${method}". A new ${kind} needs a higher version, and on etcd a call of upgrade().`;
 }

@@ -4,30 +4,46 @@ import { invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
 import { isObject } from '../input/objects.js';
 import type {
+  AnyDefinition,
+  CheckOptions,
   CommandContext,
   DefinitionOptions,
   Handlers,
   QueryContext,
   StateMachineDefinition,
+  VersionOptions,
 } from './definition.js';
 import { format } from './format.js';
-import { FORMAT } from './methods.js';
+import { FORMAT, isDefinition } from './methods.js';
 import { DefinedReplica } from './replica.js';
+import { versionOf } from './versions.js';
 
 export type { CommandContext, QueryContext, StateMachineClient, StateMachineDefinition } from './definition.js';
 export { currentNodeId } from './node-id.js';
 
+const OPTIONS = ['name', 'state', 'commands', 'queries', 'version', 'previous', 'migrate', 'checkDeterminism'];
+
+/** Like `NoInfer`, which older versions of TypeScript lack. */
+type Given<Type> = [Type][Type extends unknown ? 0 : never];
+
 /** Defines a state machine by its state, commands and queries. Make the result the default export of its module. */
-export function defineStateMachine<State extends object, Commands extends object, Queries extends object = object>(
+export function defineStateMachine<
+  State extends object,
+  Commands extends object,
+  Queries extends object = object,
+  Previous = object,
+>(
   options: DefinitionOptions<
     State,
     Commands & Handlers<State, CommandContext>,
     Queries & Handlers<State, QueryContext>
-  >,
+  > &
+    VersionOptions<Given<State>, Previous> &
+    CheckOptions,
 ): StateMachineDefinition<State, Commands, Queries>;
 export function defineStateMachine(options: DefinitionOptions<object, object, object>): StateMachineDefinition {
   if (!isObject(options)) throw invalid('defineStateMachine() takes an object with name, state, commands and queries.');
-  refuseUnknown(options, ['name', 'state', 'commands', 'queries'], 'option');
+  refuseUnknown(options, OPTIONS, 'option');
   const { name, state, commands, queries = {} } = options;
   if (typeof name !== 'string' || name === '') throw invalid('name must be a string that is not empty.');
   if (typeof state !== 'function') throw invalid('state must be a function that returns the initial state.');
@@ -35,9 +51,36 @@ export function defineStateMachine(options: DefinitionOptions<object, object, ob
   checkHandlers('queries', queries);
   const shared = Object.keys(commands).find((each) => Object.hasOwn(queries, each));
   if (shared !== undefined) throw invalid(`"${shared}" is both a command and a query. Rename one of them.`);
-  const create = (): DefinedReplica => new DefinedReplica({ name, state, commands, queries });
-  Object.defineProperty(create, 'name', { value: name, enumerable: true });
-  return Object.assign(create, { state, commands, queries, [FORMAT]: format });
+  const definition: AnyDefinition = { ...options, name, state, commands, queries };
+  checkVersion(definition);
+  if (definition.checkDeterminism !== undefined && typeof definition.checkDeterminism !== 'boolean')
+    throw invalid('checkDeterminism must be a boolean.');
+  const create = (): DefinedReplica => new DefinedReplica(definition);
+  // A function's own name is neither writable nor enumerable.
+  Object.defineProperty(create, 'name', { writable: true, enumerable: true });
+  return Object.assign(create, definition, { [FORMAT]: format }) as StateMachineDefinition;
+}
+
+function checkVersion(definition: AnyDefinition): void {
+  const { previous, migrate } = definition;
+  const version = versionOf(definition);
+  if (!Number.isSafeInteger(version) || version < 1) throw invalid('version must be an integer from 1 on.');
+  if (migrate !== undefined && (typeof migrate !== 'function' || isAsyncFunction(migrate)))
+    throw invalid('migrate must be a synchronous function.');
+  if (version === 1 && (previous !== undefined || migrate !== undefined))
+    throw invalid('previous and migrate need a version of 2 or more. A definition without a version is version 1.');
+  if (previous !== undefined) checkPrevious(previous, definition);
+}
+
+function checkPrevious(previous: AnyDefinition, definition: AnyDefinition): void {
+  const { name, migrate } = definition;
+  const version = versionOf(definition);
+  if (!isDefinition(previous as unknown)) throw invalid('previous must be the result of defineStateMachine().');
+  if (previous.name !== name) throw invalid(`previous is named "${previous.name}", but must be named "${name}" too.`);
+  if (versionOf(previous) >= version)
+    throw invalid(`previous has version ${versionOf(previous)}, so version must be higher, but is ${version}.`);
+  if (migrate !== undefined && migrate === previous.migrate)
+    throw invalid('migrate is that of previous, and would run twice. If you copy its options, set migrate: undefined.');
 }
 
 function checkHandlers(option: string, handlers: unknown): void {

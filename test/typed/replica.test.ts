@@ -153,9 +153,9 @@ test('a restore follows a new order of the fields, and refuses a new nested fiel
 test('an unknown command and a newer format are never skipped', () => {
   for (const name of ['pay', 'toString'])
     assert.throws(() => command(bank(), name), new RegExp(`The log contains the command "${name}"`));
-  const newer = Buffer.from('conclave/2 0\n');
-  assert.throws(() => bank().apply(newer, { index: 1, term: 1 }), /has format 2.*Upgrade/);
-  assert.throws(() => bank().restore(newer), /has format 2.*Upgrade/);
+  const newer = Buffer.from('conclave/3 0\n');
+  assert.throws(() => bank().apply(newer, { index: 1, term: 1 }), /has format 3.*Upgrade/);
+  assert.throws(() => bank().restore(newer), /has format 3.*Upgrade/);
 });
 
 test('a wrong definition is refused with its cause', () => {

@@ -22,6 +22,29 @@ export interface StateMachine {
   restore(snapshot: Uint8Array): void;
 }
 
+/**
+ * The property in which a definition's replica has its `DefinedMachine`. The symbol is registered, since the actor and
+ * the user's module each load a copy of this file.
+ */
+export const DEFINED = Symbol.for('conclave.definedMachine');
+
+/** What the replica of a `defineStateMachine()` offers beyond the byte interface. */
+export interface DefinedMachine {
+  /** Whether a command that reads the clock or a random source gets a warning. */
+  readonly checksDeterminism: boolean;
+  /** The version in force. */
+  version(): number;
+  /** The log index of the last command or upgrade that this replica has run, whether or not it threw. 0 if none. */
+  lastWriteIndex(): number;
+  /** The name of the command in an entry. Null for other bytes. */
+  commandIn(entry: Uint8Array): string | null;
+  /**
+   * Tries the migration on a copy, and returns the entry that puts the definition's version in force, or null if none
+   * is needed. `isShared`: other processes may write to the log meanwhile.
+   */
+  prepareUpgrade(isShared: boolean): Uint8Array | null;
+}
+
 /** A method of a user's state machine has thrown, or has returned something unusable. */
 export class MethodFailure extends Error {
   readonly method: keyof StateMachine;
@@ -99,6 +122,8 @@ export class NotYet {
  * blocking writes.
  */
 export interface HostedStateMachine {
+  /** Absent for the metadata, and for a state machine with bytes. */
+  readonly definition?: DefinedMachine;
   begin(): void;
   /** Call it between `begin` and `end`. The result is plain data, safe to post and to keep. */
   apply(command: Uint8Array, context: ApplyContext): unknown;

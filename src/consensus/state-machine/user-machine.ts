@@ -7,7 +7,13 @@ import { isAsyncFunction, isPromise, isUint8Array } from 'node:util/types';
 import { invalid } from '../../errors/errors.js';
 import { digestOf } from './digest.js';
 import { copyPlain, toHex } from './plain-data.js';
-import { MethodFailure, type HostedStateMachine, type StateMachine } from './state-machine.js';
+import {
+  DEFINED,
+  MethodFailure,
+  type DefinedMachine,
+  type HostedStateMachine,
+  type StateMachine,
+} from './state-machine.js';
 
 /** Throws a `TypeError` for a value that cannot work as a state machine. */
 export function checkUserMachine(machine: StateMachine): void {
@@ -22,7 +28,9 @@ export function checkUserMachine(machine: StateMachine): void {
 /** Each method of the result throws a `MethodFailure` if the user's method throws, or returns something unusable. */
 export function hostUserMachine(machine: StateMachine): HostedStateMachine {
   const snapshot = (): Uint8Array => attempt('snapshot', () => toBytes(synchronous(machine.snapshot())));
+  const definition = Reflect.get(machine, DEFINED) as DefinedMachine | undefined;
   return {
+    ...(definition !== undefined && { definition }),
     begin: () => undefined,
     end: () => undefined,
     apply: (command, context) => attempt('apply', () => copyPlain(synchronous(machine.apply(command, context)))),
