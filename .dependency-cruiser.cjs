@@ -61,7 +61,7 @@ const parts = {
     ],
   },
   etcd: {
-    may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline'],
+    may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline', 'typed/methods'],
     types: ['ports', 'metrics', 'typed'],
   },
   drill: {
@@ -221,6 +221,7 @@ const folders = [
       'kafka/protocol',
       'registry',
       'typed/node-id',
+      'typed/nondeterminism',
     ].map(pathOf),
     comment: 'The rest lives in the host thread.',
   }),

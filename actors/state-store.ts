@@ -7,7 +7,7 @@ import type {
   StateStoreControl,
   StoreToHost,
 } from '../src/ports/messages.js';
-import { ClusterError } from '../src/errors/errors.js';
+import { ClusterError, toThrownError } from '../src/errors/errors.js';
 import { asSentence } from '../src/text/words.js';
 import { buffersToMove } from '../src/ports/messages.js';
 import { packedIfMany } from '../src/store/packed-results.js';
@@ -15,7 +15,11 @@ import { MetadataStoreMeters, type MetadataStoreMetrics } from '../src/metrics/m
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import type { ActorContext } from '../src/runtime/serve.js';
 import { createReplicatedState, type ReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
-import type { StateMachineError } from '../src/consensus/state-machine/state-machine.js';
+import {
+  isUnsupportedVersion,
+  type DefinedMachine,
+  type StateMachineError,
+} from '../src/consensus/state-machine/state-machine.js';
 import { corruptLog } from '../src/consensus/storage/corrupt-log.js';
 import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.js';
 import { segmentNumbers } from '../src/consensus/storage/log-segment.js';
@@ -30,6 +34,7 @@ export class StateStore implements StateStoreControl {
   readonly #context: ActorContext<'metadata-store'>;
   readonly #store: NodeStore;
   readonly #state: ReplicatedState;
+  readonly #definition: DefinedMachine | undefined;
   readonly #meters: MetadataStoreMeters;
   /** Keyed by the incarnation of the broker's thread. */
   readonly #brokers = new Map<number, MessagePort>();
@@ -43,6 +48,7 @@ export class StateStore implements StateStoreControl {
     const { config } = context;
     const node = context.port('node');
     this.#context = context;
+    this.#definition = hosted.machine.definition;
     this.#state = createReplicatedState(hosted.machine, config.bootstrap);
     const snapshotStore = openStore(config, this.#state);
     this.#meters = new MetadataStoreMeters(this.#state.appliedIndex);
@@ -74,6 +80,20 @@ export class StateStore implements StateStoreControl {
 
   areRulesInForce(): boolean {
     return this.#store.areRulesInForce();
+  }
+
+  version(): number | null {
+    return this.#definition?.version() ?? null;
+  }
+
+  prepareUpgrade(isShared: boolean): ReturnType<StateStoreControl['prepareUpgrade']> {
+    try {
+      return { entry: this.#definition?.prepareUpgrade(isShared) ?? null };
+    } catch (error) {
+      const code = isUnsupportedVersion(error) ? 'UnsupportedVersion' : 'InvalidArgument';
+      const { message, cause } = toThrownError(error);
+      return { error: { code, message, details: {}, ...(cause !== undefined && { thrown: cause }) } };
+    }
   }
 
   metrics(): MetadataStoreMetrics {
@@ -155,6 +175,7 @@ export class StateStore implements StateStoreControl {
 
 /** The snapshot has passed its checksum, so the user must not be sent to repair or wipe the folder. */
 function refuseStart(file: string, { message, method, index, cause }: StateMachineError): never {
+  if (isUnsupportedVersion(cause)) throw new ClusterError('UnsupportedVersion', message, { method, index, file });
   const advice = `The snapshot ${file} is intact. Correct restore(), so that it reads what snapshot() wrote.`;
   throw new ClusterError('InvalidArgument', `${asSentence(message)} ${advice}`, { method, index, file }, { cause });
 }

@@ -4,10 +4,17 @@ import { exportsOf } from '../input/module-exports.js';
 import { importNatively } from '../runtime/native-import.js';
 import { locateSyntaxError } from '../runtime/syntax-error.js';
 import { endsBy, type Deadline } from '../store/waiting.js';
+import type { StateMachineDefinition } from '../typed/definition.js';
 import { isDefinition } from '../typed/methods.js';
 
+export interface NamedMachine {
+  readonly name: string;
+  /** Null for a state machine with bytes. */
+  readonly definition: StateMachineDefinition | null;
+}
+
 /** `when`: why the name is needed, for the error. A function's built-in name is no export: it is not enumerable. */
-export async function readMachineName(module: string, deadline: Deadline, when: string): Promise<string> {
+export async function readMachine(module: string, deadline: Deadline, when: string): Promise<NamedMachine> {
   const loading = importNatively(module)
     .catch(locateSyntaxError)
     .catch((cause: unknown) => {
@@ -16,7 +23,7 @@ export async function readMachineName(module: string, deadline: Deadline, when: 
     });
   const { default: create, name } = exportsOf(await endsBy(loading, deadline));
   // A definition cannot read the entries of a state machine with bytes, even if it has taken over its name.
-  if (isDefinition(create)) return `${create.name} (typed)`;
-  if (typeof name === 'string' && name !== '') return name;
+  if (isDefinition(create)) return { name: `${create.name} (typed)`, definition: create };
+  if (typeof name === 'string' && name !== '') return { name, definition: null };
   throw invalid(`The stateMachine module ${module} must export its name ${when}.`);
 }

@@ -7,13 +7,14 @@ import type { RaftStatus } from '../consensus/raft/status.js';
 import { ClusterError } from '../errors/errors.js';
 import { throwAtCaller } from '../errors/user-frames.js';
 import { openHostLogger } from '../runtime/logger.js';
+import { createProposer } from '../store/proposer.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';
 import type { Format } from '../typed/format.js';
 import { openClusterFolder, stepMs } from './hosts/cluster-folder.js';
 import { storeStaticSettings } from './hosts/static-settings.js';
 import { ClusterHost } from './hosts/cluster-host.js';
-import { readMachineName } from './machine-name.js';
+import { readMachine } from './machine-name.js';
 import { ClusterMemory } from './hosts/cluster-memory.js';
 import type { ClusterStorage } from './hosts/cluster-storage.js';
 import type { Cluster } from './cluster.js';
@@ -24,6 +25,7 @@ import { compareLastResults } from './replicas/compare-last-results.js';
 import { compareStates } from './replicas/compare-states.js';
 import type { MachineFailure } from './replicas/machine-failures.js';
 import { RunningCluster } from './running-cluster.js';
+import { proposeUpgrade } from './upgrade-definition.js';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */
 export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
@@ -98,6 +100,7 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   }, deadline);
   deadline.advance('the state machine to load and apply the log');
   await replayed(host, leader, deadline);
+  if (host.replicas !== null) host.replicas.version = await upgradeDefinition(host, leader, deadline);
   if (!isNew) await reconcile(host);
   await storeStaticSettings(host, isNew);
   await listening;
@@ -134,11 +137,19 @@ async function replayed(host: ClusterHost, leader: NodeHost, deadline: StartDead
   }, deadline);
 }
 
+/** Resolves with the version in force, or with null for a state machine with bytes. */
+async function upgradeDefinition(host: ClusterHost, leader: NodeHost, deadline: StartDeadline): Promise<number | null> {
+  const { store } = leader.running();
+  deadline.advance('the state machine to switch its version');
+  await proposeUpgrade(store, createProposer(host.router), false, { timeoutMs: MAX_DELAY_MS });
+  return store.within(MAX_DELAY_MS).version();
+}
+
 async function openStorage(options: ResolvedOptions, deadline: Deadline): Promise<ClusterStorage> {
   const { files, nodes, stateMachine } = options;
   if (files === null) return new ClusterMemory(nodes ?? DEFAULT_NODES);
-  const name = stateMachine === null ? null : await readMachineName(stateMachine, deadline, 'when a dataDir is set');
-  const wanted = { nodes, stateMachine: name };
+  const machine = stateMachine === null ? null : await readMachine(stateMachine, deadline, 'when a dataDir is set');
+  const wanted = { nodes, stateMachine: machine?.name ?? null };
   const what = `confirmation that no other process uses ${files.dataDir}`;
   return openClusterFolder(files, wanted, () => checkDeadline({ ...deadline, at: deadline.at, what }));
 }

@@ -68,6 +68,8 @@ export interface ClusterStatus {
    * A broker that has ended and was unregistered is left out. They do not affect `healthy`. Absent if there are none.
    */
   brokers?: { started: readonly number[]; serving: readonly number[] };
+  /** The version in force of your definition. Absent for other state machines. */
+  version?: number;
   nodes: NodeStatus[];
   links: LinkStatus[];
 }

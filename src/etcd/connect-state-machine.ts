@@ -1,4 +1,5 @@
 /** `connectStateMachine`: a user's state machine over a log in etcd. Each process with the same prefix is a replica. */
+import { throwAtCaller } from '../errors/user-frames.js';
 import { MachineClients, type MachineClientOptions } from '../store/machine-clients.js';
 import type { CallOptions, ReadOptions } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
@@ -19,6 +20,11 @@ export interface ConnectedStateMachine extends AsyncDisposable {
   query(request: Uint8Array, options?: ReadOptions): Promise<unknown>;
   /** The status of the log and of etcd. Rejects with the error that ended this replica, if it has ended. */
   status(): Promise<EtcdStatus>;
+  /**
+   * Puts this definition's version in force for all processes, and runs its `migrate`. Processes with an older version
+   * then end. It can be repeated.
+   */
+  upgrade(options?: CallOptions): Promise<void>;
   /** Ends this replica's threads. The state stays in etcd. */
   close(): Promise<void>;
 }
@@ -30,12 +36,14 @@ export interface ConnectedStateMachine extends AsyncDisposable {
 export async function connectStateMachine(options: ConnectStateMachineOptions): Promise<ConnectedStateMachine> {
   const host = await startEtcdHost(resolveMachineOptions(options));
   const proposer = createProposer(host.router);
-  const clients = new MachineClients(proposer);
+  // An entry of a newer format would put that format in force, which only `upgrade()` may do.
+  const clients = new MachineClients(proposer, 1);
   return {
     client: (definition, given) => clients.create(definition, given),
     propose: (entry, given) => proposer.propose(entry, given),
     query: (request, given) => proposer.query(request, given),
     status: async () => checkStore(await host.report(), null),
+    upgrade: (given) => host.upgrade(given).catch(throwAtCaller),
     close: () => host.close(),
     [Symbol.asyncDispose]: () => host.close(),
   };

@@ -4,12 +4,16 @@
  */
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
-import { readMachineName } from '../cluster/machine-name.js';
+import { readMachine, type NamedMachine } from '../cluster/machine-name.js';
+import { proposeUpgrade } from '../cluster/upgrade-definition.js';
+import type { CallOptions } from '../store/options.js';
+import { createProposer } from '../store/proposer.js';
+import { formatOf } from '../typed/methods.js';
 import { CallSites } from '../store/call-sites.js';
 import { Router } from '../store/router.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { timeoutMessage, Changes, checkDeadline, endsBy, StartDeadline, stepTimeoutMs } from '../store/waiting.js';
-import { ClusterError, toClusterError } from '../errors/errors.js';
+import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
 import { refuseMalformed } from '../metadata/apply.js';
@@ -20,10 +24,11 @@ import { hostTrace, openHostLogger, type HostLogger } from '../runtime/logger.js
 import type { ActorEnd } from '../runtime/task.js';
 import { asSentence } from '../text/words.js';
 import { NEWEST_RULES } from '../versions/rules.js';
-import { sealRules } from '../consensus/state-machine/envelope.js';
+import { sealRules, sealUnaddressed } from '../consensus/state-machine/envelope.js';
 import type { ResolvedConnectOptions } from './connect-options.js';
 import { readCredentials } from './etcd-access.js';
 import type { EtcdReport } from './etcd-status.js';
+import type { EtcdLogConfig } from './log/inputs.js';
 import { noMembers } from './log/layout.js';
 import type { GrpcTls } from './grpc-connection.js';
 
@@ -40,8 +45,8 @@ export async function startEtcdHost(options: ResolvedConnectOptions): Promise<Et
   let host: EtcdHost | undefined;
   try {
     checkDeadline(deadline);
-    const name = stateMachine === null ? null : await readMachineName(stateMachine, deadline, 'to run on etcd');
-    host = new EtcdHost(options, name, await readCredentials(access), await openHostLogger(logger));
+    const machine = stateMachine === null ? null : await readMachine(stateMachine, deadline, 'to run on etcd');
+    host = new EtcdHost(options, machine, await readCredentials(access), await openHostLogger(logger));
     await host.ready(deadline);
     return host;
   } catch (error) {
@@ -52,11 +57,20 @@ export async function startEtcdHost(options: ResolvedConnectOptions): Promise<Et
   }
 }
 
+/** What a new log begins with, and whose it is. */
+function contentsOf(machine: NamedMachine | null): Pick<EtcdLogConfig, 'firstRules' | 'stateMachine'> {
+  if (machine === null) return { firstRules: sealRules(NEWEST_RULES) };
+  const { name: stateMachine, definition } = machine;
+  if (definition === null) return { stateMachine };
+  return { stateMachine, firstRules: sealUnaddressed(formatOf(definition).encodeFirstEntry(definition)) };
+}
+
 export class EtcdHost {
   readonly router: Router;
   /** Resolves once its threads have ended, for whatever reason. */
   readonly ended: Promise<void>;
   readonly #options: ResolvedConnectOptions;
+  readonly #machine: NamedMachine | null;
   readonly #system;
   readonly #log: Actor<'etcd-log'>;
   readonly #store: Actor<'metadata-store'>;
@@ -66,13 +80,13 @@ export class EtcdHost {
 
   constructor(
     options: ResolvedConnectOptions,
-    machineName: string | null,
+    machine: NamedMachine | null,
     tls: GrpcTls | null,
     logger: HostLogger | null,
   ) {
     const { access, proposalTimeoutMs, brokerSessionTimeoutMs, snapshotEntries } = options;
     const { controllerTimeoutMs, trailingEntries, stateMachine } = options;
-    const contents = machineName === null ? { firstRules: sealRules(NEWEST_RULES) } : { stateMachine: machineName };
+    this.#machine = machine;
     this.#options = options;
     const random = createRandom(Math.floor(Math.random() * 2 ** 32));
     this.router = new Router({
@@ -109,7 +123,7 @@ export class EtcdHost {
       config: {
         access,
         tls,
-        log: { writer, controllerTimeoutMs, trailingEntries, ...contents },
+        log: { writer, controllerTimeoutMs, trailingEntries, ...contentsOf(machine) },
       },
       ports: { host: hostLog.port2, store: logStore.port1 },
     });
@@ -157,12 +171,25 @@ export class EtcdHost {
   async report(): Promise<EtcdReport> {
     this.checkRuns();
     const { endpoints, prefix } = this.#options.access;
-    const [log, appliedIndex, responses] = await Promise.all([
+    const [log, appliedIndex, version, responses] = await Promise.all([
       this.#log.status(),
       this.#store.appliedIndex(),
+      this.#store.version(),
       this.#log.askEtcd(),
     ]);
-    return { endpoints, prefix, ...log, appliedIndex, answers: responses };
+    return { endpoints, prefix, ...log, appliedIndex, ...(version !== null && { version }), answers: responses };
+  }
+
+  /** Resolves once the definition's version and the newest format are in force. */
+  async upgrade(options?: CallOptions): Promise<void> {
+    const definition = this.#machine?.definition ?? null;
+    if (definition === null) throw invalid('upgrade() needs a stateMachine that comes from defineStateMachine().');
+    const proposer = createProposer(this.router);
+    const format = formatOf(definition);
+    // After a linearizable read, the store has applied every acknowledged write.
+    await proposer.query(format.encodeCall(format.BuiltInQuery.describe, []), options, 'upgrade');
+    // The upgrade of another process can overtake this one, which then has no effect.
+    while (await proposeUpgrade(this.#store, proposer, true, options));
   }
 
   /** Resolves with null if the store's thread does not respond. */

@@ -34,6 +34,8 @@ interface StoreFacts extends EtcdLogReport {
   readonly prefix: string;
   /** The last entry that this process has applied. */
   readonly appliedIndex: number;
+  /** The version in force of your definition, as far as this process has applied the log. Absent without one. */
+  readonly version?: number;
 }
 
 /** The status of a store in etcd, as this process sees it. */

@@ -23,6 +23,7 @@ import type { RaftStatus } from '../consensus/raft/status.js';
 import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import type { NodeFiles } from '../consensus/storage/storage.js';
 import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from '../consensus/transport/messages.js';
+import type { ErrorValue } from '../errors/errors.js';
 import type { StoreToSubscriber, SubscriberToStore } from '../metadata/watching/messages.js';
 import type { PackedRecords } from '../metadata/watching/packed-records.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
@@ -171,6 +172,10 @@ export interface StateStoreControl {
   appliedIndex(): number;
   /** Whether the rules in force are those that a leader here would put in force. */
   areRulesInForce(): boolean;
+  /** The version in force of a user's definition. Null for other state machines. */
+  version(): number | null;
+  /** See `DefinedMachine.prepareUpgrade`. Other state machines need no entry. */
+  prepareUpgrade(isShared: boolean): { readonly entry: Uint8Array | null } | { readonly error: ErrorValue };
   metrics(): MetadataStoreMetrics;
   /** Takes a snapshot of the current state. Resolves with its index once it is durable. */
   takeSnapshot(): Promise<number>;

@@ -21,7 +21,8 @@ export function endError(who: string, end: ActorEnd): ClusterError {
   const { message, cause } = end;
   const { code = '' } = cause as { readonly code?: string };
   // The caller's own input was wrong, and the message says what.
-  if (code === 'InvalidArgument') return new ClusterError(code, message, {}, { cause });
+  if (code === 'InvalidArgument' || code === 'UnsupportedVersion')
+    return new ClusterError(code, message, {}, { cause });
   const [known, advice] = ADVICE[cause instanceof SyntaxError ? 'MODULE_NOT_FOUND' : code] ?? ['Stopped', null];
   const text = `${capitalized(who)} crashed or did not start: ${message}`;
   return new ClusterError(known, advice === null ? text : `${asSentence(text)} ${advice}`, {}, { cause });

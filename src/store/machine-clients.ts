@@ -3,8 +3,8 @@ import { ClusterError, invalid, messageOf } from '../errors/errors.js';
 import { isObject } from '../input/objects.js';
 import { performance } from '../time/real-time.js';
 import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
-import type { Description, Failure, Format, Outcome } from '../typed/format.js';
-import { createMethods, FORMAT, handlersOf } from '../typed/methods.js';
+import type { Description, Failure, Format, FormatVersion, Outcome } from '../typed/format.js';
+import { createMethods, formatOf, handlersOf, notInVersion } from '../typed/methods.js';
 import { Caller, CallSites } from './call-sites.js';
 import { readOptions, type CallOptions, type ReadOptions } from './options.js';
 import type { NodeOption, Proposer } from './proposer.js';
@@ -17,6 +17,7 @@ export interface MachineClientOptions extends CallOptions, ReadOptions, NodeOpti
 
 interface Client {
   readonly format: Format;
+  readonly entryFormat: FormatVersion | undefined;
   readonly options: Omit<MachineClientOptions, 'now'>;
 }
 
@@ -25,14 +26,17 @@ const NOT_DEFINED =
 
 export class MachineClients {
   readonly #proposer: Proposer;
+  readonly #entryFormat: FormatVersion | undefined;
   readonly #callSites = new CallSites();
   /** The definition that the replicas run. A command that it lacks would end them, so it must not reach the log. */
   #running: Description | null = null;
   /** The calls that wait for that description, in the order in which they must be sent. */
   readonly #waiting = new Set<(running: Description) => void>();
 
-  constructor(proposer: Proposer) {
+  /** `entryFormat`: by default the newest. */
+  constructor(proposer: Proposer, entryFormat?: FormatVersion) {
     this.#proposer = proposer;
+    this.#entryFormat = entryFormat;
   }
 
   create<Definition extends StateMachineDefinition>(
@@ -41,15 +45,20 @@ export class MachineClients {
   ): StateMachineClient<Definition> {
     const handlers = handlersOf(definition);
     const { now = callerTime, ...options }: MachineClientOptions = readOptions(given, ['node', 'now']);
-    const client = { format: Reflect.get(definition, FORMAT) as Format, options };
+    const client = { format: formatOf(definition), entryFormat: this.#entryFormat, options };
     const call = async (name: string, args: unknown[]): Promise<unknown> => {
       const bytes = encode(client, name, args, typeof now === 'function' ? now() : now);
+      const isQuery = Object.hasOwn(definition.queries, name);
+      // An upgrade may have added the command.
+      if (!isQuery && this.#running?.commands.includes(name) === false) this.#running = null;
       const running = this.#running ?? (await this.#describe(client, name));
       if (running.name !== definition.name)
         throw invalid(`This client is for the state machine "${definition.name}", but "${running.name}" is running.`);
-      if (Object.hasOwn(definition.queries, name)) return await this.#query(client, name, bytes);
-      if (running.commands.includes(name)) return await this.#command(client, name, bytes);
-      throw invalid(`The running definition of "${running.name}" has no command "${name}". Is its module out of date?`);
+      if (isQuery) return await this.#query(client, name, bytes);
+      // A retry gets its stored result even after an upgrade has removed its command. Without one, the log refuses it.
+      const mayBeRetry = options.requestId !== undefined && (definition.version ?? 1) < running.version;
+      if (running.commands.includes(name) || mayBeRetry) return await this.#command(client, name, bytes);
+      throw invalid(describeUnknownCommand(running, name));
     };
     const methods = createMethods(handlers, (name, args) => {
       const caller = new Caller(this.#callSites.capture(performance.now()));
@@ -98,15 +107,20 @@ export class MachineClients {
   }
 }
 
+function describeUnknownCommand(running: Description, command: string): string {
+  if (running.limitedBy !== 'definition') return notInVersion(running, 'command', command);
+  return `The running definition of "${running.name}" has no command "${command}". Is its module out of date?`;
+}
+
 /** A test's fake clock counts, so that the test can let a lease expire. */
 function callerTime(): number {
   return globalThis.Date.now();
 }
 
-function encode({ format }: Client, name: string, args: unknown[], now: number): Uint8Array {
+function encode({ format, entryFormat }: Client, name: string, args: unknown[], now: number): Uint8Array {
   if (!Number.isFinite(now)) throw invalid('now must be a number of milliseconds, or a function that returns one.');
   try {
-    return format.encodeCall(name, args, now);
+    return format.encodeCall(name, args, now, entryFormat);
   } catch (error) {
     throw invalid(`Cannot call ${name}(): ${messageOf(error)}`);
   }

@@ -1,7 +1,7 @@
 /** Builds the objects that have one method for each command or query of a definition. */
 import { invalid } from '../errors/errors.js';
 import type { StateMachineDefinition } from './definition.js';
-import type { Description } from './format.js';
+import type { Description, Format } from './format.js';
 
 /**
  * The property in which a definition brings its `Format`, so that other clusters do not load the serializer. The symbol
@@ -11,6 +11,10 @@ export const FORMAT = Symbol.for('conclave.format');
 
 export function isDefinition(value: unknown): value is StateMachineDefinition {
   return typeof value === 'function' && FORMAT in value;
+}
+
+export function formatOf(definition: StateMachineDefinition): Format {
+  return Reflect.get(definition, FORMAT) as Format;
 }
 
 /** The commands and queries of a client's definition. */

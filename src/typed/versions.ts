@@ -1,9 +1,12 @@
 /** The versions of a definition: which one runs an entry, and how an upgrade leads from one to another. */
+import { UnsupportedVersion } from '../consensus/state-machine/state-machine.js';
 import { isPlainObject } from '../input/objects.js';
 import { declaredFields, withAddedFields, type DeclaredFields } from './added-fields.js';
 import type { AnyDefinition } from './definition.js';
-import type { FormatVersion } from './format.js';
 import { copyValue, isPrimitive, kindOf, rootPath } from './values.js';
+
+/** The format in force decides how commands behave, and how a snapshot is encoded. */
+export type FormatVersion = 1 | 2;
 
 /** What the log has put in force. It is replicated, and stored in snapshots as JSON. */
 export interface InForce {
@@ -33,11 +36,6 @@ export interface DeclaredState {
 export const FIRST_IN_FORCE: InForce = { format: 1, version: 1, commands: null };
 
 const STATE = rootPath('state');
-
-/** The definition cannot run the version that the log is at. The store's thread recognizes it by its code. */
-export class UnsupportedVersion extends Error {
-  readonly code = 'UnsupportedVersion';
-}
 
 export function versionOf({ version = 1 }: Pick<AnyDefinition, 'version'>): number {
   return version;

@@ -74,6 +74,7 @@ async function gatherOnce(sources: StatusSources, expectedIndex?: number): Promi
   });
   return {
     ...status,
+    ...(typeof replicas?.version === 'number' && { version: replicas.version }),
     ...(brokerProblems.length === 0 ? {} : { brokerProblems }),
     ...(brokers.started.length === 0 ? {} : { brokers }),
   };

@@ -22,6 +22,8 @@ interface Replica {
 
 export class ReplicaMonitor {
   readonly failures = new MachineFailures();
+  /** The version of the definition that the start has put in force. Null for a state machine with bytes. */
+  version: number | null = null;
   readonly #replicas = new Map<MonitoredNode, Replica>();
   readonly #comparison = new ResultComparison();
   readonly #comparesResults: boolean;

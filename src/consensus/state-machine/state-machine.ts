@@ -45,6 +45,15 @@ export interface DefinedMachine {
   prepareUpgrade(isShared: boolean): Uint8Array | null;
 }
 
+/** A definition cannot run the version that its log is at. The message has the remedy. */
+export class UnsupportedVersion extends Error {
+  readonly code = 'UnsupportedVersion';
+}
+
+export function isUnsupportedVersion(error: unknown): error is UnsupportedVersion {
+  return isError(error) && Reflect.get(error, 'code') === 'UnsupportedVersion';
+}
+
 /** A method of a user's state machine has thrown, or has returned something unusable. */
 export class MethodFailure extends Error {
   readonly method: keyof StateMachine;
@@ -57,6 +66,8 @@ export class MethodFailure extends Error {
   /** The error for the user. It is plain, since only such fields survive the way to another thread. */
   at(index: number): StateMachineError {
     const { method, message, cause } = this;
+    if (isUnsupportedVersion(cause))
+      return Object.assign(new Error(message, { cause }), { method, index, code: cause.code });
     const where = method === 'apply' ? `on entry ${index}` : `at log index ${index}`;
     const error = new Error(`The state machine's ${method}() failed ${where}: ${message}`, { cause });
     // The response to a control call has the stack, but no cause.

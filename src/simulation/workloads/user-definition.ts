@@ -4,7 +4,7 @@ import { isUint8Array } from 'node:util/types';
 import { invalid } from '../../errors/errors.js';
 import { userFramesOf } from '../../errors/user-frames.js';
 import type { ArgumentsOf, Replica, StateMachineDefinition } from '../../typed/definition.js';
-import { BuiltInQuery, decodeRecord, encodeCall, type Outcome } from '../../typed/format.js';
+import { BuiltInQuery, decodeRecord, encodeCall, encodeFirstEntry, type Outcome } from '../../typed/format.js';
 import { createMethods } from '../../typed/methods.js';
 import { Violation } from '../checks/violation.js';
 import type { Plan } from '../plan.js';
@@ -78,7 +78,7 @@ export class DefinitionWorkload implements Workload {
     );
     return {
       ...options,
-      stateMachine: () => this.#watch(stateMachine()),
+      stateMachine: () => this.#watch(startAtItsVersion(stateMachine)),
       operations: (random) => {
         this.#now += random.integer(0, MAX_STEP_MS);
         return checkCall('operations', operations(random, commandCalls));
@@ -131,6 +131,13 @@ export class DefinitionWorkload implements Workload {
     };
     return watched;
   }
+}
+
+/** A simulated log has no entry before the first command, so each replica applies that entry by itself. */
+function startAtItsVersion(definition: StateMachineDefinition): Replica<object> {
+  const replica = definition();
+  replica.apply(encodeFirstEntry(definition), { index: 0, term: 0 });
+  return replica;
 }
 
 function describeCall(call: Uint8Array): string {
