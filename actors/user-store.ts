@@ -9,6 +9,7 @@ import { serveActor } from '../src/runtime/serve.js';
 import { locateSyntaxError } from '../src/runtime/syntax-error.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import { setCurrentNodeId } from '../src/typed/node-id.js';
+import { NondeterminismCheck } from '../src/typed/nondeterminism.js';
 import { StateStore } from './state-store.js';
 
 /** How often an idle thread shows the host that it is not blocked. */
@@ -20,11 +21,12 @@ export default function userStore(task: ActorTask<'metadata-store'>): Promise<Ac
     if (files !== null) setCurrentNodeId(files.identity.member.id);
     // Other runtimes than Node may lack this function.
     (process as Partial<NodeJS.Process>).setSourceMapsEnabled?.(true);
+    const nondeterminism = new NondeterminismCheck(context.warn);
     const machine = await loadUserMachine(must(stateMachine, "the user's module")).catch(locateSyntaxError);
     const record = new MachineRecord(context.config.record);
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
     return new StateStore(context, {
-      machine: withRecord(machine, record),
+      machine: withRecord(nondeterminism.watch(machine), record),
       controller: null,
       pendingRules: () => null,
       publish: () => null,
