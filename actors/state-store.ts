@@ -60,12 +60,15 @@ export class StateStore implements StateStoreControl {
       afterMessages: (work) => this.#afterMessages(work),
       postNode: (message) => node.postMessage(message),
       log: context.log,
+      warn: context.warn,
     };
     this.#store = new NodeStore(shell, {
       ...hosted,
       state: this.#state,
       snapshotStore,
       snapshotEntries: config.snapshotEntries,
+      // The metadata is encoded in short slices, so only a stall of the process would get the warning.
+      callTimeoutMs: config.stateMachine === null ? Number.POSITIVE_INFINITY : config.proposalTimeoutMs,
       pullWindowBytes: PULL_WINDOW_BYTES,
       postHost: this.#serve(context.port('host'), null),
       isTracing: context.isTracing,

@@ -110,6 +110,7 @@ export class EtcdHost {
         files: null,
         bootstrap: noMembers,
         snapshotEntries,
+        proposalTimeoutMs,
         brokerSessionTimeoutMs,
         keepsRules: true,
       },

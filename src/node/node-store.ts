@@ -49,6 +49,8 @@ export interface NodeStoreOptions extends Hosted {
   readonly snapshotStore: SnapshotStore;
   /** A snapshot is due after this many applied entries. */
   readonly snapshotEntries: number;
+  /** The default timeout of calls. */
+  readonly callTimeoutMs: number;
   /** The maximum size of committed entries in flight to this store. */
   readonly pullWindowBytes: number;
   readonly postHost: Post;
@@ -72,7 +74,6 @@ export class NodeStore {
   readonly #sessions = new Map<string, Client>();
   readonly #machine: HostedStateMachine;
   readonly #state: NodeStoreOptions['state'];
-  readonly #snapshotStore: SnapshotStore;
   readonly #meters: MetadataStoreMeters | undefined;
   readonly #tracer: WriteTracer | null;
   readonly #pullAgainBytes: number;
@@ -95,7 +96,6 @@ export class NodeStore {
     this.#machine = options.machine;
     this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, options.pendingRules);
     this.#state = state;
-    this.#snapshotStore = options.snapshotStore;
     this.#meters = meters;
     this.#tracer = options.isTracing ? new WriteTracer(shell.log) : null;
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
@@ -104,6 +104,7 @@ export class NodeStore {
       shell,
       store: options.snapshotStore,
       snapshotEntries: options.snapshotEntries,
+      callTimeoutMs: options.callTimeoutMs,
       appliedIndex: () => state.appliedIndex,
       capture: () => state.capture(),
       kept: (index, tookMs) => {
@@ -159,7 +160,7 @@ export class NodeStore {
         this.#control();
         return;
       case 'snapshotRead':
-        this.#shell.postNode({ kind: 'snapshotChunk', to: message.read.to, ...this.#snapshotStore.read(message.read) });
+        this.#shell.postNode({ kind: 'snapshotChunk', to: message.read.to, ...this.snapshots.read(message.read) });
         return;
       case 'snapshotWrite':
         this.#receiveChunk(message.write);

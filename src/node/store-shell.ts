@@ -16,4 +16,6 @@ export interface StoreShell {
   /** `AnsweredReads`: the results of reads that the engine has forwarded from another process. */
   postNode(message: StoreToEngine | AnsweredReads): void;
   readonly log: Log;
+  /** Warns the user, once for each cause. */
+  warn(cause: string, message: string): void;
 }

@@ -130,6 +130,8 @@ export interface StateStoreConfig {
   readonly bootstrap: Configuration;
   /** Takes a snapshot after this many applied entries. */
   readonly snapshotEntries: number;
+  /** The default timeout of calls. */
+  readonly proposalTimeoutMs: number;
   readonly brokerSessionTimeoutMs: number;
   /** The brokers that the cluster has started with. */
   readonly initialBrokerIds?: Uint32Array;

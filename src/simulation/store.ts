@@ -61,6 +61,7 @@ export class SimulatedStore implements StoreThread {
       state: this.#checkedState(),
       snapshotStore: openSnapshots(node.files, node.disk),
       snapshotEntries: world.plan.snapshotEntries,
+      callTimeoutMs: Number.POSITIVE_INFINITY,
       pullWindowBytes: world.plan.pullBytes,
       postHost: (message) => this.#postClient(null, message),
       isTracing: false,
@@ -185,6 +186,7 @@ export class SimulatedStore implements StoreThread {
       // A Raft node forwards no reads, so no results come back to it.
       postNode: (message) => this.#postNode(message as StoreToEngine),
       log: logOf(world, node),
+      warn: () => undefined,
     };
   }
 

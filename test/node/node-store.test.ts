@@ -22,6 +22,7 @@ function stepsOf(entries: number, answer: boolean): string[] {
     state: { appliedIndex: 0, applyRuns } as never,
     snapshotStore: { index: 0 } as never,
     snapshotEntries: Infinity,
+    callTimeoutMs: Infinity,
     pullWindowBytes: PULL_WINDOW_BYTES,
     postHost: ({ kind }) => steps.push(kind),
     isTracing: false,

@@ -172,6 +172,7 @@ export class NodeHost {
         files,
         bootstrap,
         snapshotEntries: options.snapshotEntries,
+        proposalTimeoutMs: options.proposalTimeoutMs,
         brokerSessionTimeoutMs: options.brokerSessionTimeoutMs,
         initialBrokerIds: options.brokers.initialIds,
         offsetVersions: this.#options.offsetVersions,
