@@ -1,86 +1,75 @@
-/**
- * Holds one state, and runs commands and queries on it. One immer draft stays open across commands, since each new
- * draft copies every collection that it touches.
- */
-import { isNativeError, isPromise } from 'node:util/types';
-import { createDraft, current, enableMapSet, freeze } from 'immer';
+/** Holds one state, a tree of plain values, and runs commands and queries on drafts of it. */
+import { isPromise } from 'node:util/types';
+import { createCollectionDraft } from './collections.js';
+import { CollectionContainer, type ArrayContainer, type Container, type ObjectContainer } from './containers.js';
 import type { CommandContext, QueryContext } from './definition.js';
-import { encodeValue, type Failure, type FormatVersion, type Outcome } from './format.js';
+import { toFailure } from './failure.js';
+import { encodeQuickly, encodeValue, NEWEST_FORMAT, type FormatVersion, type Outcome } from './format.js';
+import { History, type Moment } from './history.js';
+import { withCloneableDrafts } from './libraries.js';
 import { createProxy } from './proxies.js';
-import { fromStored, toStored, Transaction } from './transaction.js';
-import { copyValue, isPrimitive, rootPath } from './values.js';
+import { copyDrafts, Transaction } from './transaction.js';
+import { copyValue, rootPath } from './values.js';
 
 export type Handler = (this: QueryContext, state: object, ...args: unknown[]) => unknown;
 
 const STATE = rootPath('state');
 const RESULT = rootPath('result');
-/** Limits the memory of the journal and of the open draft where snapshots are rare. */
-const MAX_JOURNAL_ENTRIES = 100_000;
 
 export class Engine {
-  #checkpoint: object = {};
-  #draft: object = {};
-  /** The successful commands since the checkpoint. */
-  #journal: (() => Outcome)[] = [];
+  /** Only this class may change it. */
+  readonly state: object;
+  readonly #history = new History();
 
-  /** Copies the state. Throws a `TypeError` with the path of a value that cannot be replicated. */
+  /** Takes the state over. It must come from `copyValue` or from a snapshot. */
   constructor(state: object) {
-    enableMapSet();
-    this.#startFrom(toStored(state, STATE) as object);
+    this.state = state;
   }
 
-  command(handler: Handler, context: CommandContext, args: unknown[], _format: FormatVersion): Outcome {
-    const run = (): Outcome => this.#run(handler, context, copyValue(args, RESULT) as unknown[]);
-    const outcome = run();
-    if (typeof outcome === 'string' && this.#journal.push(run) >= MAX_JOURNAL_ENTRIES)
-      this.#startFrom(current(this.#draft));
-    return outcome;
+  command(handler: Handler, context: CommandContext, args: unknown[], format: FormatVersion): Outcome {
+    const transaction = new Transaction(this.state, { format, history: this.#history, createDraft });
+    return run(transaction, () => {
+      const result = callDefinedHandler(handler, context, [transaction.root, ...args]);
+      const encoded = encodeValue(copyDrafts(result, RESULT));
+      transaction.commit();
+      return encoded;
+    });
   }
 
   query(handler: Handler, context: QueryContext, args: unknown[]): Outcome {
-    return this.#run(handler, context, args);
-  }
-
-  /** A deep copy of the state, as plain values. */
-  copy(): object {
-    this.#startFrom(current(this.#draft));
-    return fromStored(this.#checkpoint, STATE) as object;
-  }
-
-  #startFrom(checkpoint: object): void {
-    // `current` skips what is frozen.
-    this.#checkpoint = freeze(checkpoint, true);
-    this.#draft = createDraft(checkpoint);
-    this.#journal = [];
-  }
-
-  #run(handler: Handler, context: QueryContext | CommandContext, args: unknown[]): Outcome {
-    const isQuery = !('index' in context);
-    const transaction = new Transaction(this.#draft, STATE, isQuery, createProxy);
-    try {
+    const transaction = new Transaction(this.state, { format: NEWEST_FORMAT, history: null, createDraft });
+    return run(transaction, () => {
       const result = callDefinedHandler(handler, context, [transaction.root, ...args]);
-      const encoded = encodeValue(copyValue(result, RESULT));
-      if (!isQuery) transaction.commit();
-      return encoded;
-    } catch (thrown) {
-      const failure = toFailure(thrown);
-      if (!transaction.undo()) this.#rebuild();
-      return failure;
-    } finally {
-      transaction.end();
-    }
+      return encodeQuickly(copyDrafts(result, RESULT));
+    });
   }
 
-  /** Drops the draft, and repeats the journal. The new checkpoint ensures that no command is repeated twice. */
-  #rebuild(): void {
-    const journal = this.#journal;
-    this.#startFrom(this.#checkpoint);
-    for (const run of journal) {
-      const outcome = run();
-      if (typeof outcome !== 'string')
-        throw new Error(`A command is not deterministic. A second run threw: ${outcome.message}`);
-    }
-    this.#startFrom(current(this.#draft));
+  /** A deep copy of the state. */
+  copy(): object {
+    return copyValue(this.state, STATE) as object;
+  }
+
+  /** Through the result, the present state can be read after later commands too. */
+  capture(): Moment {
+    return this.#history.capture();
+  }
+}
+
+function createDraft(container: Container): object {
+  if (container instanceof CollectionContainer) return createCollectionDraft(container);
+  return createProxy(container as ObjectContainer | ArrayContainer);
+}
+
+function run(transaction: Transaction, call: () => string): Outcome {
+  const { format } = transaction;
+  try {
+    return format > 1 ? withCloneableDrafts(call) : call();
+  } catch (thrown) {
+    const failure = toFailure(thrown, format);
+    transaction.undo();
+    return failure;
+  } finally {
+    transaction.end();
   }
 }
 
@@ -90,18 +79,4 @@ function callDefinedHandler(handler: Handler, context: QueryContext, args: Param
   // A promise is refused as a result. Its rejection must not end the thread as well.
   if (isPromise(result)) result.catch(() => undefined);
   return result;
-}
-
-export function toFailure(thrown: unknown): Failure {
-  if (isPrimitive(thrown)) return { name: 'Error', message: String(thrown) };
-  const { name, message, code } = thrown as Record<string, unknown>;
-  const lines = isNativeError(thrown) ? String(thrown.stack).split('\n') : [];
-  const frames = lines.filter((line) => /^\s+at /.test(line));
-  const end = frames.findIndex((line) => line.includes(callDefinedHandler.name));
-  return {
-    name: typeof name === 'string' ? name : 'Error',
-    message: typeof message === 'string' ? message : 'A value without a message was thrown. Throw an Error instead.',
-    ...((typeof code === 'string' || typeof code === 'number') && { code }),
-    frames: (end === -1 ? frames : frames.slice(0, end)).join('\n'),
-  };
 }

@@ -1,8 +1,16 @@
 /**
- * The snapshot of a definition. Format 1 is a record with `[declared fields, state]`. Format 2 adds what is in force.
+ * The snapshot of a definition, in one of two encodings:
+ *
+ * - one record of format 1 with `[declared fields, state]`, which a process that knows only format 1 can read;
+ * - the line `conclave/2 snapshot`, and then `[in force, declared fields, state]` as the lines of `chunks.ts`.
  */
+import { constants } from 'node:buffer';
 import type { DeclaredFields } from './added-fields.js';
+import { decodeLines, encodeLines } from './chunks.js';
+import { findDifference } from './difference.js';
 import { decodeRecord, encodeRecord } from './format.js';
+import type { Moment } from './history.js';
+import { rootPath } from './values.js';
 import { FIRST_IN_FORCE, type InForce } from './versions.js';
 
 export interface Snapshot {
@@ -12,12 +20,48 @@ export interface Snapshot {
   readonly state: object | null;
 }
 
-export function encodeSnapshot({ inForce, declared, state }: Snapshot): Uint8Array {
-  if (inForce.format === 1 && state !== null) return encodeRecord([declared, state], 0, 1);
-  return encodeRecord([declared, state, inForce], 0, 2);
+const PREFIX = Buffer.from('conclave/');
+const CHUNKED_HEADER = Buffer.from('conclave/2 snapshot\n');
+
+/** Makes each slice on demand. All of them show the state at `moment`. */
+export function* encodeSnapshot(snapshot: Snapshot, moment: Moment): Generator<Uint8Array, void, void> {
+  const { inForce, declared, state } = snapshot;
+  const record = inForce.format === 1 && state !== null ? encodeInOneString([declared, moment.read(state)]) : null;
+  if (record !== null) {
+    yield record;
+    return;
+  }
+  const { format, version, commands } = inForce;
+  yield CHUNKED_HEADER;
+  for (const line of encodeLines([{ format, version, commands }, declared, state], moment))
+    yield Buffer.from(`${line}\n`);
+}
+
+/** Null if the values are too large for that, so that no release could read them in format 1. */
+function encodeInOneString(values: readonly unknown[]): Uint8Array | null {
+  try {
+    const record = encodeRecord(values, 0, 1);
+    return record.length <= constants.MAX_STRING_LENGTH ? record : null;
+  } catch (error) {
+    if (error instanceof RangeError || (error as { code?: unknown }).code === 'ERR_STRING_TOO_LONG') return null;
+    throw error;
+  }
 }
 
 export function decodeSnapshot(bytes: Uint8Array): Snapshot {
-  const [declared, state, inForce = FIRST_IN_FORCE] = decodeRecord(bytes).values;
+  const [inForce, declared, state] = startsWith(bytes, CHUNKED_HEADER)
+    ? decodeLines(bytes.subarray(CHUNKED_HEADER.length))
+    : [FIRST_IN_FORCE, ...decodeRecord(bytes).values];
+  if (state === undefined) throw new Error('The snapshot has no state.');
   return { inForce, declared, state } as Snapshot;
+}
+
+/** The path at which two snapshots first differ. Null if their states are equal, or if no definition wrote them. */
+export function compareSnapshots(one: Uint8Array, other: Uint8Array): string | null {
+  if (!startsWith(one, PREFIX)) return null;
+  return findDifference(decodeSnapshot(one).state, decodeSnapshot(other).state, rootPath('state'));
+}
+
+function startsWith(bytes: Uint8Array, start: Buffer): boolean {
+  return start.equals(bytes.subarray(0, start.length));
 }

@@ -43,6 +43,10 @@ export interface DefinedMachine {
    * is needed. `isShared`: other processes may write to the log meanwhile.
    */
   prepareUpgrade(isShared: boolean): Uint8Array | null;
+  /** Copies nothing. Later commands save what they change, for as long as the result is in use. */
+  capture(): CapturedState;
+  /** The slices of `snapshot()`. Read them all before the next entry is applied. */
+  serialize(): Iterable<Uint8Array>;
 }
 
 /** A definition cannot run the version that its log is at. The message has the remedy. */

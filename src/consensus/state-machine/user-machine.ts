@@ -40,22 +40,24 @@ export function hostUserMachine(machine: StateMachine): HostedStateMachine {
       // A result that cannot be cloned would end the thread when it is posted.
       return attempt('query', () => structuredClone(synchronous(machine.query?.(request))));
     },
-    // The machine changes its state in place, so the snapshot must be taken now and not on demand.
     capture() {
+      if (definition !== undefined) return definition.capture();
+      // The machine changes its state in place, so the snapshot must be taken now and not on demand.
       const bytes = snapshot();
       return { serialize: () => [bytes] };
     },
     restore(bytes) {
-      const before = snapshot();
+      // A definition's restore changes nothing if it throws.
+      const before = definition === undefined ? snapshot() : null;
       try {
         attempt('restore', () => restoreAtOnce(machine, bytes, snapshot));
       } catch (error) {
-        attempt('restore', () => restoreAtOnce(machine, before, snapshot));
+        if (before !== null) attempt('restore', () => restoreAtOnce(machine, before, snapshot));
         throw error;
       }
     },
     dump: () => readable(snapshot()),
-    digest: () => digestOf([snapshot()]),
+    digest: () => digestOf(definition?.serialize() ?? [snapshot()]),
   };
 }
 

@@ -1,0 +1,60 @@
+/** Turns what a command or query has thrown into plain data. */
+import { isNativeError } from 'node:util/types';
+import { encodeQuickly, type Failure, type FormatVersion } from './format.js';
+import { withoutDrafts } from './libraries.js';
+import { copyDrafts } from './transaction.js';
+import { isPrimitive, rootPath } from './values.js';
+
+/** The name of the function at which the user's frames end in a stack. */
+const LAST_FRAME = 'callDefinedHandler';
+const STANDARD_FIELDS = new Set(['name', 'message', 'code', 'stack', '__proto__']);
+/** A command's failure stays in memory and in snapshots for as long as a retry may ask for it. */
+const MAX_FIELD_LENGTH = 16_384;
+
+/** Call it before the undo, since the error may contain drafts. */
+export function toFailure(thrown: unknown, format: FormatVersion = 1): Failure {
+  if (isPrimitive(thrown)) return { name: 'Error', message: String(thrown) };
+  const error = thrown as Record<string, unknown>;
+  const { name, code } = error;
+  const message = format > 1 && code === 'ERR_ASSERTION' ? assertionMessageOf(error) : error['message'];
+  return {
+    name: typeof name === 'string' ? name : 'Error',
+    message: typeof message === 'string' ? message : 'A value without a message was thrown. Throw an Error instead.',
+    ...((typeof code === 'string' || typeof code === 'number') && { code }),
+    ...(format > 1 && fieldsOf(error)),
+    frames: isNativeError(thrown) ? userFramesIn(String(thrown.stack)) : '',
+  };
+}
+
+function userFramesIn(stack: string): string {
+  const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
+  const end = frames.findIndex((line) => line.includes(LAST_FRAME));
+  return (end === -1 ? frames : frames.slice(0, end)).join('\n');
+}
+
+/** `node:assert` prints the target of a proxy, and ignores how a value wants to be inspected. */
+function assertionMessageOf(error: Record<string, unknown>): unknown {
+  const { message, generatedMessage, actual, expected, operator } = error;
+  if (generatedMessage !== true || typeof operator !== 'string' || !operator.endsWith('Equal')) return message;
+  try {
+    const AssertionError = error.constructor as new (options: object) => Error;
+    return new AssertionError({ actual: withoutDrafts(actual), expected: withoutDrafts(expected), operator }).message;
+  } catch {
+    return message;
+  }
+}
+
+function fieldsOf(error: Record<string, unknown>): Pick<Failure, 'fields'> {
+  const entries = Object.keys(error)
+    .filter((name) => !STANDARD_FIELDS.has(name))
+    .flatMap((name) => {
+      try {
+        const value = copyDrafts(error[name], rootPath(name));
+        return encodeQuickly(value).length <= MAX_FIELD_LENGTH ? [[name, value] as const] : [];
+      } catch {
+        // The field cannot be replicated, and the error matters more.
+        return [];
+      }
+    });
+  return entries.length === 0 ? {} : { fields: encodeQuickly(Object.fromEntries(entries)) };
+}
