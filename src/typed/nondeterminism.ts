@@ -2,10 +2,12 @@
  * Warns of commands that read the clock or a random source. It wraps those functions in the thread of a user's state
  * machine, and leaves their values as they are: a command may spin on the clock, and loggers read it.
  */
-import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
 import { captureSite, userFramesOf } from '../errors/user-frames.js';
+
+// An import would give a copy of the exports in a bundle.
+const crypto = process.getBuiltinModule('node:crypto');
 
 type Callable = (...args: unknown[]) => unknown;
 type Source = 'clock' | 'random';
