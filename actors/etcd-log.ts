@@ -4,7 +4,7 @@
  * order. It makes no protocol decisions.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { AnsweredReads, HostToEngine, StoreToEngine } from '../src/consensus/engine.js';
+import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../src/consensus/engine.js';
 import type { EtcdResponses, EtcdLogControl, EtcdLogReport } from '../src/etcd/etcd-messages.js';
 import { unreachable } from '../src/errors/assert.js';
 import { EtcdClient } from '../src/etcd/etcd-client.js';
@@ -51,7 +51,7 @@ class EtcdLogShell implements EtcdLogControl {
     this.#host.on('message', (message: HostToEngine) => {
       void this.#step({ kind: 'host', message });
     });
-    this.#store.on('message', (message: StoreToEngine | AnsweredReads) => {
+    this.#store.on('message', (message: StoreToEngine | StoreToSharedLog) => {
       void this.#step({ kind: 'store', message });
     });
     void this.#step({ kind: 'wake' });

@@ -28,6 +28,7 @@ import type { SnapshotStore } from '../src/consensus/storage/snapshot-store.js';
 import { createVolatileSnapshots } from '../src/consensus/storage/volatile-snapshots.js';
 import type { ClientId } from '../src/node/effects.js';
 import { NodeStore, PULL_WINDOW_BYTES, type Hosted, type Post } from '../src/node/node-store.js';
+import type { SnapshotTarget } from '../src/node/snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from '../src/node/store-shell.js';
 
 export class StateStore implements StateStoreControl {
@@ -66,6 +67,7 @@ export class StateStore implements StateStoreControl {
       ...hosted,
       state: this.#state,
       snapshotStore,
+      snapshotTarget: snapshotTargetOf(config),
       snapshotEntries: config.snapshotEntries,
       // The metadata is encoded in short slices, so only a stall of the process would get the warning.
       callTimeoutMs: config.stateMachine === null ? Number.POSITIVE_INFINITY : config.proposalTimeoutMs,
@@ -104,13 +106,11 @@ export class StateStore implements StateStoreControl {
   }
 
   takeSnapshot(): Promise<number> {
-    // After a storage error, the call ends with the actor.
-    return new Promise((resolve, reject) => {
-      this.#store.snapshots
-        .take()
-        .then(resolve, (error: unknown) => this.#endOrThrow(error))
-        .catch(reject);
-    });
+    return this.#unlessStorageFails(this.#store.snapshots.take());
+  }
+
+  saveWrites(): Promise<void> {
+    return this.#unlessStorageFails(this.#store.snapshots.saveWrites());
   }
 
   dump(withState: boolean): { appliedIndex: number; stateHash: string; state?: unknown } {
@@ -150,6 +150,13 @@ export class StateStore implements StateStoreControl {
     };
   }
 
+  /** After a storage error, the call ends with the actor. */
+  #unlessStorageFails<Result>(work: Promise<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      work.then(resolve, (error: unknown) => this.#endOrThrow(error)).catch(reject);
+    });
+  }
+
   #fireTimers(): void {
     for (let timer = this.#deadlines.takeDue(); timer !== null; timer = this.#deadlines.takeDue()) {
       this.#store.timerFired(timer);
@@ -181,6 +188,11 @@ function refuseStart(file: string, { message, method, index, cause }: StateMachi
   if (isUnsupportedVersion(cause)) throw new ClusterError('UnsupportedVersion', message, { method, index, file });
   const advice = `The snapshot ${file} is intact. Correct restore(), so that it reads what snapshot() wrote.`;
   throw new ClusterError('InvalidArgument', `${asSentence(message)} ${advice}`, { method, index, file }, { cause });
+}
+
+function snapshotTargetOf({ files, nodes }: StateStoreConfig): SnapshotTarget {
+  if (files === null) return { kind: 'sharedLog', jitter: Math.random() };
+  return files.memory === null ? { kind: 'folder', nodes } : { kind: 'none' };
 }
 
 /** Starts with the newest snapshot, if the node has one. */

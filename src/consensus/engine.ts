@@ -11,6 +11,7 @@
  * | deliver entries in order        | store `pull`                  | `committed`, contiguous, within the credit     |
  * | confirm that reads are current  | host `read`                   | `reads` with an index, or `readsRefused`       |
  * | save a snapshot, trim the log   | store `snapshotDurable`       | `snapshotRead`; the store: `snapshotChunk`     |
+ * | save one that others start from | store `saveSnapshot`          | the same, and then `snapshotSaved`             |
  * | load a snapshot                 | store `pull`, after a trim    | `snapshotWrite`; the store: `snapshotRestored` |
  * | report its status               | `EngineControl.status`        |                                                |
  * | close                           | `EngineControl.stop`          |                                                |
@@ -65,8 +66,16 @@ export type EngineToHost =
 // ---------------------------------------------------------------- engine and metadata-store
 
 export type EngineToStore =
-  /** `answer` is set if this engine accepted these proposals, so that its store posts their results to the host. */
-  | { readonly kind: 'committed'; readonly runs: readonly EntryRun[]; readonly answer: boolean }
+  | {
+      readonly kind: 'committed';
+      readonly runs: readonly EntryRun[];
+      /** Set if this engine accepted these proposals, so that its store posts their results to the host. */
+      readonly answer: boolean;
+      /** Entries up to this index were in the log before the engine started. Infinity: all so far. */
+      readonly replayEnd: number;
+    }
+  /** Any process has saved this snapshot in the shared log. */
+  | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number }
   /** Reads to answer once `index` is applied. */
   | { readonly kind: 'reads'; readonly index: number; readonly batch: ReadBatch }
   /** The same for reads from another process, whose answers go back to the engine. */
@@ -83,6 +92,13 @@ export type StoreToEngine = Extract<
   Input,
   { readonly kind: 'pull' | 'propose' | 'snapshotDurable' | 'snapshotChunk' | 'snapshotRestored' }
 >;
+
+/** Only for an engine whose log several processes share. */
+export type StoreToSharedLog =
+  /** The results of reads that the engine has forwarded from another process. */
+  | AnsweredReads
+  /** Saves this snapshot or a later one, even if this process is not the controller. */
+  | { readonly kind: 'saveSnapshot'; readonly index: number };
 
 // ---------------------------------------------------------------- answers to reads
 

@@ -1,7 +1,7 @@
 /** `connectStateMachine`: a user's state machine over a log in etcd. Each process with the same prefix is a replica. */
 import { throwAtCaller } from '../errors/user-frames.js';
 import { MachineClients, type MachineClientOptions } from '../store/machine-clients.js';
-import type { CallOptions, ReadOptions } from '../store/options.js';
+import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
 import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
 import { resolveMachineOptions, type ConnectStateMachineOptions } from './connect-options.js';
@@ -25,7 +25,9 @@ export interface ConnectedStateMachine extends AsyncDisposable {
    * then end. It can be repeated.
    */
   upgrade(options?: CallOptions): Promise<void>;
-  /** Ends this replica's threads. The state stays in etcd. */
+  /** Saves a snapshot in etcd, and resolves with the `index` that it covers. A start replays no entry up to it. */
+  takeSnapshot(options?: Wait): Promise<{ index: number }>;
+  /** Saves a snapshot of a definition's last writes, and ends this replica's threads. The state stays in etcd. */
   close(): Promise<void>;
 }
 
@@ -44,6 +46,7 @@ export async function connectStateMachine(options: ConnectStateMachineOptions): 
     query: (request, given) => proposer.query(request, given),
     status: async () => checkStore(await host.report(), null),
     upgrade: (given) => host.upgrade(given).catch(throwAtCaller),
+    takeSnapshot: (given) => host.takeSnapshot(given).catch(throwAtCaller),
     close: () => host.close(),
     [Symbol.asyncDispose]: () => host.close(),
   };

@@ -95,9 +95,9 @@ export class EtcdClient {
     };
     this.#identify(connection).then((identity) => {
       if (this.#watch !== watch) return;
-      const request = encodeWatch(watchedKeys, fromRevision, prefix);
+      const requests = watchedKeys.map((range) => encodeWatch(range, fromRevision, prefix));
       const ended = (error: GrpcError | null): void => lose(error ?? new Error('the watch ended'));
-      watch.cancel = connection.stream(etcdPaths.watch, request, identity, { message: take, ended });
+      watch.cancel = connection.stream(etcdPaths.watch, requests, identity, { message: take, ended });
     }, lose);
   }
 

@@ -4,15 +4,25 @@
  */
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
+import { LAST_SNAPSHOT_TIMEOUT_MS, saveLastSnapshot } from '../cluster/hosts/last-snapshot.js';
 import { readMachine, type NamedMachine } from '../cluster/machine-name.js';
 import { proposeUpgrade } from '../cluster/upgrade-definition.js';
-import type { CallOptions } from '../store/options.js';
+import type { CallOptions, Wait } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
+import type { StateMachineDefinition } from '../typed/definition.js';
 import { formatOf } from '../typed/methods.js';
 import { CallSites } from '../store/call-sites.js';
 import { Router } from '../store/router.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
-import { timeoutMessage, Changes, checkDeadline, endsBy, StartDeadline, stepTimeoutMs } from '../store/waiting.js';
+import {
+  callerDeadline,
+  timeoutMessage,
+  Changes,
+  checkDeadline,
+  endsBy,
+  StartDeadline,
+  stepTimeoutMs,
+} from '../store/waiting.js';
 import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
@@ -58,11 +68,18 @@ export async function startEtcdHost(options: ResolvedConnectOptions): Promise<Et
 }
 
 /** What a new log begins with, and whose it is. */
-function contentsOf(machine: NamedMachine | null): Pick<EtcdLogConfig, 'firstRules' | 'stateMachine'> {
+function contentsOf(
+  machine: NamedMachine | null,
+): Pick<EtcdLogConfig, 'firstRules' | 'stateMachine' | 'startsFromSnapshot'> {
   if (machine === null) return { firstRules: sealRules(NEWEST_RULES) };
   const { name: stateMachine, definition } = machine;
   if (definition === null) return { stateMachine };
-  return { stateMachine, firstRules: sealUnaddressed(formatOf(definition).encodeFirstEntry(definition)) };
+  const firstRules = sealUnaddressed(formatOf(definition).encodeFirstEntry(definition));
+  return { stateMachine, firstRules, startsFromSnapshot: true };
+}
+
+function isTimeout(error: unknown): boolean {
+  return error instanceof ClusterError && error.code === 'Timeout';
 }
 
 export class EtcdHost {
@@ -76,6 +93,7 @@ export class EtcdHost {
   readonly #store: Actor<'metadata-store'>;
   readonly #changes = new Changes();
   #end: ActorEnd | null = null;
+  #isReady = false;
   #closing: Promise<void> | null = null;
 
   constructor(
@@ -110,6 +128,7 @@ export class EtcdHost {
         files: null,
         bootstrap: noMembers,
         snapshotEntries,
+        nodes: 1,
         proposalTimeoutMs,
         brokerSessionTimeoutMs,
         keepsRules: true,
@@ -155,12 +174,13 @@ export class EtcdHost {
     await endsBy(ready, deadline).catch(async (error: unknown) => {
       // A call to one thread does not know why the other has ended.
       if (error instanceof ClusterError && error.code === 'Stopped') await this.ended.then(() => this.checkRuns());
-      if (!(error instanceof ClusterError && error.code === 'Timeout')) throw error;
+      if (!isTimeout(error)) throw error;
       const { problem } = this.router;
       if (problem !== null) throw toClusterError(problem);
       if (this.router.leader() !== null) throw error;
       throw new ClusterError('NoLeader', timeoutMessage(deadline, ['etcd has not responded']));
     });
+    this.#isReady = true;
   }
 
   /** Throws the error that ended the store. */
@@ -186,11 +206,22 @@ export class EtcdHost {
     const definition = this.#machine?.definition ?? null;
     if (definition === null) throw invalid('upgrade() needs a stateMachine that comes from defineStateMachine().');
     const proposer = createProposer(this.router);
-    const format = formatOf(definition);
-    // After a linearizable read, the store has applied every acknowledged write.
-    await proposer.query(format.encodeCall(format.BuiltInQuery.describe, []), options, 'upgrade');
+    await this.#catchUp(definition, options, 'upgrade');
     // The upgrade of another process can overtake this one, which then has no effect.
     while (await proposeUpgrade(this.#store, proposer, true, options));
+  }
+
+  async takeSnapshot(options?: Wait): Promise<{ index: number }> {
+    this.checkRuns();
+    const deadline = callerDeadline(options, this.#options.proposalTimeoutMs, 'a snapshot to be saved in etcd');
+    const definition = this.#machine?.definition ?? null;
+    if (definition !== null) await this.#catchUp(definition, options, 'takeSnapshot');
+    const saved = this.#store.within(MAX_DELAY_MS).takeSnapshot();
+    const index = await endsBy(saved, deadline).catch((error: unknown) => {
+      const { problem } = this.router;
+      throw isTimeout(error) && problem !== null ? toClusterError(problem) : error;
+    });
+    return { index };
   }
 
   /** Resolves with null if the store's thread does not respond. */
@@ -207,6 +238,12 @@ export class EtcdHost {
     return this.#closing;
   }
 
+  /** After a linearizable read, the store has applied every acknowledged write. */
+  async #catchUp(definition: StateMachineDefinition, options: Wait | undefined, method: string): Promise<void> {
+    const format = formatOf(definition);
+    await createProposer(this.router).query(format.encodeCall(format.BuiltInQuery.describe, []), options, method);
+  }
+
   /** A write that was sent keeps the code `OutcomeUnknown`, since other processes may apply it. */
   #failCalls(end: ActorEnd): void {
     const reason = (): ClusterError => endError('the store', end);
@@ -217,7 +254,11 @@ export class EtcdHost {
   }
 
   async #close(): Promise<void> {
+    const timeoutMs = this.router.problem === null ? LAST_SNAPSHOT_TIMEOUT_MS : RESIGN_TIMEOUT_MS;
+    const isDefinition = (this.#machine?.definition ?? null) !== null;
     this.router.stop();
+    if (isDefinition && this.#isReady && this.#end === null)
+      await saveLastSnapshot(this.#store, this.#system, timeoutMs);
     // The other processes will notice without this, only later.
     await this.#log
       .within(RESIGN_TIMEOUT_MS)

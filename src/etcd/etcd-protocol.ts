@@ -2,7 +2,7 @@
  * Encodes and decodes the messages of etcd's gRPC API (`rpc.proto` and `kv.proto`, unchanged since 3.0). Keys are sent
  * with a prefix, and returned without it.
  */
-import type { KeyChange, KeyValue, KvOperation, Txn, TxnResult } from './log/kv.js';
+import type { KeyChange, KeyRange, KeyValue, KvOperation, Txn, TxnResult } from './log/kv.js';
 import { encodeMessage, Message } from './protobuf.js';
 
 export const etcdPaths = {
@@ -72,8 +72,9 @@ function decodeKeyValue(stored: Message, prefix: string): KeyValue {
   return { key: stored.bytes(1).toString('utf8', Buffer.byteLength(prefix)), value: stored.bytes(5) };
 }
 
-export function encodeWatch(range: { from: string; to: string }, fromRevision: number, prefix: string): Buffer {
-  return encodeMessage([1, encodeMessage([1, prefix + range.from], [2, prefix + range.to], [3, fromRevision])]);
+export function encodeWatch({ key, to }: KeyRange, fromRevision: number, prefix: string): Buffer {
+  const end = [2, to === undefined ? undefined : prefix + to] as const;
+  return encodeMessage([1, encodeMessage([1, prefix + key], end, [3, fromRevision])]);
 }
 
 export function decodeWatch(bytes: Buffer, prefix: string): WatchResponse {

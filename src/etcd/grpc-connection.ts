@@ -95,7 +95,7 @@ export class GrpcConnection {
    * For calls that may last long. Returns a function that ends the call, after which the listener is not called any
    * more.
    */
-  stream(path: string, request: Uint8Array, metadata: GrpcMetadata, listener: GrpcListener): () => void {
+  stream(path: string, requests: readonly Uint8Array[], metadata: GrpcMetadata, listener: GrpcListener): () => void {
     let isOver = false;
     const stopPings = this.#startPinging();
     const end = (): void => {
@@ -113,7 +113,7 @@ export class GrpcConnection {
       },
     });
     // The request is not ended, since the server might take that for the end of the call.
-    stream?.write(framed(request));
+    stream?.write(Buffer.concat(requests.map(framed)));
     return () => {
       end();
       stream?.close(http2.constants.NGHTTP2_CANCEL);

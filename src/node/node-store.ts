@@ -18,7 +18,7 @@ import { ReadQueue, type ReadQueueOptions } from '../consensus/state-machine/rea
 import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
 import type { SnapshotStore } from '../consensus/storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
-import { SnapshotKeeping } from './snapshot-keeping.js';
+import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from './store-shell.js';
 import { WriteTracer } from './write-tracer.js';
 
@@ -47,6 +47,7 @@ export interface NodeStoreOptions extends Hosted {
   /** Wraps `machine`, and has restored the newest snapshot of `snapshotStore`. */
   readonly state: Pick<ReplicatedState, 'appliedIndex' | 'appliedTerm' | 'applyRuns' | 'capture' | 'restore'>;
   readonly snapshotStore: SnapshotStore;
+  readonly snapshotTarget: SnapshotTarget;
   /** A snapshot is due after this many applied entries. */
   readonly snapshotEntries: number;
   /** The default timeout of calls. */
@@ -57,6 +58,8 @@ export interface NodeStoreOptions extends Hosted {
   readonly isTracing: boolean;
   readonly meters?: MetadataStoreMeters;
 }
+
+type Committed = Extract<EngineToStore, { kind: 'committed' }>;
 
 /** The host or a broker. */
 interface Client {
@@ -103,6 +106,7 @@ export class NodeStore {
     this.snapshots = new SnapshotKeeping({
       shell,
       store: options.snapshotStore,
+      target: options.snapshotTarget,
       snapshotEntries: options.snapshotEntries,
       callTimeoutMs: options.callTimeoutMs,
       appliedIndex: () => state.appliedIndex,
@@ -136,7 +140,10 @@ export class NodeStore {
   receiveFromNode(message: StoreInput): void {
     switch (message.kind) {
       case 'committed':
-        for (const runs of this.#partsOf(message)) this.#apply(runs, message.answer);
+        for (const runs of this.#partsOf(message)) this.#apply(runs, message);
+        return;
+      case 'snapshotSaved':
+        this.snapshots.savedInSharedLog(message.index, message.bytes);
         return;
       case 'reads':
         this.#read(this.#host.reads, message);
@@ -174,12 +181,13 @@ export class NodeStore {
    * Callers that wait for their results tend to gather in one batch, so that only one thread at a time would work. With
    * two halves, they prepare their next writes while the second half is applied.
    */
-  #partsOf({ runs, answer }: Extract<EngineToStore, { kind: 'committed' }>): (readonly EntryRun[])[] {
+  #partsOf({ runs, answer }: Committed): (readonly EntryRun[])[] {
     const entries = runs.reduce((sum, { count }) => sum + count, 0);
     return answer && entries > this.#maxUnsplitEntries ? halveRuns(runs) : [runs];
   }
 
-  #apply(runs: readonly EntryRun[], answer: boolean): void {
+  #apply(runs: readonly EntryRun[], { answer, replayEnd }: Committed): void {
+    const before = this.#state.appliedIndex;
     const results = this.#state.applyRuns(runs);
     this.#tracer?.entries('entry applied', runs);
     // Publish before responding, so that views have reached a response's index by the time it arrives.
@@ -194,6 +202,9 @@ export class NodeStore {
       this.#shell.postNode({ kind: 'pull', bytes: this.#consumedBytes, appliedIndex: this.#state.appliedIndex });
       this.#consumedBytes = 0;
     }
+    // A replay is no write, so that a start with the wrong code does not make its state permanent.
+    const writeIndex = this.#machine.definition?.lastWriteIndex() ?? 0;
+    if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
     this.snapshots.applied(bytes);
     for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();

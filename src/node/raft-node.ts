@@ -21,6 +21,7 @@ import type { Random } from '../random/random.js';
 import type { ClientId, Log, NodeEffect, NodeTimer, PolicyTimer } from './effects.js';
 import { stepAndLogElection } from './election-log.js';
 import type { NodePolicies } from './policies.js';
+import { ReplayEnd } from './replay-end.js';
 import { WriteTracer } from './write-tracer.js';
 
 /**
@@ -49,6 +50,7 @@ export class RaftNode {
   readonly #spare: SpareFollowers;
   readonly #meters: RaftNodeMeters | undefined;
   readonly #tracer: WriteTracer | null;
+  readonly #replayEnd: ReplayEnd;
   #inputs: Input[] = [];
   #needsTurn = true;
   #turn: Generator<TurnEffect, void, void> | null = null;
@@ -80,6 +82,7 @@ export class RaftNode {
     const { durations, policies, random } = options;
     this.state = createRaft(options);
     this.#lastReadId = (options.instanceId % READ_ID_RANGES) * READ_IDS_PER_INSTANCE;
+    this.#replayEnd = new ReplayEnd(this.state.log);
     this.#policies = policies;
     this.#quiescence = new Quiescence(durations, random, policies.quiescesAfterHeartbeats);
     this.#spare = new SpareFollowers(policies.busyAfterTurns);
@@ -276,8 +279,9 @@ export class RaftNode {
 
   #commit(committed: readonly EntryRun[]): void {
     this.#tracer?.entries('entry committed', committed);
+    const replayEnd = this.#replayEnd.find(committed, this.state.term);
     for (const { runs, answer } of splitByOrigin(committed, this.#leaderTerm)) {
-      if (answer) this.#postStore({ kind: 'committed', runs, answer });
+      if (answer) this.#postStore({ kind: 'committed', runs, answer, replayEnd });
       else {
         this.#collected.push(...runs);
         this.#startOnce('collectedCommits', this.#policies.collectMs);
@@ -369,7 +373,8 @@ export class RaftNode {
     const runs = this.#collected;
     if (runs.length === 0) return;
     this.#collected = [];
-    this.#emit({ kind: 'toStore', message: { kind: 'committed', runs, answer: false } });
+    const replayEnd = this.#replayEnd.index;
+    this.#emit({ kind: 'toStore', message: { kind: 'committed', runs, answer: false, replayEnd } });
   }
 
   readonly #log: Log = (...line) => this.#emit({ kind: 'log', line });

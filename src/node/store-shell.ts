@@ -1,8 +1,9 @@
 /** What a `NodeStore` needs from its driver, which is the actor or the simulator. Types only. */
-import type { AnsweredReads, StoreToEngine } from '../consensus/engine.js';
+import type { StoreToEngine, StoreToSharedLog } from '../consensus/engine.js';
 import type { Log } from './effects.js';
 
-export type StoreTimer = 'controller' | 'snapshotSlice' | 'snapshotCooldown';
+export type SnapshotTimer = 'snapshotSlice' | 'snapshotCooldown' | 'snapshotOfWrites';
+export type StoreTimer = 'controller' | SnapshotTimer;
 
 export interface StoreShell {
   /** The thread's monotonic clock, in milliseconds. */
@@ -13,8 +14,7 @@ export interface StoreShell {
   stopTimer(timer: StoreTimer): void;
   /** Runs `work` as soon as the messages that have arrived are delivered, which is sooner than any timer can fire. */
   afterMessages(work: () => void): void;
-  /** `AnsweredReads`: the results of reads that the engine has forwarded from another process. */
-  postNode(message: StoreToEngine | AnsweredReads): void;
+  postNode(message: StoreToEngine | StoreToSharedLog): void;
   readonly log: Log;
   /** Warns the user, once for each cause. */
   warn(cause: string, message: string): void;

@@ -130,6 +130,8 @@ export interface StateStoreConfig {
   readonly bootstrap: Configuration;
   /** Takes a snapshot after this many applied entries. */
   readonly snapshotEntries: number;
+  /** The number of nodes that share the process. */
+  readonly nodes: number;
   /** The default timeout of calls. */
   readonly proposalTimeoutMs: number;
   readonly brokerSessionTimeoutMs: number;
@@ -181,6 +183,8 @@ export interface StateStoreControl {
   metrics(): MetadataStoreMetrics;
   /** Takes a snapshot of the current state. Resolves with its index once it is durable. */
   takeSnapshot(): Promise<number>;
+  /** Takes a snapshot if a definition has writes that no saved snapshot covers. */
+  saveWrites(): Promise<void>;
   /** Does not wait. `appliedIndex`: the last entry in the state. */
   dump(withState: boolean): { readonly appliedIndex: number; readonly stateHash: string; readonly state?: unknown };
   stop(): void;

@@ -16,6 +16,7 @@ import { countFault, type FaultKind } from './faults.js';
 import { deliver, later } from './inputs.js';
 import { createMachine, emptySnapshot } from './machine.js';
 import {
+  adoptSnapshot,
   closeFiles,
   createFiles,
   interfereAt,
@@ -93,7 +94,16 @@ function recoverNode(world: World, node: SimulatedNode): StoredState {
   node.rotten = false;
   if (disk.term < term) forgetTerm(world.history, term, node.member);
   if (found.lost) countFault(world.faults, 'unsyncedLost');
-  return found.stored;
+  return (adoptForDefinition(world, node) ?? found).stored;
+}
+
+/** As in a data folder, a definition starts from the newest snapshot of any node. */
+function adoptForDefinition(world: World, node: SimulatedNode): FoundInFiles | null {
+  if (node.machine.inner.hosted.definition === undefined) return null;
+  const others = world.nodes.filter((other) => other !== node).map(({ files }) => files);
+  const found = adoptSnapshot(node.files, node.disk, others, node.disk.snapshot.description.configuration);
+  if (found !== null) log(world, () => `node ${node.member.id} adopts the snapshot at ${found.stored.snapshot.index}`);
+  return found;
 }
 
 /** Gives up the node's disk for good. A new, blank member takes its place, and must be added to the cluster. */

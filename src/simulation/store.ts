@@ -60,6 +60,7 @@ export class SimulatedStore implements StoreThread {
       maxUnsplitEntries: splits ? MAX_UNSPLIT_ENTRIES : Number.POSITIVE_INFINITY,
       state: this.#checkedState(),
       snapshotStore: openSnapshots(node.files, node.disk),
+      snapshotTarget: { kind: 'folder', nodes: world.nodes.length },
       snapshotEntries: world.plan.snapshotEntries,
       callTimeoutMs: Number.POSITIVE_INFINITY,
       pullWindowBytes: world.plan.pullBytes,

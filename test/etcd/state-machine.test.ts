@@ -96,6 +96,9 @@ onCluster('a command that a definition lacks ends its replica, and stops its nex
   const connectOlder = () => connect(etcd, '/changed', 'bank-machine.js?without=note');
   await using older = await connectOlder();
   await using newer = await connect(etcd, '/changed');
+  // After a large snapshot, the next one is not due for long, so the command must be replayed.
+  await newer.client(bank).deposit('a'.repeat(900_000), 1);
+  await newer.takeSnapshot();
   await newer.client(bank).note(1);
   const cause = /The log contains the command "note"/;
   await rejects(older.client(bank).notes(), cause);

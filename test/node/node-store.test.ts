@@ -21,6 +21,7 @@ function stepsOf(entries: number, answer: boolean): string[] {
     maxUnsplitEntries: 4,
     state: { appliedIndex: 0, applyRuns } as never,
     snapshotStore: { index: 0 } as never,
+    snapshotTarget: { kind: 'none' },
     snapshotEntries: Infinity,
     callTimeoutMs: Infinity,
     pullWindowBytes: PULL_WINDOW_BYTES,
@@ -28,7 +29,7 @@ function stepsOf(entries: number, answer: boolean): string[] {
     isTracing: false,
   });
   const payloads = packPayloads(Array.from({ length: entries }, () => new Uint8Array(1)));
-  store.receiveFromNode({ kind: 'committed', runs: [{ firstIndex: 1, term: 1, ...payloads }], answer });
+  store.receiveFromNode({ kind: 'committed', runs: [{ firstIndex: 1, term: 1, ...payloads }], answer, replayEnd: 0 });
   return steps;
 }
 

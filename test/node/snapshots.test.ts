@@ -15,6 +15,7 @@ class Bench {
   readonly capturedAt: number[] = [];
   captureMs = 0;
   encodeMs = 0;
+  replayEnd = 0;
   readonly #state = {
     appliedIndex: 0,
     appliedTerm: 1,
@@ -32,13 +33,14 @@ class Bench {
 
   constructor(options: Partial<NodeStoreOptions>) {
     this.store = new NodeStore(this.shell, {
-      machine: {} as never,
+      machine: { definition: { lastWriteIndex: () => this.#state.appliedIndex } } as never,
       controller: null,
       pendingRules: () => null,
       publish: () => null,
       maxUnsplitEntries: Infinity,
       state: this.#state,
       snapshotStore: createVolatileSnapshots(this.#snapshot()),
+      snapshotTarget: { kind: 'none' },
       snapshotEntries: Infinity,
       callTimeoutMs: 5_000,
       pullWindowBytes: PULL_WINDOW_BYTES,
@@ -49,9 +51,18 @@ class Bench {
     this.shell.onTimer = (timer) => this.store.timerFired(timer);
   }
 
-  apply(bytes = 1): void {
+  apply({ bytes = 1, answer = true } = {}): void {
     const run = { firstIndex: this.#state.appliedIndex + 1, term: 1, ...packPayloads([new Uint8Array(bytes)]) };
-    this.store.receiveFromNode({ kind: 'committed', runs: [run], answer: true });
+    this.store.receiveFromNode({ kind: 'committed', runs: [run], answer, replayEnd: this.replayEnd });
+  }
+
+  /** The indexes of the snapshots that the engine was asked to save. */
+  get submitted(): number[] {
+    return this.shell.posted.flatMap((message) => (message.kind === 'saveSnapshot' ? [message.index] : []));
+  }
+
+  saved(index: number, bytes: number): void {
+    this.store.receiveFromNode({ kind: 'snapshotSaved', index, bytes });
   }
 
   #snapshot() {
@@ -88,7 +99,7 @@ test('64 MiB of entries end the cooldown', () => {
   const bench = new Bench({ snapshotEntries: 1 });
   bench.captureMs = 100;
   bench.apply();
-  bench.apply(64 * MIB);
+  bench.apply({ bytes: 64 * MIB });
   assert.equal(bench.capturedAt, [0, 100]);
 });
 
@@ -101,6 +112,79 @@ test('a snapshot that blocks the thread for half of the timeout gets a warning',
   bench.captureMs = 2_500;
   bench.apply();
   assert.match(bench.shell.warnings.join(), /for 2500 ms.* after 5000 ms.*proposalTimeoutMs/);
+});
+
+const FOLDER = { snapshotTarget: { kind: 'folder', nodes: 3 } } as const;
+const SHARED = { snapshotTarget: { kind: 'sharedLog', jitter: 0.5 } } as const;
+
+test('a write is saved once, after a second, and a replay is not', async () => {
+  const bench = new Bench(FOLDER);
+  bench.replayEnd = 1;
+  bench.apply();
+  bench.shell.wait(10_000);
+  await bench.store.snapshots.saveWrites();
+  bench.apply({ answer: false });
+  bench.shell.wait(500);
+  bench.apply();
+  bench.shell.wait(60_000);
+  await bench.store.snapshots.saveWrites();
+  assert.equal(bench.capturedAt, [11_000]);
+});
+
+test('a stop saves the writes at once, unless nothing outlives the process', async () => {
+  const benches = [new Bench(FOLDER), new Bench({})];
+  for (const bench of benches) {
+    bench.apply();
+    await bench.store.snapshots.saveWrites();
+    bench.shell.wait(60_000);
+  }
+  assert.equal(
+    benches.map(({ capturedAt }) => capturedAt),
+    [[0], []],
+  );
+});
+
+test('under load, these snapshots take a twentieth of the time', () => {
+  const bench = new Bench(FOLDER);
+  bench.captureMs = 500;
+  while (bench.shell.nowMs < 1_000_000) {
+    bench.apply();
+    bench.shell.wait(50);
+  }
+  const share = (bench.capturedAt.length * bench.captureMs) / bench.shell.nowMs;
+  assert.ok(share > 0.045 && share < 0.051, String(share));
+});
+
+test('a shared log gets 20 kB a second, whichever process has saved last', () => {
+  const bench = new Bench(SHARED);
+  bench.apply();
+  bench.saved(1, 200_000);
+  bench.apply();
+  bench.shell.wait(10_000);
+  assert.equal(bench.submitted, []);
+  bench.shell.wait(100);
+  bench.apply();
+  bench.shell.wait(60_000);
+  assert.equal(bench.submitted, [2], 'no further snapshot while that one is being saved');
+});
+
+test('the first writer saves first, then the other writers, and then the readers', () => {
+  const times = [[true, false], [false, true], [false]].map((origins) => {
+    const bench = new Bench(SHARED);
+    for (const answer of origins) bench.apply({ answer });
+    bench.shell.wait(60_000);
+    return bench.capturedAt;
+  });
+  assert.equal(times, [[1_000], [1_600], [4_000]]);
+});
+
+test("another process's snapshot covers the writes", () => {
+  const bench = new Bench(SHARED);
+  bench.apply({ answer: false });
+  bench.shell.wait(1_100);
+  bench.saved(1, 100);
+  bench.shell.wait(60_000);
+  assert.equal(bench.capturedAt, []);
 });
 
 test.run();

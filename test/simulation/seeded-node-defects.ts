@@ -73,8 +73,8 @@ export const NODE_DEFECTS: readonly SeededDefect[] = [
     row: 98,
     name: "a leader's own entries overtake the collected ones",
     file: NODE,
-    text: "this.#postStore({ kind: 'committed', runs, answer });",
-    replacement: "this.#emit({ kind: 'toStore', message: { kind: 'committed', runs, answer } });",
+    text: "this.#postStore({ kind: 'committed', runs, answer, replayEnd });",
+    replacement: "this.#emit({ kind: 'toStore', message: { kind: 'committed', runs, answer, replayEnd } });",
   },
   {
     row: 98,

@@ -1,5 +1,7 @@
 /** The typed client of a cluster: its inferred types, its options and its errors. */
 import { rejects } from 'node:assert/strict';
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type ClusterError } from '../../src/index.js';
@@ -81,6 +83,9 @@ test('a removed command stops the start until a snapshot covers it', () =>
     const options = { stateMachine, dataDir, nodes: 1 };
     const changed = { ...options, stateMachine: withoutNote };
     await withCluster('first', options, (cluster) => cluster.client(bank).note('kept'));
+    // As after a crash.
+    const folder = join(dataDir, 'node-1');
+    for (const name of readdirSync(folder)) if (name.startsWith('snapshot-')) rmSync(join(folder, name));
     await rejects(startCluster(changed), /entry \d+: The log contains the command "note"/);
     await withCluster('snapshot', options, (cluster) => cluster.node(1).takeSnapshot());
     await withCluster('changed', changed, async (cluster) =>

@@ -5,9 +5,11 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
+import { adoptNewestSnapshot } from '../../consensus/storage/adopt-snapshot.js';
 import { corruptLog } from '../../consensus/storage/corrupt-log.js';
 import {
   allowNewestRules,
+  isDefinitionName,
   makeNodeFolder,
   newClusterFile,
   nodeFolder,
@@ -161,14 +163,16 @@ export class ClusterFolder implements ClusterStorage {
       throw corruptLog(nodeFolder(dataDir, id), 0, 'the folder is an older copy, from before the node was wiped');
     }
     this.#incarnations.set(id, known);
+    this.#adoptSnapshot(member);
     return member;
   }
 
-  /** Gives the node an empty folder and a new identity. */
+  /** Gives the node an empty log and a new identity. */
   makeBlank(id: number): Member {
     const member = { id, incarnation: randomUuid() };
     this.#makeFolder(member);
     this.#incarnations.set(id, member.incarnation);
+    this.#adoptSnapshot(member);
     return member;
   }
 
@@ -191,6 +195,14 @@ export class ClusterFolder implements ClusterStorage {
 
   close(): void {
     this.#parts.lock.release();
+  }
+
+  /** The commands of a definition may have changed since the entries that the node would otherwise replay. */
+  #adoptSnapshot(member: Member): void {
+    if (!isDefinitionName(this.#file.stateMachine)) return;
+    const { disk, dataDir } = this.#parts;
+    const others = this.nodes.filter((id) => id !== member.id).map((id) => ({ disk, folder: nodeFolder(dataDir, id) }));
+    adoptNewestSnapshot({ disk, ...this.filesOf(member) }, others, this.bootstrap);
   }
 
   #makeFolder(member: Member): void {

@@ -192,6 +192,7 @@ export class ClusterHost {
       limits: this.#limits,
       callTimeoutMs: STATUS_TIMEOUT_MS,
       offsetVersions: this.#offsetVersions.memory,
+      countNodes: () => this.nodes.size,
       onStart: (instance, nodePort, storePort) => {
         this.router.attachNode(id, instance.hello.instanceId, nodePort, storePort);
         for (const port of [nodePort, storePort]) this.system.hold(port);
@@ -255,6 +256,7 @@ export class ClusterHost {
     // A cluster that has lost its data folder must stop at once.
     if (this.replicas !== null && leader !== null && reason === undefined)
       await compareLastResults(this.sources, this.changes, leader.id);
+    if (reason === undefined) await Promise.all([...this.nodes.values()].map((node) => node.saveWrites()));
     const nodes = [...this.nodes.values()].map((node) => node.kill('stopped'));
     const links = this.links.all().map((link) => link.stop());
     await Promise.all([...nodes, ...links]);

@@ -21,6 +21,7 @@ import type { ActorEnd } from '../../runtime/task.js';
 import type { NodeMetrics } from '../metrics/metrics.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { NodeStatus } from '../status.js';
+import { saveLastSnapshot } from './last-snapshot.js';
 import { randomUuid } from '../../random/random-uuid.js';
 
 /** One incarnation of the node's threads. */
@@ -45,6 +46,7 @@ export interface NodeHostOptions {
   readonly callTimeoutMs: number;
   /** The memory of the cluster's `OffsetVersions`. */
   readonly offsetVersions: SharedArrayBuffer;
+  readonly countNodes: () => number;
   /** Called when a new incarnation starts, with its data ports. Its links must then be attached. */
   onStart(instance: NodeInstance, nodePort: MessagePort, storePort: MessagePort): void;
   /** Called when the user's code has ended the node. `summary`: what the status says of it. */
@@ -71,6 +73,7 @@ export class NodeHost {
   readonly #options: NodeHostOptions;
   #member: Member;
   #instance: NodeInstance | null = null;
+  #isOnDisk = false;
   #paused = false;
   #lastKnown: Omit<NodeStatus, 'id'> = NEVER_SEEN;
   #silentFollowers: readonly number[] = [];
@@ -172,6 +175,7 @@ export class NodeHost {
         files,
         bootstrap,
         snapshotEntries: options.snapshotEntries,
+        nodes: this.#options.countNodes(),
         proposalTimeoutMs: options.proposalTimeoutMs,
         brokerSessionTimeoutMs: options.brokerSessionTimeoutMs,
         initialBrokerIds: options.brokers.initialIds,
@@ -205,6 +209,7 @@ export class NodeHost {
       ended: linkLifetimes([raft, store]),
     };
     this.#instance = instance;
+    this.#isOnDisk = files.memory === null;
     this.#lastKnown = { ...this.#lastKnown, appliedIndex: 0 };
     this.#paused = false;
     this.#endingAs = null;
@@ -266,7 +271,15 @@ export class NodeHost {
     const instance = this.#instance;
     this.#endingAs ??= 'stopped';
     await handOver();
+    if (this.#instance === instance) await this.saveWrites();
     if (this.#instance === instance) await this.kill('stopped');
+  }
+
+  /** Saves the last writes of a definition in a data folder, before a clean stop. Needs no other node. */
+  async saveWrites(): Promise<void> {
+    const instance = this.#instance;
+    if (instance?.record?.isDefinition !== true || !this.#isOnDisk || this.#endingAs === 'killed') return;
+    await saveLastSnapshot(instance.store, this.#options.system);
   }
 
   async kill(reason: 'killed' | 'stopped'): Promise<void> {

@@ -12,7 +12,7 @@ export const RECORDED_RESULTS = 2 ** 17;
 const METHODS = [null, 'apply', 'query', 'snapshot', 'restore'] as const;
 /** Positions in `METHODS`. */
 const Method = { none: 0, apply: 1, query: 2, snapshot: 3, restore: 4 } as const;
-const Header = { results: 0, progress: 1, method: 2, length: 3 } as const;
+const Header = { results: 0, progress: 1, method: 2, isDefinition: 3, length: 4 } as const;
 const HASHES_OFFSET = RECORDED_RESULTS * Float64Array.BYTES_PER_ELEMENT;
 const HEADER_OFFSET = HASHES_OFFSET + RECORDED_RESULTS * Int32Array.BYTES_PER_ELEMENT;
 const RECORD_BYTES = HEADER_OFFSET + Header.length * Int32Array.BYTES_PER_ELEMENT;
@@ -38,6 +38,15 @@ export class MachineRecord {
 
   get runningMethod(): keyof StateMachine | null {
     return METHODS[Atomics.load(this.#header, Header.method)] ?? null;
+  }
+
+  /** False until the machine is loaded. */
+  get isDefinition(): boolean {
+    return Atomics.load(this.#header, Header.isDefinition) === 1;
+  }
+
+  set isDefinition(value: boolean) {
+    Atomics.store(this.#header, Header.isDefinition, Number(value));
   }
 
   /** The log index of the latest result, or 0. */
@@ -100,6 +109,7 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord): 
       record.noteProgress();
     }
   }
+  record.isDefinition = machine.definition !== undefined;
   return {
     ...machine,
     apply(command, context) {

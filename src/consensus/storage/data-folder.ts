@@ -235,3 +235,8 @@ function isClusterFile(content: object): content is ClusterFile {
     isIndexOrTerm(rules)
   );
 }
+
+/** Whether the stored name of a state machine is that of a `defineStateMachine()`. Null: the metadata. */
+export function isDefinitionName(stateMachine: string | null): boolean {
+  return stateMachine?.endsWith(' (typed)') === true;
+}

@@ -9,7 +9,7 @@
  */
 import { toErrorValue } from '../../errors/errors.js';
 import { packPayloads } from '../../consensus/raft/entries.js';
-import type { AnsweredReads, HostToEngine, StoreToEngine } from '../../consensus/engine.js';
+import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../../consensus/engine.js';
 import { Appender } from './appender.js';
 import { CallForwarding } from './call-forwarding.js';
 import { ControllerTerm } from './controller-term.js';
@@ -81,7 +81,7 @@ export class EtcdLog {
       maintenance: this.#maintenance,
     });
     this.#joining = new Joining({
-      stateMachine,
+      ...config,
       outbox,
       tail,
       failed,
@@ -91,7 +91,8 @@ export class EtcdLog {
     const controller = this.#controller;
     const calls = this.#calls;
     const maintenance = this.#maintenance;
-    this.#following = new Following({ writer, stateMachine, outbox, tail, controller, calls, maintenance, failed });
+    const saving = this.#saving;
+    this.#following = new Following({ ...config, outbox, tail, controller, calls, saving, maintenance, failed });
     this.#joining.begin();
   }
 
@@ -174,7 +175,7 @@ export class EtcdLog {
     } else if (this.#failureTracker.pausesWrites) this.#failureTracker.refuse(message.payloads);
   }
 
-  #takeFromStore(message: StoreToEngine | AnsweredReads): void {
+  #takeFromStore(message: StoreToEngine | StoreToSharedLog): void {
     switch (message.kind) {
       case 'pull':
         this.#delivery.pull(message.bytes);
@@ -186,6 +187,9 @@ export class EtcdLog {
         return;
       case 'snapshotDurable':
         this.#saving.offer(message.index);
+        return;
+      case 'saveSnapshot':
+        this.#saving.demand(message.index);
         return;
       case 'snapshotChunk':
         this.#saving.takeChunk(message);
@@ -207,7 +211,9 @@ export class EtcdLog {
   #join({ revision, controller, snapshot, calls }: JoinedLog): void {
     this.#joined = true;
     this.#failureTracker.over();
-    this.#saving.update(snapshot);
+    this.#delivery.endReplay(this.#tail.head.index);
+    this.#saving.abandon();
+    this.#saving.learn(snapshot);
     this.#controller.joined(controller);
     this.#outbox.watch(revision + 1);
     const { head } = this.#tail;
@@ -259,7 +265,7 @@ export class EtcdLog {
       this.#appender.claim();
     }
     this.#controller.heartbeatIfDue(head);
-    if (this.#leads()) this.#saving.saveIfDue();
+    this.#saving.saveIfDue(this.#leads());
     this.#appender.flush();
   }
 
@@ -277,7 +283,7 @@ export class EtcdLog {
     this.#failureTracker.pauseWrites();
     this.#leadership.close();
     this.#calls.refuseAll();
-    this.#saving.update(this.#saving.record);
+    this.#saving.abandon();
   }
 
   /** Abandons everything in progress and joins again. The log shows what took effect. */
@@ -290,7 +296,7 @@ export class EtcdLog {
     this.#appender.reset();
     this.#barrier.refuseAll();
     this.#calls.refuseAll();
-    this.#saving.update(this.#saving.record);
+    this.#saving.abandon();
     this.#joining.stop();
     this.#failureTracker.retryLater();
   }

@@ -3,9 +3,10 @@ import type { CallForwarding } from './call-forwarding.js';
 import type { ControllerTerm } from './controller-term.js';
 import type { EtcdLogConfig } from './inputs.js';
 import type { KeyChange, KeyValue, KvFailure } from './kv.js';
-import { answersKey, decodeBatch, keys, readLogKey } from './layout.js';
+import { answersKey, decodeBatch, decodeSnapshotRecord, keys, readLogKey } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
+import type { SnapshotSaving } from './snapshot-saving.js';
 import type { Maintenance } from './maintenance.js';
 
 export interface FollowingOptions extends Pick<EtcdLogConfig, 'stateMachine'> {
@@ -14,6 +15,7 @@ export interface FollowingOptions extends Pick<EtcdLogConfig, 'stateMachine'> {
   readonly tail: LogTail;
   readonly controller: ControllerTerm;
   readonly calls: CallForwarding;
+  readonly saving: SnapshotSaving;
   readonly maintenance: Maintenance;
   readonly failed: (failure: KvFailure) => void;
 }
@@ -26,7 +28,7 @@ export class Following {
   }
 
   take(changes: readonly KeyChange[]): void {
-    const { writer, controller, calls, failed } = this.#options;
+    const { writer, controller, calls, saving, failed } = this.#options;
     for (const { key, value } of changes) {
       if (value === null) continue;
       const stored = { key, value };
@@ -36,6 +38,7 @@ export class Following {
           return;
         }
       } else if (key === keys.controller) controller.onRecord(stored);
+      else if (key === keys.snapshot) saving.learn(decodeSnapshotRecord([stored]));
       else if (key === answersKey(writer)) calls.onResponse(stored);
       else if (key.startsWith(keys.calls)) this.takeCalls([stored]);
     }

@@ -1,6 +1,6 @@
 /** The options, the inputs and the status of a log in etcd. Types only. */
 import type { ErrorValue } from '../../errors/errors.js';
-import type { AnsweredReads, HostToEngine, StoreToEngine } from '../../consensus/engine.js';
+import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../../consensus/engine.js';
 import type { KeyChange, KvFailure, TxnResult } from './kv.js';
 import type { Head } from './layout.js';
 
@@ -15,6 +15,8 @@ export interface EtcdLogConfig {
   readonly firstRules?: Uint8Array;
   /** The name of the user's state machine, to which the log belongs. Absent for the metadata. */
   readonly stateMachine?: string | undefined;
+  /** The start loads the newest snapshot even if the entries before it remain. */
+  readonly startsFromSnapshot?: boolean | undefined;
 }
 
 export interface Surroundings {
@@ -24,7 +26,7 @@ export interface Surroundings {
 
 export type EtcdLogInput =
   | { readonly kind: 'host'; readonly message: HostToEngine }
-  | { readonly kind: 'store'; readonly message: StoreToEngine | AnsweredReads }
+  | { readonly kind: 'store'; readonly message: StoreToEngine | StoreToSharedLog }
   | { readonly kind: 'answered'; readonly id: number; readonly result: TxnResult }
   | { readonly kind: 'failed'; readonly id: number; readonly failure: KvFailure }
   | { readonly kind: 'watched'; readonly id: number; readonly changes: readonly KeyChange[] }

@@ -38,7 +38,7 @@ export interface JoinedLog {
   readonly calls: readonly KeyValue[];
 }
 
-export interface JoiningOptions extends Pick<EtcdLogConfig, 'stateMachine'> {
+export interface JoiningOptions extends Pick<EtcdLogConfig, 'stateMachine' | 'startsFromSnapshot'> {
   readonly outbox: Outbox;
   readonly tail: LogTail;
   /**
@@ -93,7 +93,7 @@ export class Joining {
 
   #onRead({ found, revision }: TxnResult): void {
     const [heads, log = [], snapshots, controllers = [], calls = []] = found;
-    const { tail, joined, stateMachine } = this.#options;
+    const { tail, joined, stateMachine, startsFromSnapshot } = this.#options;
     const head = decodeHead(heads, stateMachine);
     const snapshot = decodeSnapshotRecord(snapshots);
     if (head.index < tail.head.index) {
@@ -102,6 +102,10 @@ export class Joining {
       );
     }
     const before = tail.head.index;
+    if (startsFromSnapshot === true && before === 0 && snapshot !== null) {
+      this.#load(snapshot);
+      return;
+    }
     for (const stored of log) tail.accept(decodeBatch(stored, stateMachine));
     this.#measure(log);
     tail.forgetAhead();
@@ -121,7 +125,7 @@ export class Joining {
     if (log.length > 0) this.#batches = Math.min(Math.max(wanted, 1), MAX_BATCHES_PER_READ);
   }
 
-  /** Loads the snapshot, since the missing entries have been trimmed. */
+  /** Loads the snapshot in place of the missing entries. */
   #load(snapshot: SnapshotRecord | null): void {
     const next = this.#options.tail.head.index + 1;
     if (snapshot === null || snapshot.index < next) throw new UnreadableLog(`entry ${next} is missing from the log`);

@@ -8,6 +8,12 @@ export interface KeyValue {
   readonly value: Uint8Array;
 }
 
+/** `to`: the exclusive end. Absent: only this key. */
+export interface KeyRange {
+  readonly key: string;
+  readonly to?: string;
+}
+
 /** `to`: the exclusive end of a range of keys. */
 export type KvOperation =
   | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }

@@ -13,7 +13,7 @@
  * | `snapshot`                     | the newest complete snapshot: index, term, name, chunks, bytes              |
  * | `snapshots/<index>/<name>/<n>` | the chunks; each process that saves a snapshot uses another name            |
  *
- * Processes watch the first four. The other keys sort after them, outside the watched range.
+ * Processes watch the first four as one range, and `snapshot`.
  *
  * The line of a batch that changes the rules (`src/versions/rules.ts`) has another form. Programs that know no versions
  * of rules would skip such an entry, but they refuse this form and stop.
@@ -29,7 +29,7 @@ import type { PackedPayloads } from '../../consensus/raft/entries.js';
 import type { Configuration } from '../../consensus/raft/messages.js';
 import { isIndexOrTerm, isWellPacked } from '../../consensus/raft/well-formed.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
-import type { KeyValue } from './kv.js';
+import type { KeyRange, KeyValue } from './kv.js';
 
 /** Programs that expect another format refuse the log. */
 const METADATA_FORMAT = 1;
@@ -88,8 +88,8 @@ export interface SnapshotRecord {
   readonly bytes: number;
 }
 
-/** The range of keys whose changes are watched. */
-export const watchedKeys = { from: keys.answers, to: afterAll(keys.log) };
+/** The ranges of keys whose changes are watched. Changes arrive in order only within one range. */
+export const watchedKeys: readonly KeyRange[] = [{ key: keys.answers, to: afterAll(keys.log) }, { key: keys.snapshot }];
 
 export const emptyHead: Head = { index: 0, term: 0, batch: '' };
 

@@ -1,7 +1,7 @@
 /**
- * Writes snapshots of the store here to etcd, chunk by chunk, and trims the log before them. Only the controller does
- * this, since the other processes have the same state. A snapshot exists once a transaction names it. Chunks of an
- * interrupted attempt are deleted with the next one.
+ * Writes snapshots of the store here to etcd, chunk by chunk, and trims the log before them. The controller saves
+ * every snapshot of its store, and the other processes those that their store demands. A snapshot exists once a
+ * transaction names it. Chunks of an interrupted attempt are deleted with the next one.
  */
 import type { StoreToEngine } from '../../consensus/engine.js';
 import type { KvFailure } from './kv.js';
@@ -45,6 +45,7 @@ export class SnapshotSaving {
   #attempts = 0;
   /** The index of the last snapshot that the store here has taken. */
   #durable = 0;
+  #demanded = 0;
 
   constructor(options: SnapshotSavingOptions) {
     this.#options = options;
@@ -54,9 +55,18 @@ export class SnapshotSaving {
     return this.#record;
   }
 
-  /** Takes over what etcd contained when the log was joined, and drops any attempt. */
-  update(record: SnapshotRecord | null): void {
+  /** Called with any snapshot that is or was in etcd. */
+  learn(record: SnapshotRecord | null): void {
+    if (record === null || record.index <= this.#savedIndex) return;
+    const { outbox, tail } = this.#options;
+    const { index, bytes } = record;
     this.#record = record;
+    if (this.#saving !== null && this.#saving.index <= index) this.abandon();
+    tail.forgetTermsBefore(index);
+    outbox.toStore({ kind: 'snapshotSaved', index, bytes });
+  }
+
+  abandon(): void {
     this.#saving = null;
   }
 
@@ -65,11 +75,18 @@ export class SnapshotSaving {
     this.#durable = index;
   }
 
-  /** Called only on the controller. Also saves snapshots from before it led, and interrupted ones. */
-  saveIfDue(): void {
-    const index = this.#durable;
-    if (this.#saving !== null || index <= (this.#record?.index ?? 0)) return;
-    this.#readNext(this.#begin(index));
+  demand(index: number): void {
+    this.#demanded = index;
+  }
+
+  /** Also saves snapshots from before this process led, and interrupted ones. */
+  saveIfDue(leads: boolean): void {
+    if (this.#saving !== null || (leads ? this.#durable : this.#demanded) <= this.#savedIndex) return;
+    this.#readNext(this.#begin(this.#durable));
+  }
+
+  get #savedIndex(): number {
+    return this.#record?.index ?? 0;
   }
 
   /** The store may have a newer snapshot by now, and then begins with that. */
@@ -110,8 +127,9 @@ export class SnapshotSaving {
     this.#options.outbox.toStore({ kind: 'snapshotRead', read });
   }
 
-  /** Has no effect if another process was faster. */
-  #finish({ index, name, chunks, bytes }: Saving): void {
+  /** Has no effect if another process has saved a snapshot meanwhile, and is repeated if that one is older. */
+  #finish(saving: Saving): void {
+    const { index, name, chunks, bytes } = saving;
     const { outbox, trailingEntries, tail, failed } = this.#options;
     const record = { index, term: tail.termAt(index), name, chunks, bytes };
     const before = this.#record;
@@ -128,8 +146,10 @@ export class SnapshotSaving {
       },
       {
         answered: ({ succeeded, found }) => {
-          this.update(succeeded ? record : decodeSnapshotRecord(found[0]));
-          if (succeeded) tail.forgetTermsBefore(index);
+          this.learn(succeeded ? record : decodeSnapshotRecord(found[0]));
+          if (this.#saving !== saving) return;
+          if (this.#record === before) failed({ kind: 'compacted', message: 'the newest snapshot is gone' });
+          else this.#finish(saving);
         },
         failed,
       },

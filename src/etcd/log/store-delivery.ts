@@ -22,6 +22,7 @@ export class StoreDelivery {
   #items: Item[] = [];
   #waitingBytes = 0;
   #credit = 0;
+  #replayEnd = Number.POSITIVE_INFINITY;
 
   constructor(outbox: Outbox, writer: string) {
     this.#outbox = outbox;
@@ -38,6 +39,11 @@ export class StoreDelivery {
 
   pull(bytes: number): void {
     this.#credit += bytes;
+  }
+
+  /** Called with the end of the log whenever it was joined. Only the first time counts. */
+  endReplay(index: number): void {
+    this.#replayEnd = Math.min(this.#replayEnd, index);
   }
 
   addBatch({ firstIndex, term, count, data, writer }: LogBatch): void {
@@ -57,7 +63,8 @@ export class StoreDelivery {
     let result = false;
     let taken = 0;
     const send = (): void => {
-      if (runs.length > 0) this.#outbox.toStore({ kind: 'committed', runs, answer: result });
+      if (runs.length > 0)
+        this.#outbox.toStore({ kind: 'committed', runs, answer: result, replayEnd: this.#replayEnd });
       runs = [];
     };
     for (const item of this.#items) {

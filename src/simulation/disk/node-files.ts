@@ -6,9 +6,10 @@ import { assert, must } from '../../errors/assert.js';
 import { drawInteger, type Random } from '../../random/random.js';
 import { sameMember } from '../../consensus/raft/configuration.js';
 import { payloadAt } from '../../consensus/raft/entries.js';
-import type { Member, Persist } from '../../consensus/raft/messages.js';
+import type { Configuration, Member, Persist } from '../../consensus/raft/messages.js';
 import type { StoredState } from '../../consensus/raft/state.js';
 import { joinBytes } from '../../consensus/state-machine/canonical-json.js';
+import { adoptNewestSnapshot } from '../../consensus/storage/adopt-snapshot.js';
 import { openFileSnapshots } from '../../consensus/storage/file-snapshots.js';
 import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../consensus/storage/log-files.js';
 import { newestSnapshot, readSnapshotContent } from '../../consensus/storage/snapshot-files.js';
@@ -16,7 +17,7 @@ import type { SnapshotStore } from '../../consensus/storage/snapshot-store.js';
 import type { LogStorage } from '../../consensus/storage/storage.js';
 import { demand, Violation } from '../checks/violation.js';
 import { digestBytes } from '../digest.js';
-import { dropOvertaken, lastWrittenIndex, settle, type Disk, type SnapshotFile } from './disk.js';
+import { dropOvertaken, lastWrittenIndex, recover, settle, type Disk, type SnapshotFile } from './disk.js';
 import { changesDisk, DiskCrash, FaultyDisk, type Interference } from './faulty-disk.js';
 import type { FaultyFolder } from './faulty-folder.js';
 import type { Plan } from '../plan.js';
@@ -168,6 +169,22 @@ export function openFiles(files: NodeFiles, ledger: Disk): FoundInFiles {
   const { bytes } = ledger.snapshot;
   if (newest !== null) checkRead(stored.snapshot.index, readSnapshotContent(disk, newest.path), bytes);
   return { stored, lost };
+}
+
+/** Call it for open files. Returns null if no other node has a newer snapshot, and else opens the files again. */
+export function adoptSnapshot(
+  files: NodeFiles,
+  ledger: Disk,
+  others: readonly NodeFiles[],
+  bootstrap: Configuration,
+): FoundInFiles | null {
+  const folders = others.map(({ options }) => options);
+  const adopted = adoptNewestSnapshot(files.options, folders, bootstrap);
+  if (adopted === null) return null;
+  storageOf(files).close();
+  ledger.snapshot = adopted;
+  recover(ledger);
+  return openFiles(files, ledger);
 }
 
 /** A write exists completely or not at all. */

@@ -99,7 +99,7 @@ test('messages that arrive in pieces, and several in one piece', async () => {
     await withConnection(sending(...pieces), async (connection) => {
       const received: string[] = [];
       const end = await new Promise((ended) => {
-        connection.stream('/any', REQUEST, {}, { message: (bytes) => received.push(bytes.toString()), ended });
+        connection.stream('/any', [REQUEST], {}, { message: (bytes) => received.push(bytes.toString()), ended });
       });
       assert.equal([received, end], [['one', '', 'three'], null]);
     });
@@ -139,7 +139,7 @@ test('when the server ends, calls in flight fail, and so do later ones', async (
       const connection = new GrpcConnection(url, null);
       const underWay = errorOf(connection.call('/any', REQUEST, 5_000));
       const watched = new Promise((ended) => {
-        connection.stream('/any', REQUEST, {}, { message: () => undefined, ended });
+        connection.stream('/any', [REQUEST], {}, { message: () => undefined, ended });
       });
       await eventually(() => calls.length === 2, 'both calls to arrive');
       stop();

@@ -50,6 +50,7 @@ class LogRun {
       trailingEntries: drawInteger(random, 0, 20),
       snapshotEntries: drawInteger(random, 5, 100),
       creditBytes: drawInteger(random, 50, 5_000),
+      startsFromSnapshot: drawChance(random, 0.5),
       portDelayMs: 2 * drawFraction(random) ** 2,
     };
     const witness = new LogWitness(settings.trailingEntries);
@@ -113,7 +114,8 @@ class LogRun {
     const any = this.#victim();
     const until = time.now + time.delay(4 * settings.controllerTimeoutMs);
     const harms: Record<string, readonly [weight: number, happens: () => void]> = {
-      writes: [40, () => any.host.write(drawInteger(random, 1, 30))],
+      snapshots: [4, () => any.store.demandSnapshot()],
+      writes: [36, () => any.host.write(drawInteger(random, 1, 30))],
       controlled: [15, () => this.#processes.forEach(({ store }) => store.propose(drawInteger(random, 1, 4)))],
       reads: [17, () => any.host.read(drawChance(random, 0.5))],
       storeStalls: [7, () => any.stallStore(until)],
@@ -167,6 +169,7 @@ class LogRun {
       if (!status.joined || !host.isOpen) return `${writer} has not joined: ${JSON.stringify(status)}`;
       if (!host.isIdle) return `${writer} has writes without an answer: ${JSON.stringify(status)}`;
       if (host.waitingReads > 1) return `${writer} has ${host.waitingReads} reads without an answer`;
+      if (store.savedIndex < store.demandedIndex) return `${writer} has not saved ${store.demandedIndex}`;
       if (store.appliedIndex !== witness.lastIndex) return `${writer} has applied ${store.appliedIndex}`;
     }
     return controllers.length === 1 ? null : `${controllers.length} controllers`;

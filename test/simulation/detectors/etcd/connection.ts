@@ -3,7 +3,8 @@
  * were performed. A watch lags, breaks, or misses changes.
  */
 import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
-import type { KvFailure, Txn } from '../../../../src/etcd/log/kv.js';
+import type { KeyRange, KvFailure, Txn } from '../../../../src/etcd/log/kv.js';
+import { watchedKeys } from '../../../../src/etcd/log/layout.js';
 import { drawChance, drawFraction, drawInteger } from '../../../../src/random/random.js';
 import type { EtcdModel, Revision } from './etcd-model.js';
 import type { VirtualTime } from './virtual-time.js';
@@ -137,8 +138,7 @@ export class Connection {
     watch.nextRevision = (told.at(-1) as Revision).revision + 1;
     const changes = told
       .flatMap((each) => (drawChance(time.random, faults.watchLossRate) ? [] : each.changes))
-      // Keys that sort after these are not watched.
-      .filter(({ key }) => key < 'head');
+      .filter(({ key }) => watchedKeys.some((range) => isWithin(key, range)));
     if (changes.length > 0) deliver({ kind: 'watched', id: watch.id, changes });
     this.pump();
   }
@@ -158,4 +158,8 @@ export class Connection {
     const { time, faults } = this.#options;
     return time.delay(faults.delayMs) * (drawChance(time.random, faults.slowRate) ? SLOW_FACTOR : 1);
   }
+}
+
+function isWithin(key: string, { key: from, to }: KeyRange): boolean {
+  return to === undefined ? key === from : key >= from && key < to;
 }

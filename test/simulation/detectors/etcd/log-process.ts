@@ -17,6 +17,7 @@ export interface ProcessSettings {
   readonly controllerTimeoutMs: number;
   readonly trailingEntries: number;
   readonly snapshotEntries: number;
+  readonly startsFromSnapshot: boolean;
   readonly creditBytes: number;
   /** Between threads. */
   readonly portDelayMs: number;

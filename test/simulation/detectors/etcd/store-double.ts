@@ -2,7 +2,7 @@
  * The metadata-store of one process, as its log sees it. It takes entries within its credit, keeps snapshots, and
  * answers reads once it has applied enough. It makes proposals while its process is the controller.
  */
-import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../../../../src/consensus/engine.js';
+import type { EngineToStore, ReadBatch, StoreToEngine, StoreToSharedLog } from '../../../../src/consensus/engine.js';
 import {
   EntryKind,
   packPayloads,
@@ -21,7 +21,7 @@ export interface StoreOptions {
   readonly witness: LogWitness;
   readonly snapshotEntries: number;
   readonly creditBytes: number;
-  readonly post: (message: StoreToEngine | AnsweredReads) => void;
+  readonly post: (message: StoreToEngine | StoreToSharedLog) => void;
   /** Called when a write of this process's host was applied here. */
   readonly answered: (text: string) => void;
   readonly readAnswered: (batch: number, index: number) => void;
@@ -37,6 +37,9 @@ export class StoreDouble {
   readonly #options: StoreOptions;
   appliedIndex = 0;
   restoredTimes = 0;
+  /** The newest snapshot in etcd, as this store knows it, and the last one that it has demanded. */
+  savedIndex = 0;
+  demandedIndex = 0;
   /** The term in which this process leads, as the store knows it; null if it does not. */
   term: number | null = null;
   #admission: number | null = null;
@@ -71,6 +74,9 @@ export class StoreDouble {
       case 'leadership':
         this.#learn(message.leadership);
         return;
+      case 'snapshotSaved':
+        this.savedIndex = message.index;
+        return;
       case 'snapshotRead':
         this.#read(message.read);
         return;
@@ -78,6 +84,15 @@ export class StoreDouble {
         this.#receive(message.write);
     }
     this.#answerReads();
+  }
+
+  /** As after a write of a definition. */
+  demandSnapshot(): void {
+    const { appliedIndex: index } = this;
+    this.#snapshotIndex = index;
+    this.demandedIndex = index;
+    this.#options.post({ kind: 'snapshotDurable', index });
+    this.#options.post({ kind: 'saveSnapshot', index });
   }
 
   /** Makes proposals as the controller, in the term that it knows. */

@@ -1,0 +1,27 @@
+/** The snapshot of a definition at a clean stop, in a data folder or on etcd. */
+import { ClusterError, messageOf } from '../../errors/errors.js';
+import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
+import { endError } from '../../runtime/end-error.js';
+
+/** Below the ten seconds after which `docker stop` kills a process. */
+export const LAST_SNAPSHOT_TIMEOUT_MS = 8_000;
+
+/** Never rejects: the log has every write, so a failure only warns. */
+export async function saveLastSnapshot(
+  store: Actor<'metadata-store'>,
+  system: ActorSystem,
+  timeoutMs = LAST_SNAPSHOT_TIMEOUT_MS,
+): Promise<void> {
+  store.resume();
+  try {
+    await store.within(timeoutMs).saveWrites();
+  } catch (error) {
+    const hasEnded = error instanceof ClusterError && error.code === 'Stopped';
+    const cause = hasEnded ? endError('the store', await store.ended) : error;
+    system.warnOnce(
+      'last snapshot',
+      'The state machine may have stopped without a snapshot of its last writes. Nothing is lost, but the next start ' +
+        `replays them, so do not change their commands without a new version. Cause: ${messageOf(cause)}`,
+    );
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * The writes of a definition that no saved snapshot covers yet, and when a snapshot is due for them. A start would
+ * replay them, perhaps with changed code. The delay grows with the cost of the previous snapshots.
+ */
+
+/** Later writes within this time share the snapshot. */
+const DELAY_MS = 1_000;
+/** These snapshots take at most 1/N of the time. */
+const SHARE_OF_TIME = 20;
+/** Idle time is saved up to this limit, so that one slow snapshot of a small state does not delay the next one. */
+const SAVED_IDLE_MS = 2_000;
+/** The limit for a shared log, for all of its processes together. */
+const SHARED_BYTES_PER_MS = 20;
+/** The keys and the record that are stored with a snapshot. */
+const OVERHEAD_BYTES = 512;
+/**
+ * How long a process waits for the one that made the first unsaved write, as a range of multiples of the delay. That
+ * one may have ended, or may run a release that saves no such snapshots.
+ */
+const WRITER_FALLBACK = [0.4, 0.8] as const;
+const READER_FALLBACK = [2, 4] as const;
+/** Consecutive writes of one origin within this time are kept as one. */
+const MERGED_MS = 100;
+
+interface Writes {
+  lastIndex: number;
+  readonly firstAt: number;
+  readonly isOwn: boolean;
+}
+
+export class UnsavedWrites {
+  readonly #jitter: number;
+  #writes: Writes[] = [];
+  #lastOwnIndex = 0;
+  #savedIndex = 0;
+  /** When the time of the previous snapshots has been paid off. */
+  #timePaidAt = Number.NEGATIVE_INFINITY;
+  /** When the bytes of the previous snapshot have been paid off, and how long that takes. */
+  #bytesPaidAt = Number.NEGATIVE_INFINITY;
+  #bytesPauseMs = 0;
+
+  /** `jitter`: from [0, 1), and different in each process. */
+  constructor(jitter: number) {
+    this.#jitter = jitter;
+  }
+
+  get isEmpty(): boolean {
+    return this.#writes.length === 0;
+  }
+
+  /** Infinity if all writes are saved. */
+  get dueAt(): number {
+    const [first] = this.#writes;
+    if (first === undefined) return Number.POSITIVE_INFINITY;
+    const dueAt = Math.max(first.firstAt + DELAY_MS, this.#timePaidAt, this.#bytesPaidAt);
+    if (first.isOwn) return dueAt;
+    const [least, most] = this.#lastOwnIndex > this.#savedIndex ? WRITER_FALLBACK : READER_FALLBACK;
+    return dueAt + (least + this.#jitter * (most - least)) * Math.max(DELAY_MS, this.#bytesPauseMs);
+  }
+
+  /** `isOwn`: false for the write of another process in a shared log. */
+  add(index: number, isOwn: boolean, now: number): void {
+    if (index <= this.#savedIndex) return;
+    if (isOwn) this.#lastOwnIndex = index;
+    const last = this.#writes.at(-1);
+    if (last?.isOwn === isOwn && now < last.firstAt + MERGED_MS) last.lastIndex = index;
+    else this.#writes.push({ lastIndex: index, firstAt: now, isOwn });
+  }
+
+  saved(index: number): void {
+    this.#savedIndex = index;
+    this.#writes = this.#writes.filter(({ lastIndex }) => lastIndex > index);
+  }
+
+  /** A snapshot that was due for another reason leaves no debt, but its cost also delays the next one. */
+  beginSnapshot(isForWrites: boolean, now: number): void {
+    const earliest = now - SAVED_IDLE_MS;
+    this.#timePaidAt = isForWrites ? Math.max(this.#timePaidAt, earliest) : earliest;
+  }
+
+  spentTime(tookMs: number): void {
+    this.#timePaidAt += SHARE_OF_TIME * tookMs;
+  }
+
+  /** Records that any process has saved a snapshot of this size in the shared log. */
+  spentBytes(bytes: number, now: number): void {
+    this.#bytesPauseMs = (bytes + OVERHEAD_BYTES) / SHARED_BYTES_PER_MS;
+    this.#bytesPaidAt = now + this.#bytesPauseMs;
+  }
+}
