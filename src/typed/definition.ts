@@ -44,7 +44,7 @@ export interface CheckOptions {
 export interface StateMachineDefinition<State = object, Commands = object, Queries = object> extends Required<
   DefinitionOptions<State, Commands, Queries>
 > {
-  readonly version?: number;
+  readonly version?: number | undefined;
   (): Replica<State>;
 }
 

@@ -23,6 +23,7 @@ const detectors: readonly DetectorName[] = [
   'metadata',
   'quorum',
   'brokers',
+  'upgrades',
 ];
 
 export const gate: Gate = async ({ size, progress, tell }) => {

@@ -20,6 +20,7 @@ export type DetectorName =
   | 'brokers'
   | 'share groups'
   | 'offsets'
+  | 'upgrades'
   | 'helpers';
 
 export interface SeededDefect {

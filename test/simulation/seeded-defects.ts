@@ -10,6 +10,7 @@ import { MEMBERSHIP_DEFECTS } from './seeded-membership-defects.js';
 import { NODE_DEFECTS } from './seeded-node-defects.js';
 import { OUTER_DEFECTS } from './seeded-outer-defects.js';
 import { STORAGE_DEFECTS } from './seeded-storage-defects.js';
+import { UPGRADE_DEFECTS } from './seeded-upgrade-defects.js';
 
 export const SEEDED_DEFECTS: readonly SeededDefect[] = [
   ...ELECTION_DEFECTS,
@@ -22,4 +23,5 @@ export const SEEDED_DEFECTS: readonly SeededDefect[] = [
   ...BROKER_DEFECTS,
   ...SHARE_DEFECTS,
   ...NODE_DEFECTS,
+  ...UPGRADE_DEFECTS,
 ].sort((one, other) => one.row - other.row);

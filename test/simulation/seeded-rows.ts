@@ -105,6 +105,7 @@ export const ROWS: readonly string[] = [
   'collected commits reach the store late, out of order, or without their results',
   'a store loses credit, or mixes up results, reads or snapshots',
   'a broker responds with a stale offset from its cache',
+  'an entry of a definition runs on the wrong version',
 ];
 
 /** The reasons why these rows have no defect. */

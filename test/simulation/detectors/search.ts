@@ -84,6 +84,11 @@ export async function search({
       const { simulateOffsetFetches } = await import('../../../src/simulation/replication/offset-fetches.js');
       return searchSeeds((seed) => throwFailure(simulateOffsetFetches({ seed }).failure), seeds);
     }
+    case 'upgrades': {
+      const { createUpgradeWorkload } = await import('./upgrades.js');
+      const { simulate } = await import('../../../src/simulation/simulation.js');
+      return searchSeeds((seed) => throwFailure(simulate({ seed, workload: createUpgradeWorkload() }).failure), seeds);
+    }
     case 'etcd log': {
       const { shareLog } = await import('./etcd-log.js');
       return searchSeeds((seed) => void shareLog(seed), seeds);

@@ -1,0 +1,45 @@
+/**
+ * A rolling upgrade of a definition on a real etcd.
+ * @long It starts etcd.
+ */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connectStateMachine } from '../../src/index.js';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
+import { moduleOf, v1, v2 } from '../support/till.js';
+
+const test = suite('upgrades of a definition on etcd');
+const onCluster = onEtcd(test, 'upgrades of a definition on etcd');
+
+function connect(etcd: EtcdCluster, prefix: string, name: Parameters<typeof moduleOf>[0]) {
+  const options = optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 });
+  return connectStateMachine({ ...options, stateMachine: moduleOf(name) });
+}
+
+onCluster('new processes run previous until one upgrades, and older code then ends', async (etcd) => {
+  await using older = await connect(etcd, '/till', 'v1');
+  await using one = await connect(etcd, '/till', 'v2');
+  await using other = await connect(etcd, '/till', 'v2');
+  await one.client(v2).pay(13);
+  const refund = () => other.client(v2, { requestId: 'refund' }).refund();
+  await rejects(refund(), /Version 1 .* no command "refund".*upgrade\(\)/);
+  await rejects(other.upgrade(), { code: 'InvalidArgument', stack: /13 is unlucky[^]*till\.[jt]s:\d+/ });
+  assert.equal([await older.client(v1).pay(70), (await one.status()).version], [83, 1]);
+
+  await Promise.all([one.upgrade(), one.upgrade()]);
+  assert.is(await refund(), 82);
+  await other.upgrade();
+  assert.equal([await one.client(v2).cents(), (await other.status()).version], [8_200, 2]);
+  const message = /upgraded to version 2, but this definition has version 1/;
+  await rejects(older.client(v1).euros(), { code: 'UnsupportedVersion', message });
+  await rejects(connect(etcd, '/till', 'v1'), { code: 'UnsupportedVersion', message });
+});
+
+onCluster('an empty prefix starts at the version of its first process', async (etcd) => {
+  await using replica = await connect(etcd, '/new', 'v2Alone');
+  assert.equal([(await replica.status()).version, await replica.client(v2).refund()], [2, -1]);
+});
+
+test.run();

@@ -1,0 +1,77 @@
+/** The versions of a definition in a cluster, and the warning of a command that is not deterministic. */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { startCluster } from '../../src/index.js';
+import { withCluster } from '../support/clusters.js';
+import { withDataDir } from '../support/data-dirs.js';
+import { eventually } from '../support/deadline.js';
+import impure from '../support/impure-machine.js';
+import { moduleOf, v1, v2, v3 } from '../support/till.js';
+import { warningsOf } from '../support/warnings.js';
+
+const test = suite('upgrades of a definition in a cluster');
+
+test('a data folder switches at its start, keeps its request ids, and then refuses older code', () =>
+  withDataDir(async (dataDir) => {
+    const optionsOf = (name: Parameters<typeof moduleOf>[0]) => ({ stateMachine: moduleOf(name), dataDir, nodes: 1 });
+    await withCluster('first', optionsOf('v1'), async (cluster) => {
+      await cluster.client(v1, { requestId: 'large' }).pay(70);
+      await cluster.client(v1, { requestId: 'tip' }).tip();
+      assert.is((await cluster.status()).version, 1);
+    });
+    await withCluster('second', optionsOf('v2'), async (cluster) => {
+      assert.equal([(await cluster.status()).version, await cluster.client(v2).cents()], [2, 7_100]);
+      assert.is(await cluster.client(v2, { requestId: 'large' }).pay(70), 70);
+      assert.is(await cluster.client(v1, { requestId: 'tip' }).tip(), 71);
+      await rejects(cluster.client(v1, { requestId: 'new' }).tip(), /Version 2 .* has no command "tip"/);
+      await rejects(cluster.client(v1).tip(), /Version 2 .* has no command "tip"/);
+    });
+    const message = /upgraded to version 2, but this definition has version 1/;
+    await rejects(startCluster(optionsOf('v1')), { code: 'UnsupportedVersion', message });
+    await withCluster('without previous', optionsOf('v2Alone'), async (cluster) =>
+      assert.is(await cluster.client(v2).refund(), 70),
+    );
+  }));
+
+test('a migrate that throws fails the start with its line, and leaves the folder to the older code', () =>
+  withDataDir(async (dataDir) => {
+    const options = { stateMachine: moduleOf('v1'), dataDir, nodes: 1 };
+    await withCluster('first', options, (cluster) => cluster.client(v1).pay(13));
+    await rejects(startCluster({ ...options, stateMachine: moduleOf('v3') }), {
+      code: 'InvalidArgument',
+      stack: /13 is unlucky[^]*till\.[jt]s:\d+/,
+    });
+    await withCluster('again', options, async (cluster) => assert.is(await cluster.client(v1).tip(), 14));
+  }));
+
+test('a cluster in memory starts at the newest version, also on a node that restarts', () =>
+  withCluster('memory', { stateMachine: moduleOf('v3') }, async (cluster) => {
+    await cluster.client(v3).pay(5);
+    await cluster.node(2).kill();
+    await cluster.node(2).restart();
+    assert.is(await cluster.client(v3, { node: 2, timeoutMs: 60_000 }).euros(), 4);
+  }));
+
+test('each command that reads the clock or a random source gets one warning with its line', async () => {
+  const stateMachine = new URL('../support/impure-machine.js', import.meta.url);
+  const names = ['now', 'date', 'text', 'random', 'uuid', 'values', 'bytes'] as const;
+  const warnings = await warningsOf((soFar) =>
+    withCluster('impure', { stateMachine, compareResults: false }, async (cluster) => {
+      const client = cluster.client(impure);
+      assert.equal(await client.pure(), [true, true, true, 0]);
+      const before = await client.clock();
+      assert.ok((await client.now()) >= before && (await client.date()) <= Date.now());
+      for (const name of [...names, ...names]) await client[name]();
+      await eventually(() => soFar.length >= names.length, 'the warnings');
+    }),
+  );
+  const commands = warnings.map((warning) => /^The command (\w+)\(\) calls .*\n.*impure-machine/.exec(warning)?.[1]);
+  assert.equal(commands.toSorted(), names.toSorted());
+  assert.match(warnings[0] ?? '', /Date\.now\(\).*Use this\.now/);
+
+  const silent = { stateMachine: new URL('?silent', stateMachine), nodes: 1 };
+  assert.equal(await warningsOf(() => withCluster('silent', silent, (cluster) => cluster.client(impure).now())), []);
+});
+
+test.run();

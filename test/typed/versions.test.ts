@@ -1,0 +1,169 @@
+/** The versions of a definition, on replicas in this thread and in the simulator. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.js';
+import { simulate as simulateSeed } from '../../src/simulation/simulation.js';
+import { simulate } from '../../src/simulation/testing.js';
+import type { Replica } from '../../src/typed/definition.js';
+import { encodeCall } from '../../src/typed/format.js';
+import { defineStateMachine } from '../../src/typed/state-machine.js';
+import { createUpgradeWorkload } from '../simulation/detectors/upgrades.js';
+import { v1, v2, v2Alone, v3 } from '../support/till.js';
+import { command, query, restoredFrom } from './replicas.js';
+
+const test = suite('the versions of a definition');
+const AT = { index: 9, term: 1 };
+
+const definedOf = (replica: Replica<object>) => Reflect.get(replica, DEFINED) as DefinedMachine;
+const headerOf = (bytes: Uint8Array) => Buffer.from(bytes).toString().slice(0, 10);
+
+function upgrade(replica: Replica<object>, isShared = true): Uint8Array {
+  const entry = definedOf(replica).prepareUpgrade(isShared);
+  assert.ok(entry);
+  replica.apply(entry, AT);
+  return entry;
+}
+
+function snapshotWith(euros: number): Uint8Array {
+  const replica = v1();
+  command(replica, 'pay', euros);
+  return replica.snapshot();
+}
+
+test('previous runs until the upgrade, which needs no second entry', () => {
+  const replica = v2();
+  assert.is(command(replica, 'pay', 70), 70);
+  assert.throws(() => query(replica, 'cents'), /Version 1 .* no query "cents".*upgrade\(\)/);
+  upgrade(replica);
+  assert.equal([query(replica, 'cents'), command(replica, 'pay', 70)], [7_000, 'threw: over the limit']);
+  assert.is(definedOf(replica).prepareUpgrade(true), null);
+});
+
+test('a snapshot needs no previous to be migrated, but a replayed entry does', () => {
+  const replica = restoredFrom(snapshotWith(70), v2Alone);
+  assert.throws(() => command(replica, 'pay', 1), /still needs version 1.*has version 2.*previous/);
+  upgrade(replica);
+  assert.equal(restoredFrom(replica.snapshot(), v2Alone).state(), { cents: 7_000 });
+});
+
+test("a new log starts with its version's own state, unless other processes may write to it", () => {
+  const withFloat = defineStateMachine({ ...v2, state: () => ({ cents: 500 }) });
+  const own = withFloat();
+  const shared = withFloat();
+  const first = upgrade(own, false);
+  upgrade(shared);
+  assert.equal([own.state(), shared.state()], [{ cents: 500 }, { cents: 0 }]);
+  assert.throws(() => shared.apply(first, AT), /starts a new log/);
+  assert.is(definedOf(v1()).prepareUpgrade(false), null);
+});
+
+test('older code refuses the upgrade and later snapshots, and names both versions', () => {
+  const replica = v3();
+  const entry = upgrade(replica);
+  const message = /upgraded to version 3, but this definition has version 2/;
+  assert.throws(() => v2().apply(entry, AT), message);
+  assert.throws(() => v2().restore(replica.snapshot()), message);
+});
+
+test('each migrate gets a state of the version that it was written for', () => {
+  const replica = restoredFrom(snapshotWith(70), v3);
+  upgrade(replica);
+  assert.equal(replica.state(), { account: { cents: 7_000 } });
+  const alone = restoredFrom(snapshotWith(70), defineStateMachine({ ...v3, previous: undefined }));
+  assert.throws(() => upgrade(alone), /is at version 1, but version 3 follows version 2/);
+});
+
+test('a trial of migrate changes nothing, and a logged upgrade that fails is not skipped', () => {
+  const spoils = defineStateMachine({
+    ...v2,
+    previous: v1,
+    migrate: (state) => {
+      state.euros = 0;
+      throw new Error('halfway');
+    },
+  });
+  const replica = restoredFrom(snapshotWith(70), spoils);
+  assert.throws(() => upgrade(replica), /migrate\(\) of version 2 of "till" failed: halfway\. Version 1 stays/);
+  assert.is(query(replica, 'euros'), 70);
+  const entry = upgrade(v2());
+  assert.throws(() => replica.apply(entry, AT), /halfway\. The upgrade is in the log/);
+});
+
+test('migrate must return a whole state that can be replicated', () => {
+  const upgraded = (migrate: ((state: object) => never) | undefined) => {
+    const state = () => ({ euros: 0, tips: 3 });
+    const replica = restoredFrom(snapshotWith(70), defineStateMachine({ ...v1, version: 2, state, migrate }));
+    upgrade(replica);
+    return replica.state();
+  };
+  const returning = (value: unknown) => () => value as never;
+  assert.equal(upgraded(undefined), { euros: 70, tips: 3 });
+  assert.equal(upgraded(returning({ euros: 1 })), { euros: 1, tips: 3 });
+  assert.throws(() => upgraded(returning({ tips: 1 })), /lacks state\.euros/);
+  assert.throws(() => upgraded(returning(undefined)), /must return the new state/);
+  assert.throws(() => upgraded(returning({ euros: isNaN })), /state\.euros is a function/);
+});
+
+test('the names of a version are recorded once, and any other command is refused alike by all replicas', () => {
+  const first = defineStateMachine({ ...v1, version: 1 });
+  const forgetful = defineStateMachine({ ...first, commands: { ...v1.commands, reset: () => 0 } });
+  const older = first();
+  upgrade(older);
+  const newer = restoredFrom(older.snapshot(), forgetful);
+  assert.is(definedOf(newer).prepareUpgrade(true), null);
+  assert.match(String(command(newer, 'reset')), /Version 1 .* has no command "reset".*upgrade\(\)/);
+  assert.is(command(older, 'reset'), command(newer, 'reset'));
+});
+
+test('format 1 stays in force until an upgrade, which needs no new version', () => {
+  const replica = v2();
+  replica.apply(encodeCall('pay', [5], 0, 1), AT);
+  assert.is(headerOf(replica.snapshot()), 'conclave/1');
+  const same = restoredFrom(replica.snapshot(), v1);
+  assert.is(headerOf(upgrade(same)), 'conclave/2');
+  assert.equal([headerOf(same.snapshot()), definedOf(same).version(), query(same, 'euros')], ['conclave/2', 1, 5]);
+});
+
+test('wrong options of versions are refused with the reason', () => {
+  const refuses = (options: object, message: RegExp) =>
+    assert.throws(() => defineStateMachine({ ...v1, ...options }), message);
+  for (const version of [0, 1.5, '2', null]) refuses({ version }, /version must be an integer/);
+  refuses({ previous: v1 }, /need a version of 2 or more/);
+  refuses({ version: 2, previous: { ...v1 } }, /must be the result of defineStateMachine/);
+  refuses({ version: 2, previous: v2 }, /previous has version 2/);
+  refuses({ version: 2, previous: v1, name: 'shop' }, /previous is named "till"/);
+  refuses({ version: 2, migrate: async () => Promise.resolve({}) }, /synchronous/);
+  refuses({ ...v2, version: 3, previous: v2 }, /would run twice/);
+  refuses({ checkDeterminism: 'no' }, /must be a boolean/);
+});
+
+test('the types of migrate are inferred', () => {
+  const options = { name: 'till', version: 2, previous: v1, state: () => ({ cents: 0 }), commands: {} };
+  // @ts-expect-error -- version 1 has no such field
+  defineStateMachine({ ...options, migrate: ({ dollars }) => ({ cents: Number(dollars) }) });
+  // @ts-expect-error -- the result lacks a field
+  defineStateMachine({ ...options, migrate: ({ euros }) => ({ euros }) });
+  const definition = defineStateMachine({ ...options, migrate: ({ euros }) => ({ cents: euros }) });
+  assert.is(definition.state().cents satisfies number, 0);
+});
+
+test('simulate() runs the newest version', () => {
+  const { failure } = simulate({
+    stateMachine: v2Alone,
+    operations: (_, commands) => commands.refund(),
+    invariants: { 'cents are whole euros': ({ cents }) => cents % 100 === 0 },
+    seeds: 1,
+  });
+  assert.is(failure, undefined);
+});
+
+test('simulated upgrades under crashes lose nothing', () => {
+  const versions = [1, 2, 3, 4, 5, 6].map((seed) => {
+    const workload = createUpgradeWorkload();
+    assert.is(simulateSeed({ seed, workload }).failure, undefined);
+    return workload.model.version;
+  });
+  assert.ok(versions.includes(3));
+});
+
+test.run();
