@@ -71,7 +71,7 @@ export class MachineClients {
   async #query({ format, options }: Client, query: string, request: Uint8Array): Promise<unknown> {
     const outcome = (await this.#proposer.query(request, options, query)) as Outcome;
     if (typeof outcome === 'string') return format.decodeValue(outcome);
-    throw toError(outcome, { query });
+    throw toError(format, outcome, { query });
   }
 
   async #command({ format, options }: Client, command: string, entry: Uint8Array): Promise<unknown> {
@@ -80,7 +80,11 @@ export class MachineClients {
     const request = format.encodeCall(format.BuiltInQuery.framesAt, [index]);
     // The command's error matters more than a failure to get its frames.
     const frames = await this.#proposer.query(request, { ...options, consistency: 'local' }).catch(() => undefined);
-    throw toError({ ...(result as Failure), ...(typeof frames === 'string' && { frames }) }, { command, index });
+    throw toError(
+      format,
+      { ...(result as Failure), ...(typeof frames === 'string' && { frames }) },
+      { command, index },
+    );
   }
 
   /**
@@ -126,8 +130,13 @@ function encode({ format, entryFormat }: Client, name: string, args: unknown[], 
   }
 }
 
-function toError({ frames = '', ...failure }: Failure, details: ClusterError['details']): ClusterError {
+function toError(
+  format: Format,
+  { frames = '', fields, ...failure }: Failure,
+  details: ClusterError['details'],
+): ClusterError {
   const { name, message } = failure;
-  const cause = Object.assign(new Error(message), failure, { stack: `${name}: ${message}\n${frames}` });
+  const others = fields === undefined ? {} : format.decodeValue(fields);
+  const cause = Object.assign(new Error(message), others, failure, { stack: `${name}: ${message}\n${frames}` });
   return new ClusterError('InvalidArgument', message, details, { cause });
 }
