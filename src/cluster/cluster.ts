@@ -12,8 +12,8 @@ import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
 import type { NodeOption } from '../store/proposer.js';
-import type { MachineClientOptions } from '../store/machine-clients.js';
-import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
+import type { MachineClientOptions, MachineWatchOptions } from '../store/machine-clients.js';
+import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../typed/definition.js';
 import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
@@ -137,6 +137,11 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
     definition: Definition,
     options?: MachineClientOptions,
   ): StateMachineClient<Definition>;
+  /** Has one method for each query, which yields the present result, and then every one that differs. */
+  watch<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    options?: MachineWatchOptions,
+  ): StateMachineWatcher<Definition>;
   /** Proposes an entry to a custom state machine. Follows the leader and retries, unless `node` is set. */
   propose(entry: Uint8Array, options?: CallOptions & NodeOption): Promise<{ index: number; result: unknown }>;
   /** `StateMachine.query`, linearizable by default. */

@@ -11,14 +11,14 @@ import { ClusterError, invalid } from '../errors/errors.js';
 import { throwAtCaller } from '../errors/user-frames.js';
 import { warn } from '../errors/warn.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
-import { MachineClients, type MachineClientOptions } from '../store/machine-clients.js';
+import { MachineClients, type MachineClientOptions, type MachineWatchOptions } from '../store/machine-clients.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../store/options.js';
 import { createProposer, type NodeOption, type Proposer } from '../store/proposer.js';
 import { createMetadataStore } from '../store/routed-store.js';
 import { integer, MAX_DELAY_MS } from '../store/start-options.js';
 import { callerDeadline, checkDeadline, deadlineIn, endsBy, type Deadline } from '../store/waiting.js';
-import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
+import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../typed/definition.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import type {
   AddedBroker,
@@ -311,6 +311,15 @@ export class RunningCluster implements Cluster {
     if (this.#host.options.stateMachine === null)
       throw invalid('client() needs a cluster that runs your definition. Pass its module as the option stateMachine.');
     return this.#machineClients.create(definition, options);
+  }
+
+  watch<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    options?: MachineWatchOptions,
+  ): StateMachineWatcher<Definition> {
+    if (this.#host.options.stateMachine === null)
+      throw invalid('watch() needs a cluster that runs your definition. For the metadata, use store().watch().');
+    return this.#machineClients.watch(definition, options);
   }
 
   propose(entry: Uint8Array, options?: CallOptions & NodeOption): Promise<{ index: number; result: unknown }> {

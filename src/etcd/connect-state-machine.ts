@@ -1,25 +1,36 @@
 /** `connectStateMachine`: a user's state machine over a log in etcd. Each process with the same prefix is a replica. */
+import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
+import type { ClusterError } from '../errors/errors.js';
 import { throwAtCaller } from '../errors/user-frames.js';
-import { MachineClients, type MachineClientOptions } from '../store/machine-clients.js';
+import { MachineClients, type MachineClientOptions, type MachineWatchOptions } from '../store/machine-clients.js';
 import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
-import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
+import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../typed/definition.js';
 import { resolveMachineOptions, type ConnectStateMachineOptions } from './connect-options.js';
 import { startEtcdHost } from './etcd-host.js';
 import { checkStore, type EtcdStatus } from './etcd-status.js';
 
 export interface ConnectedStateMachine extends AsyncDisposable {
+  /** Resolves with the error that has ended this replica, or with null after `close()`. Never rejects. */
+  readonly ended: Promise<ClusterError | null>;
   /** Returns an object with one method for each command and query of the definition. */
   client<Definition extends StateMachineDefinition>(
     definition: Definition,
     options?: Omit<MachineClientOptions, 'node'>,
   ): StateMachineClient<Definition>;
+  /** Has one method for each query, which yields the present result, and then every one that differs. */
+  watch<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    options?: MachineWatchOptions,
+  ): StateMachineWatcher<Definition>;
   /** Resolves with the result of `StateMachine.apply`, once etcd has the entry and this process has applied it. */
   propose(entry: Uint8Array, options?: CallOptions): Promise<{ index: number; result: unknown }>;
   /** `StateMachine.query`, linearizable by default. */
   query(request: Uint8Array, options?: ReadOptions): Promise<unknown>;
   /** The status of the log and of etcd. Rejects with the error that ended this replica, if it has ended. */
   status(): Promise<EtcdStatus>;
+  /** The counters of this process, whose store appears as node 1. */
+  metrics(): Promise<ClusterMetrics>;
   /**
    * Puts this definition's version in force for all processes, and runs its `migrate`. Processes with an older version
    * then end. It can be repeated.
@@ -41,10 +52,13 @@ export async function connectStateMachine(options: ConnectStateMachineOptions): 
   // An entry of a newer format would put that format in force, which only `upgrade()` may do.
   const clients = new MachineClients(proposer, 1);
   return {
+    ended: host.ended,
     client: (definition, given) => clients.create(definition, given),
+    watch: (definition, given) => clients.watch(definition, given),
     propose: (entry, given) => proposer.propose(entry, given),
     query: (request, given) => proposer.query(request, given),
     status: async () => checkStore(await host.report(), null),
+    metrics: () => host.metrics(),
     upgrade: (given) => host.upgrade(given).catch(throwAtCaller),
     takeSnapshot: (given) => host.takeSnapshot(given).catch(throwAtCaller),
     close: () => host.close(),

@@ -7,12 +7,11 @@ import { RoutedStore } from '../store/routed-store.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal } from '../store/options.js';
 import { EventFeed, type ClusterEvent } from '../cluster/events.js';
-import { processMetrics } from '../cluster/metrics/process-metrics.js';
 import { HealthMonitor } from '../cluster/health-monitor.js';
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import type { MetadataHealth } from '../metadata/queries/health.js';
 import { resolveConnectOptions, type ConnectOptions } from './connect-options.js';
-import { ONLY_NODE, startEtcdHost, type EtcdHost } from './etcd-host.js';
+import { startEtcdHost, type EtcdHost } from './etcd-host.js';
 import { checkStore, type EtcdStatus } from './etcd-status.js';
 
 const HEALTH_TIMEOUT_MS = 1_000;
@@ -79,15 +78,7 @@ class StoreInEtcd extends RoutedStore implements ConnectedStore {
 
   async metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics> {
     const metadata = readFlag(readOptions(options, ['metadata']), 'metadata', true);
-    const store = await this.#host.storeMetrics();
-    return {
-      process: processMetrics(),
-      client: this.#host.router.metrics(),
-      nodes: [{ node: ONLY_NODE, up: true, paused: false, raft: null, store }],
-      brokers: [],
-      links: [],
-      metadata: metadata ? await this.#metadataHealth() : null,
-    };
+    return { ...(await this.#host.metrics()), metadata: metadata ? await this.#metadataHealth() : null };
   }
 
   consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]> {

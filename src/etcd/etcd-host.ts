@@ -6,6 +6,8 @@ import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
 import { LAST_SNAPSHOT_TIMEOUT_MS, saveLastSnapshot } from '../cluster/hosts/last-snapshot.js';
 import { readMachine, type NamedMachine } from '../cluster/machine-name.js';
+import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
+import { processMetrics } from '../cluster/metrics/process-metrics.js';
 import { proposeUpgrade } from '../cluster/upgrade-definition.js';
 import type { CallOptions, Wait } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
@@ -25,7 +27,6 @@ import {
 } from '../store/waiting.js';
 import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
-import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
 import { refuseMalformed } from '../metadata/apply.js';
 import { createRandom } from '../random/random.js';
 import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-system.js';
@@ -43,7 +44,7 @@ import { noMembers } from './log/layout.js';
 import type { GrpcTls } from './grpc-connection.js';
 
 /** The router numbers its nodes. Here there is only this one. */
-export const ONLY_NODE = 1;
+const ONLY_NODE = 1;
 const CALL_TIMEOUT_MS = 5_000;
 /** How long the end of this process may wait for the other processes to be notified. */
 const RESIGN_TIMEOUT_MS = 1_000;
@@ -84,8 +85,8 @@ function isTimeout(error: unknown): boolean {
 
 export class EtcdHost {
   readonly router: Router;
-  /** Resolves once its threads have ended, for whatever reason. */
-  readonly ended: Promise<void>;
+  /** Resolves once its threads have ended: with the error that ended them, or with null after `close()`. */
+  readonly ended: Promise<ClusterError | null>;
   readonly #options: ResolvedConnectOptions;
   readonly #machine: NamedMachine | null;
   readonly #system;
@@ -154,6 +155,7 @@ export class EtcdHost {
       if (stateMachine === null) this.router.stop();
       else this.#failCalls(end);
       this.#changes.announce();
+      return this.#closing === null ? endError('the store', end) : null;
     });
   }
 
@@ -224,9 +226,17 @@ export class EtcdHost {
     return { index };
   }
 
-  /** Resolves with null if the store's thread does not respond. */
-  storeMetrics(): Promise<MetadataStoreMetrics | null> {
-    return this.#store.metrics().catch(() => null);
+  /** The store appears as node 1, without counters if its thread does not respond. */
+  async metrics(): Promise<ClusterMetrics> {
+    const store = await this.#store.metrics().catch(() => null);
+    return {
+      process: processMetrics(),
+      client: this.router.metrics(),
+      nodes: [{ node: ONLY_NODE, up: this.#end === null, paused: false, raft: null, store }],
+      brokers: [],
+      links: [],
+      metadata: null,
+    };
   }
 
   dump(withState: boolean): Promise<ReturnType<StateStoreControl['dump']>> {

@@ -16,6 +16,7 @@ import type { ReplicatedState } from '../consensus/state-machine/exactly-once.js
 import type { HostedController, Moment } from '../consensus/state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../consensus/state-machine/read-queue.js';
 import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
+import { WatchedQueries } from '../consensus/state-machine/watched-queries.js';
 import type { SnapshotStore } from '../consensus/storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
 import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
@@ -87,6 +88,8 @@ export class NodeStore {
   readonly #publisher: Publisher | null;
   /** Chunks of the snapshot being received. */
   #received: Uint8Array[] = [];
+  /** Null unless the state machine is a definition. */
+  readonly #watchedQueries: WatchedQueries | null;
   readonly #readQueues = new Set<ReadQueue>();
   /** Serves the reads that other processes forward to the controller on this node. */
   readonly #forwarded: ReadQueue;
@@ -99,6 +102,8 @@ export class NodeStore {
     this.#machine = options.machine;
     this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, options.pendingRules);
     this.#state = state;
+    const watching = { machine: options.machine, appliedIndex: () => state.appliedIndex, now: () => shell.now() };
+    this.#watchedQueries = options.machine.definition === undefined ? null : new WatchedQueries(watching);
     this.#meters = meters;
     this.#tracer = options.isTracing ? new WriteTracer(shell.log) : null;
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
@@ -310,7 +315,7 @@ export class NodeStore {
   #openReadQueue(post: (message: AnsweredReads) => void, inPieces?: ReadQueueOptions['inPieces']): ReadQueue {
     const readQueue = new ReadQueue({
       ...(inPieces === undefined ? {} : { inPieces }),
-      machine: this.#machine,
+      machine: this.#watchedQueries ?? this.#machine,
       answerControl: (request) => this.#controllerHolder?.answer(request, this.#moment()),
       appliedIndex: () => this.#state.appliedIndex,
       post,

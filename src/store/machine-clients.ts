@@ -1,19 +1,29 @@
 /** The typed clients of a defined state machine. Each method call becomes a proposal or a query with bytes. */
 import { ClusterError, invalid, messageOf } from '../errors/errors.js';
+import { refuseUnknown } from '../input/known-names.js';
 import { isObject } from '../input/objects.js';
 import { performance } from '../time/real-time.js';
-import type { StateMachineClient, StateMachineDefinition } from '../typed/definition.js';
-import type { Description, Failure, Format, FormatVersion, Outcome } from '../typed/format.js';
-import { createMethods, formatOf, handlersOf, notInVersion } from '../typed/methods.js';
+import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../typed/definition.js';
+import type { Description, Failure, Format, FormatVersion } from '../typed/format.js';
+import { createMethods, formatOf, handlersOf, notInVersion, queriesOf } from '../typed/methods.js';
 import { Caller, CallSites } from './call-sites.js';
-import { readOptions, type CallOptions, type ReadOptions } from './options.js';
+import { readOptions, readSignal, type CallOptions, type ReadOptions } from './options.js';
 import type { NodeOption, Proposer } from './proposer.js';
+import { watchQuery } from './query-watch.js';
+import { MAX_DELAY_MS } from './start-options.js';
 
 /** They apply to every call of the client, so a `requestId` needs a client of its own. */
 export interface MachineClientOptions extends CallOptions, ReadOptions, NodeOption {
   /** The clock that commands and queries see as `this.now`, or a fixed time. Default: `Date.now`. */
   now?: number | (() => number);
 }
+
+export interface MachineWatchOptions extends Pick<MachineClientOptions, 'now'> {
+  /** Ends the watch, without an error. */
+  signal?: AbortSignal;
+}
+
+type Clock = NonNullable<MachineClientOptions['now']>;
 
 interface Client {
   readonly format: Format;
@@ -47,13 +57,12 @@ export class MachineClients {
     const { now = callerTime, ...options }: MachineClientOptions = readOptions(given, ['node', 'now']);
     const client = { format: formatOf(definition), entryFormat: this.#entryFormat, options };
     const call = async (name: string, args: unknown[]): Promise<unknown> => {
-      const bytes = encode(client, name, args, typeof now === 'function' ? now() : now);
+      const bytes = encode(client, name, args, now);
       const isQuery = Object.hasOwn(definition.queries, name);
       // An upgrade may have added the command.
       if (!isQuery && this.#running?.commands.includes(name) === false) this.#running = null;
       const running = this.#running ?? (await this.#describe(client, name));
-      if (running.name !== definition.name)
-        throw invalid(`This client is for the state machine "${definition.name}", but "${running.name}" is running.`);
+      checkName(running, definition);
       if (isQuery) return await this.#query(client, name, bytes);
       // A retry gets its stored result even after an upgrade has removed its command. Without one, the log refuses it.
       const mayBeRetry = options.requestId !== undefined && (definition.version ?? 1) < running.version;
@@ -68,10 +77,30 @@ export class MachineClients {
     return methods as StateMachineClient<Definition>;
   }
 
+  watch<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    given?: MachineWatchOptions,
+  ): StateMachineWatcher<Definition> {
+    const queries = queriesOf(definition);
+    const options: MachineWatchOptions = readOptions(given, ['now']);
+    refuseUnknown(options, ['now', 'signal'], 'option');
+    const signal = readSignal(options.signal);
+    const { now = callerTime } = options;
+    const client = { format: formatOf(definition), entryFormat: this.#entryFormat, options: {} };
+    const prepare = async (until: AbortSignal): Promise<void> => {
+      const patient = { ...client, options: { signal: until, timeoutMs: MAX_DELAY_MS } };
+      checkName(this.#running ?? (await this.#describe(patient, 'watch')), definition);
+    };
+    const methods = createMethods(queries, (name, args) => {
+      const decode = (outcome: unknown): unknown => toResult(client.format, name, outcome);
+      const query = { prepare, encode: () => encode(client, name, args, now), decode };
+      return watchQuery(this.#proposer.router, query, signal);
+    });
+    return methods as StateMachineWatcher<Definition>;
+  }
+
   async #query({ format, options }: Client, query: string, request: Uint8Array): Promise<unknown> {
-    const outcome = (await this.#proposer.query(request, options, query)) as Outcome;
-    if (typeof outcome === 'string') return format.decodeValue(outcome);
-    throw toError(format, outcome, { query });
+    return toResult(format, query, await this.#proposer.query(request, options, query));
   }
 
   async #command({ format, options }: Client, command: string, entry: Uint8Array): Promise<unknown> {
@@ -111,6 +140,16 @@ export class MachineClients {
   }
 }
 
+function checkName(running: Description, { name }: StateMachineDefinition): void {
+  if (running.name !== name)
+    throw invalid(`This client is for the state machine "${name}", but "${running.name}" is running.`);
+}
+
+function toResult(format: Format, query: string, outcome: unknown): unknown {
+  if (typeof outcome === 'string') return format.decodeValue(outcome);
+  throw toError(format, outcome as Failure, { query });
+}
+
 function describeUnknownCommand(running: Description, command: string): string {
   if (running.limitedBy !== 'definition') return notInVersion(running, 'command', command);
   return `The running definition of "${running.name}" has no command "${command}". Is its module out of date?`;
@@ -121,7 +160,8 @@ function callerTime(): number {
   return globalThis.Date.now();
 }
 
-function encode({ format, entryFormat }: Client, name: string, args: unknown[], now: number): Uint8Array {
+function encode({ format, entryFormat }: Client, name: string, args: unknown[], clock: Clock): Uint8Array {
+  const now = typeof clock === 'function' ? clock() : clock;
   if (!Number.isFinite(now)) throw invalid('now must be a number of milliseconds, or a function that returns one.');
   try {
     return format.encodeCall(name, args, now, entryFormat);

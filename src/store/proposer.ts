@@ -22,6 +22,7 @@ export interface NodeOption {
 }
 
 export interface Proposer {
+  readonly router: Router;
   /**
    * Resolves after commit and apply with the result of `StateMachine.apply`. `compared`: the part of the entry that
    * must be equal when a request id is used again. Default: all of it. `method`: the name of the call in errors.
@@ -58,6 +59,7 @@ export function createProposer(router: Router, checkNode?: (id: number) => unkno
   }
 
   return {
+    router,
     propose(entry, options, compared, method = 'propose') {
       try {
         const call = readCallArguments(options, proposalTimeoutMs, ownOptions, method);

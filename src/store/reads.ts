@@ -70,6 +70,9 @@ export interface Read extends Call, TimedCall {
   collected: CollectedResult | null;
 }
 
+/** A `ResultForm` returns this to have its read repeated after a pause. */
+export const REPEAT_READ = Symbol('repeat the read');
+
 export class Reads {
   readonly answers = new ResultMeter();
   readonly #host: ReadsHost;
@@ -265,6 +268,10 @@ export class Reads {
   #resolve(link: ReadLink, read: Read, index: number, posted: unknown): void {
     if (!this.#pending.has(read)) return;
     const value = read.form(index, posted, read);
+    if (value === REPEAT_READ) {
+      this.#askLater(link, read);
+      return;
+    }
     if (value instanceof ClusterError && value.code === 'NotLeader') {
       const { nodeId } = read.lane;
       if (nodeId === null) this.#askLater(link, read);
@@ -276,8 +283,8 @@ export class Reads {
   }
 
   /**
-   * Repeats a read after a pause, because the node no longer leads or cannot confirm that it does. Without the pause,
-   * it would be asked in a loop.
+   * Repeats a read after a pause, because the node no longer leads, cannot confirm that it does, or has deferred the
+   * read. Without the pause, it would be asked in a loop.
    */
   #askLater(link: ReadLink, read: Read): void {
     if (read.link !== link || !this.#pending.has(read)) return;

@@ -108,6 +108,11 @@ export class Router {
     });
   }
 
+  /** Whether the router was stopped without a failure. */
+  get hasStoppedCleanly(): boolean {
+    return this.#ended === 'stopped' && this.#stopReason === stopped;
+  }
+
   /** From now on only pending calls keep the process alive. */
   unref(): void {
     this.#deadlines.unref();

@@ -69,3 +69,10 @@ type Methods<All> = { readonly [Name in keyof All]: (...args: ArgumentsOf<All[Na
 export type StateMachineClient<Definition extends StateMachineDefinition> = Methods<
   Definition['commands'] & Definition['queries']
 >;
+
+type Watches<All> = {
+  readonly [Name in keyof All]: (...args: ArgumentsOf<All[Name]>) => AsyncIterableIterator<ResultOf<All[Name]>>;
+};
+
+/** One method for each query of a definition. Each yields the present result, and then every one that differs. */
+export type StateMachineWatcher<Definition extends StateMachineDefinition> = Watches<Definition['queries']>;

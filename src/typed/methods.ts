@@ -23,6 +23,11 @@ export function handlersOf(definition: unknown): object {
   throw invalid("client() takes the result of defineStateMachine(), which is your module's default export.");
 }
 
+export function queriesOf(definition: unknown): object {
+  if (isDefinition(definition)) return definition.queries;
+  throw invalid("watch() takes the result of defineStateMachine(), which is your module's default export.");
+}
+
 export function createMethods(handlers: object, call: (name: string, args: unknown[]) => unknown): object {
   return Object.fromEntries(Object.keys(handlers).map((name) => [name, (...args: unknown[]) => call(name, args)]));
 }

@@ -19,7 +19,13 @@ import { DefinedReplica } from './replica.js';
 import { compareSnapshots } from './snapshot.js';
 import { versionOf } from './versions.js';
 
-export type { CommandContext, QueryContext, StateMachineClient, StateMachineDefinition } from './definition.js';
+export type {
+  CommandContext,
+  QueryContext,
+  StateMachineClient,
+  StateMachineDefinition,
+  StateMachineWatcher,
+} from './definition.js';
 export { currentNodeId } from './node-id.js';
 
 const OPTIONS = ['name', 'state', 'commands', 'queries', 'version', 'previous', 'migrate', 'checkDeterminism'];
@@ -70,13 +76,14 @@ function checkVersion(definition: AnyDefinition): void {
     throw invalid('migrate must be a synchronous function.');
   if (version === 1 && (previous !== undefined || migrate !== undefined))
     throw invalid('previous and migrate need a version of 2 or more. A definition without a version is version 1.');
-  if (previous !== undefined) checkPrevious(previous, definition);
+  if (previous === undefined) return;
+  if (!isDefinition(previous)) throw invalid('previous must be the result of defineStateMachine().');
+  checkPrevious(previous, definition);
 }
 
 function checkPrevious(previous: AnyDefinition, definition: AnyDefinition): void {
   const { name, migrate } = definition;
   const version = versionOf(definition);
-  if (!isDefinition(previous as unknown)) throw invalid('previous must be the result of defineStateMachine().');
   if (previous.name !== name) throw invalid(`previous is named "${previous.name}", but must be named "${name}" too.`);
   if (versionOf(previous) >= version)
     throw invalid(`previous has version ${versionOf(previous)}, so version must be higher, but is ${version}.`);
