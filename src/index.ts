@@ -109,6 +109,7 @@ export {
   migrateToEtcd,
   type EtcdPlace,
   type MigratedState,
+  type MigrateOptions,
   type MigrateReport,
 } from './etcd/migration/migrate.js';
 export { upgradeRules, type UpgradeReport } from './etcd/migration/upgrade-rules.js';

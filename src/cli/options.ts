@@ -5,6 +5,7 @@
 
 import { isIP } from 'node:net';
 import { homedir } from 'node:os';
+import { pathToFileURL } from 'node:url';
 import { InvalidArgumentError, Option } from 'commander';
 import { MAX_AGE_MS } from '../metadata/ages.js';
 
@@ -34,6 +35,11 @@ export function timeoutOption(what: string): Option {
 
 export function dataOption(): Option {
   return new Option('--data <folder>', 'folder of the cluster').makeOptionMandatory();
+}
+
+export function stateMachineOption(): Option {
+  const option = new Option('--state-machine <module>', 'the file of your own state machine');
+  return option.argParser((path) => pathToFileURL(path));
 }
 
 export function parseId(text: string): number {

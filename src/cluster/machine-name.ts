@@ -3,7 +3,6 @@ import { ClusterError, invalid } from '../errors/errors.js';
 import { exportsOf } from '../input/module-exports.js';
 import { importNatively } from '../runtime/native-import.js';
 import { locateSyntaxError } from '../runtime/syntax-error.js';
-import { endsBy, type Deadline } from '../store/waiting.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
 import { isDefinition } from '../typed/methods.js';
 
@@ -14,14 +13,14 @@ export interface NamedMachine {
 }
 
 /** `when`: why the name is needed, for the error. A function's built-in name is no export: it is not enumerable. */
-export async function readMachine(module: string, deadline: Deadline, when: string): Promise<NamedMachine> {
-  const loading = importNatively(module)
+export async function readMachine(module: string, when: string): Promise<NamedMachine> {
+  const loaded = await importNatively(module)
     .catch(locateSyntaxError)
     .catch((cause: unknown) => {
       const message = `Cannot load the stateMachine module ${module}: ${String(cause)}`;
       throw new ClusterError('InvalidArgument', message, {}, { cause });
     });
-  const { default: create, name } = exportsOf(await endsBy(loading, deadline));
+  const { default: create, name } = exportsOf(loaded);
   // A definition cannot read the entries of a state machine with bytes, even if it has taken over its name.
   if (isDefinition(create)) return { name: `${create.name} (typed)`, definition: create };
   if (typeof name === 'string' && name !== '') return { name, definition: null };

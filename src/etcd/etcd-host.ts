@@ -56,7 +56,7 @@ export async function startEtcdHost(options: ResolvedConnectOptions): Promise<Et
   let host: EtcdHost | undefined;
   try {
     checkDeadline(deadline);
-    const machine = stateMachine === null ? null : await readMachine(stateMachine, deadline, 'to run on etcd');
+    const machine = stateMachine === null ? null : await endsBy(readMachine(stateMachine, 'to run on etcd'), deadline);
     host = new EtcdHost(options, machine, await readCredentials(access), await openHostLogger(logger));
     await host.ready(deadline);
     return host;

@@ -18,7 +18,7 @@ import {
   type EtcdPlace,
 } from '../../src/index.js';
 import { withEtcdKeys, type EtcdKeys } from '../../src/etcd/migration/etcd-keys.js';
-import { readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.js';
+import { METADATA, readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.js';
 import { NEWEST_RULES } from '../../src/versions/rules.js';
 import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
 import { codeOf, withCluster } from '../support/clusters.js';
@@ -41,7 +41,7 @@ const at = ({ endpoints }: EtcdCluster, prefix: string): EtcdPlace => ({ endpoin
 const onKeys = <T>(place: EtcdPlace, work: (etcd: EtcdKeys) => Promise<T>): Promise<T> =>
   withEtcdKeys(resolveAccess({ ...place }), work);
 
-const rulesAt = async (place: EtcdPlace): Promise<number> => (await onKeys(place, readStateInEtcd)).rules;
+const rulesAt = async (place: EtcdPlace): Promise<number> => (await onKeys(place, (etcd) => readStateInEtcd(etcd, METADATA))).machine.image().rules;
 
 /** Restores the log that an older program left. */
 async function restoreLog(place: EtcdPlace): Promise<void> {

@@ -16,6 +16,7 @@ import {
   offsetOption,
   outputOption,
   parseId,
+  stateMachineOption,
   timeoutOption,
   type OutputFormat,
 } from '../options.js';
@@ -27,8 +28,8 @@ import type { FileFormat, KafkaTopicOptions } from '../../index.js';
 export type OfflineRequest =
   | { command: 'log dump'; folder: string; node: number | null }
   | { command: 'snapshot inspect'; file: string; output: OutputFormat }
-  | { command: 'snapshot save'; file: string; data: string }
-  | { command: 'snapshot restore'; file: string; data: string; nodes: number | null }
+  | { command: 'snapshot save'; file: string; data: string; stateMachine?: URL }
+  | { command: 'snapshot restore'; file: string; data: string; nodes: number | null; stateMachine?: URL }
   | { command: 'recover'; data: string; fromNode: number }
   | { command: 'repair'; data: string }
   | ImportRequest
@@ -90,14 +91,16 @@ export function folderCommands(ask: (request: OfflineRequest) => void): Command[
     .command('save <file>')
     .description('write the state of a data folder to a file: its cluster is started, takes a snapshot, and stops')
     .addOption(dataOption())
-    .action((file: string, { data }: { data: string }) => ask({ command: 'snapshot save', file, data }));
+    .addOption(stateMachineOption())
+    .action((file: string, options: ParsedSnapshotOptions) => ask({ command: 'snapshot save', file, ...options }));
   snapshot
     .command('restore <file>')
     .description('create a new cluster, with a new id, from a snapshot')
     .addOption(dataOption())
     .addOption(new Option('--nodes <count>', 'Raft nodes (default: 3)').argParser(countUpTo(9)))
-    .action((file: string, { data, nodes = null }: { data: string; nodes?: number | null }) => {
-      ask({ command: 'snapshot restore', file, data, nodes });
+    .addOption(stateMachineOption())
+    .action((file: string, options: ParsedSnapshotOptions & { nodes?: number }) => {
+      ask({ command: 'snapshot restore', file, nodes: null, ...options });
     });
 
   const recover = new Command('recover')
@@ -177,6 +180,11 @@ export function fileCommands(ask: (request: OfflineRequest) => void): Command[] 
 }
 
 /** The options as Commander returns them. */
+interface ParsedSnapshotOptions {
+  data: string;
+  stateMachine?: URL;
+}
+
 interface ParsedImportOptions extends ParsedLocation, Pick<ImportRequest, 'brokerOffset' | 'output'> {
   dryRun?: true;
   timeout: number;

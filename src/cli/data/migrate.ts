@@ -33,25 +33,29 @@ export async function migrate(request: MigrateRequest, { stdout, stderr, environ
     remark(stderr, `a process still leads at ${source}, or ended without resigning; ${advice}`);
   }
   if (output === 'json') stdout.write(`${printableJson(report)}\n`);
-  else stdout.write(`${sidesText(report, source, target, coloursFor(stdout, environment))}\n`);
+  else stdout.write(`${contentText(report.target, request)}\n\n${sidesText(report, source, target, coloursFor(stdout, environment))}\n`);
   if (report.equal) return ExitCode.ok;
   throw new CommandError(`The state in ${target} differs from the state in ${source}.`, ExitCode.failure);
 }
 
-function move({ direction, data, nodes }: MigrateRequest, location: EtcdPlace): Promise<MigrateReport> {
-  if (direction === 'to etcd') return migrateToEtcd(data, location);
-  return migrateFromEtcd(location, data, nodes === null ? {} : { nodes });
+function move({ direction, data, nodes, stateMachine }: MigrateRequest, location: EtcdPlace): Promise<MigrateReport> {
+  const options = { ...(stateMachine && { stateMachine }) };
+  if (direction === 'to etcd') return migrateToEtcd(data, location, options);
+  return migrateFromEtcd(location, data, nodes === null ? options : { ...options, nodes });
 }
 
 type Colours = Parameters<typeof table>[2];
 
+function contentText(state: MigratedState, { stateMachine }: MigrateRequest): string {
+  const known = `${counted(state.sessions, 'session')}, ${counted(state.requestIds, 'request id')}`;
+  return stateMachine === undefined ? `${countsText(state)}; ${known}` : known;
+}
+
 function sidesText({ source, target }: MigrateReport, from: string, to: string, colours: Colours): string {
-  const { sessions, requestIds } = target;
-  const known = `${counted(sessions, 'session')}, ${counted(requestIds, 'request id')}`;
   const row = (side: string, name: string, { index, stateHash }: MigratedState): string[] => {
     return [side, printable(name), String(index), stateHash];
   };
   const rows = [row('from', from, source), row('to', to, target)];
   const headings = [[''], ['PLACE'], ['ENTRY', 'right'], ['STATE HASH']] as const;
-  return `${countsText(target)}; ${known}\n\n${table(headings, rows, colours)}`;
+  return table(headings, rows, colours);
 }

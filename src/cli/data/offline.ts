@@ -5,7 +5,8 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { dumpLog, inspectSnapshot, recover, repair, restoreSnapshot, saveSnapshot, startCluster } from '../../index.js';
+import { readMachine } from '../../cluster/machine-name.js';
+import { ClusterError, dumpLog, inspectSnapshot, recover, repair, restoreSnapshot, saveSnapshot, startCluster } from '../../index.js';
 import type { LostEntries, RepairReport, SnapshotInspection } from '../../index.js';
 import { printable, printableJson } from '../../text/printable.js';
 import { counted } from '../../text/words.js';
@@ -27,7 +28,22 @@ import { upgrade } from './upgrade.js';
 const CHUNK_LENGTH = 1 << 16;
 
 /** Returns the exit code. */
-export async function workOffline(request: OfflineRequest, terminal: Terminal): Promise<number> {
+export function workOffline(request: OfflineRequest, terminal: Terminal): Promise<number> {
+  return work(request, terminal).catch((error: unknown) => {
+    throw lacksStateMachine(request, error)
+      ? new ClusterError(error.code, `${error.message} Pass its module with --state-machine.`, error.details)
+      : error;
+  });
+}
+
+/** Whether the command has met the data of a user's state machine, and could read it with that option. */
+function lacksStateMachine(request: OfflineRequest, error: unknown): error is ClusterError {
+  const hasOption = ['snapshot save', 'snapshot restore', 'migrate'].includes(request.command);
+  if (!hasOption || 'stateMachine' in request || !(error instanceof ClusterError)) return false;
+  return /(the state machine "|custom state machine)/.test(error.message);
+}
+
+async function work(request: OfflineRequest, terminal: Terminal): Promise<number> {
   const print = (line: string): void => {
     terminal.stdout.write(`${printable(line)}\n`);
   };
@@ -39,19 +55,14 @@ export async function workOffline(request: OfflineRequest, terminal: Terminal): 
       terminal.stdout.write(`${inspectionText(await inspectSnapshot(request.file), request.output, terminal)}\n`);
       return ExitCode.ok;
     case 'snapshot save': {
-      await takeSnapshot(request.data, terminal);
+      await takeSnapshot(request, terminal);
       const { index } = await saveSnapshot(request.data, request.file);
       print(`${request.file} holds the state up to entry ${index}`);
       return ExitCode.ok;
     }
-    case 'snapshot restore': {
-      const { file, data, nodes } = request;
-      const { clusterId, index } = await restoreSnapshot(file, data, nodes === null ? {} : { nodes });
-      print(
-        `${data} holds cluster ${clusterId} with the state up to entry ${index}; start it: conclave up --data ${data}`,
-      );
+    case 'snapshot restore':
+      print(await restore(request));
       return ExitCode.ok;
-    }
     case 'recover': {
       const { data, fromNode } = request;
       const { clusterId, keptIndex } = await recover(data, { fromNode, acceptDataLoss: true });
@@ -75,6 +86,16 @@ export async function workOffline(request: OfflineRequest, terminal: Terminal): 
   }
 }
 
+/** Resolves with the line to print. */
+async function restore(request: Extract<OfflineRequest, { command: 'snapshot restore' }>): Promise<string> {
+  const { file, data, nodes, stateMachine } = request;
+  const machine = stateMachine && (await readMachine(stateMachine.href, 'to be restored'));
+  const options = { ...(nodes !== null && { nodes }), ...(machine && { stateMachine: machine.name }) };
+  const { clusterId, index } = await restoreSnapshot(file, data, options);
+  const start = stateMachine === undefined ? `start it: conclave up --data ${data}` : 'start it with that dataDir';
+  return `${data} holds cluster ${clusterId} with the state up to entry ${index}; ${start}`;
+}
+
 function dump(folder: string, node: number | null, { stdout }: Terminal): void {
   let text = '';
   for (const line of dumpLog(folder, node === null ? {} : { node })) {
@@ -87,7 +108,7 @@ function dump(folder: string, node: number | null, { stdout }: Terminal): void {
 }
 
 /** Starts the cluster to take a snapshot, since the newest state is only in the log. */
-async function takeSnapshot(dataDir: string, terminal: Terminal): Promise<void> {
+async function takeSnapshot({ data: dataDir, stateMachine }: { data: string; stateMachine?: URL }, terminal: Terminal): Promise<void> {
   // Without this check, starting would create a new cluster.
   if (!existsSync(join(dataDir, 'cluster.json'))) {
     throw new CommandError(`${dataDir} contains no cluster.`, ExitCode.failure);
@@ -95,7 +116,7 @@ async function takeSnapshot(dataDir: string, terminal: Terminal): Promise<void> 
   const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   progress.begin(`Taking a snapshot of ${dataDir}`);
   try {
-    const cluster = await startCluster({ ...WITHOUT_HEARTBEATS, dataDir, signal: terminal.interrupt });
+    const cluster = await startCluster({ ...(stateMachine ? { stateMachine } : WITHOUT_HEARTBEATS), dataDir, signal: terminal.interrupt });
     try {
       const leader = await cluster.waitForLeader();
       await leader.takeSnapshot();

@@ -4,9 +4,14 @@ import type { HostedStateMachine, StateMachine } from './state-machine.js';
 import { checkUserMachine, hostUserMachine } from './user-machine.js';
 
 /** Rejects with an `InvalidArgument` that names the module and has the original error as its cause. */
-export async function loadUserMachine(module: string): Promise<HostedStateMachine> {
+export function loadUserMachine(module: string): Promise<HostedStateMachine> {
+  return createUserMachine(module, import(module));
+}
+
+/** Like `loadUserMachine`, for a module that is loaded in another way. */
+export async function createUserMachine(module: string, loaded: unknown): Promise<HostedStateMachine> {
   try {
-    const create = exportsOf(await import(module))['default'] as () => StateMachine | Promise<StateMachine>;
+    const create = exportsOf(await loaded)['default'] as () => StateMachine | Promise<StateMachine>;
     if (typeof create !== 'function') throw new TypeError('its default export must be a function');
     const machine = await create();
     checkUserMachine(machine);

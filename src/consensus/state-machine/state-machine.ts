@@ -93,7 +93,7 @@ export function toStateMachineError(cause: Error, index: number): StateMachineEr
   return Object.assign(error, { method: null, index });
 }
 
-function isStateMachineError(error: unknown): error is StateMachineError {
+export function isStateMachineError(error: unknown): error is StateMachineError {
   return isError(error) && 'method' in error && 'index' in error;
 }
 

@@ -19,6 +19,8 @@ export interface ImportedState {
   readonly index: number;
   readonly term: number;
   readonly content: Uint8Array;
+  /** The name of a user's state machine. Absent for the metadata. */
+  readonly stateMachine?: string | undefined;
 }
 
 type Comparison = Txn['compare'][number];
@@ -61,7 +63,7 @@ async function demandEmpty(etcd: EtcdKeys): Promise<void> {
 /** `name`: unique for each import, so that the end of the log shows which one succeeded. */
 async function putWhole(
   etcd: EtcdKeys,
-  { index, term, content }: ImportedState,
+  { index, term, content, stateMachine }: ImportedState,
   { name, claimed }: Own,
 ): Promise<void> {
   const parts = Array.from({ length: Math.ceil(content.length / CHUNK_BYTES) }, (_, part) =>
@@ -72,7 +74,7 @@ async function putWhole(
     if (!(await etcd.txn({ compare: [claimed], then, else: [] })).succeeded) throw taken(etcd);
   }
   const snapshot = encodeSnapshotRecord({ index, term, name, chunks: parts.length, bytes: content.length });
-  const head = must(encodeHead({ index, term, batch: name }), 'a state has entries');
+  const head = must(encodeHead({ index, term, batch: name }, stateMachine), 'a state has entries');
   const { succeeded, found } = await etcd.txn({
     compare: [...noLog, claimed],
     then: [put(keys.head, head), put(keys.snapshot, snapshot), { kind: 'delete', key: keys.import }],

@@ -3,19 +3,26 @@
  * request ids that make writes exactly once. The source stays unchanged. The target must be empty, and receives
  * everything or nothing. The report about the target is based on reading it back.
  */
+import { readMachine } from '../../cluster/machine-name.js';
+import { moduleUrl } from '../../cluster/options/options.js';
+import { digestOf } from '../../consensus/state-machine/digest.js';
 import type { ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
+import { createUserMachine } from '../../consensus/state-machine/load-user-machine.js';
 import { decodeSnapshot } from '../../consensus/state-machine/replicated-snapshot.js';
-import { invalid } from '../../errors/errors.js';
+import { isStateMachineError, isUnsupportedVersion, type HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
+import { throwAtCaller } from '../../errors/user-frames.js';
 import { refuseUnknown } from '../../input/known-names.js';
 import type { ClusterMetadata } from '../../metadata/model.js';
 import { saveContent } from '../../offline/copy-snapshot.js';
 import { checkNodes, DEFAULT_NODES, emptyFolder, makeCluster } from '../../offline/make-cluster.js';
 import { readStoredCluster } from '../../offline/stored-cluster.js';
-import { readStoredState } from '../../offline/stored-state.js';
+import { createStandIn, readStoredState } from '../../offline/stored-state.js';
+import { importNatively } from '../../runtime/native-import.js';
 import { resolveAccess, type ConnectOptions } from '../connect-options.js';
 import { withEtcdKeys } from './etcd-keys.js';
 import { importState } from './import-state.js';
-import { readStateInEtcd } from './state-in-etcd.js';
+import { METADATA, readStateInEtcd, type MachineSource } from './state-in-etcd.js';
 
 /** The address and credentials of etcd, as for `connectStore`. */
 export type EtcdPlace = Pick<
@@ -27,8 +34,9 @@ export type EtcdPlace = Pick<
 export interface MigratedState {
   /** The index of the last log entry that the state includes. */
   index: number;
-  /** A hash over the metadata, the sessions and the request ids, as in `dump`. */
+  /** A hash over the state, the sessions and the request ids. For the metadata, it is that of `dump`. */
   stateHash: string;
+  /** These three are 0 for your own state machine. */
   brokers: number;
   topics: number;
   partitions: number;
@@ -47,19 +55,28 @@ export interface MigrateReport {
   controller: string | null;
 }
 
+export interface MigrateOptions {
+  /** The module of your own state machine. It runs in this thread, to apply the entries after the last snapshot. */
+  stateMachine?: URL;
+}
+
 /**
  * Copies the state of a stopped cluster to an empty etcd prefix. Rejects with `InvalidArgument` (no cluster, an empty
- * one, one with a state machine of your own, or a prefix that is not empty), `DataDirInUse`, `CorruptLog` and
+ * one, one with another state machine, or a prefix that is not empty), `DataDirInUse`, `CorruptLog` and
  * `StorageFailed`, and with `NoLeader` if etcd does not respond.
  */
-export async function migrateToEtcd(dataDir: string, to: EtcdPlace): Promise<MigrateReport> {
+export async function migrateToEtcd(dataDir: string, to: EtcdPlace, options: MigrateOptions = {}): Promise<MigrateReport> {
   const access = resolveAccess(to);
-  const source = await readStoredCluster(dataDir, (cluster) => held(readStoredState(cluster).state));
+  refuseUnknown(options, ['stateMachine'], 'option');
+  const machines = await machinesFor(options);
+  const { name } = machines.source;
+  const own = name === undefined ? undefined : { name, machine: await machines.source.create() };
+  const source = await readStoredCluster(dataDir, (cluster) => machines.hold(readStoredState(cluster, own).state)).catch(blameMachine);
   if (source.summary.index === 0) throw invalid(`${dataDir} contains no entries yet.`);
   return withEtcdKeys(access, async (etcd) => {
-    await importState(etcd, { ...source.position, content: source.content });
-    const { state } = await readStateInEtcd(etcd);
-    return report(source.summary, held(state).summary, null);
+    await importState(etcd, { ...source.position, content: source.content, stateMachine: name });
+    const { state } = await readStateInEtcd(etcd, machines.target);
+    return report(source.summary, machines.hold(state).summary, null);
   });
 }
 
@@ -70,27 +87,30 @@ export async function migrateToEtcd(dataDir: string, to: EtcdPlace): Promise<Mig
 export async function migrateFromEtcd(
   from: EtcdPlace,
   dataDir: string,
-  options: { nodes?: number } = {},
+  options: MigrateOptions & { nodes?: number } = {},
 ): Promise<MigrateReport> {
   const access = resolveAccess(from);
-  refuseUnknown(options, ['nodes'], 'option');
+  refuseUnknown(options, ['nodes', 'stateMachine'], 'option');
   const { nodes = DEFAULT_NODES } = options;
   checkNodes(nodes);
   emptyFolder(dataDir);
+  const machines = await machinesFor(options);
+  const { name } = machines.source;
   return withEtcdKeys(access, async (etcd) => {
-    const { head, controller, state } = await readStateInEtcd(etcd);
+    const { head, controller, state } = await readStateInEtcd(etcd, machines.source).catch(blameMachine);
     if (head.index === 0) throw invalid(`No log exists under the prefix ${etcd.prefix}.`);
-    const { position, content, summary } = held(state);
+    const { position, content, summary } = machines.hold(state);
     await makeCluster(
       dataDir,
-      { nodes, stateMachine: null },
+      { nodes, stateMachine: name ?? null },
       {
         ...position,
         save: (disk, folder, header) => saveContent(disk, folder, header, [content]),
       },
     );
-    const target = await readStoredCluster(dataDir, (cluster) => held(readStoredState(cluster).state).summary);
-    return report(summary, target, controller);
+    const own = name === undefined ? undefined : { name, machine: createStandIn() };
+    const target = await readStoredCluster(dataDir, (cluster) => machines.hold(readStoredState(cluster, own).state));
+    return report(summary, target.summary, controller);
   });
 }
 
@@ -101,15 +121,34 @@ interface Held {
   readonly summary: MigratedState;
 }
 
-function held(state: ReplicatedState): Held {
+/** The state machines that read the source and the target. */
+interface Machines {
+  readonly source: MachineSource<HostedStateMachine>;
+  readonly target: MachineSource<HostedStateMachine>;
+  hold(state: ReplicatedState): Held;
+}
+
+async function machinesFor({ stateMachine }: MigrateOptions): Promise<Machines> {
+  if (stateMachine === undefined) return { source: METADATA, target: METADATA, hold: (state) => held(state, true) };
+  const module = moduleUrl(stateMachine);
+  const { name } = await readMachine(module, 'to be migrated');
+  return {
+    source: { name, create: () => createUserMachine(module, importNatively(module)) },
+    // Equal states of a user may have different bytes, so the target is compared as it was stored.
+    target: { name, create: createStandIn },
+    hold: (state) => held(state, false),
+  };
+}
+
+function held(state: ReplicatedState, isMetadata: boolean): Held {
   const captured = state.capture();
   const { index, term } = captured.description;
   const content = Buffer.concat([...captured.serialize()]);
   const { sessions, requestIds } = decodeSnapshot(content);
-  const { brokers, topics, partitions } = state.dump() as ClusterMetadata;
+  const { brokers = {}, topics = {}, partitions = {} } = isMetadata ? (state.dump() as ClusterMetadata) : {};
   const summary = {
     index,
-    stateHash: state.digest(),
+    stateHash: isMetadata ? state.digest() : digestOf([content]),
     brokers: Object.keys(brokers).length,
     topics: Object.keys(topics).length,
     partitions: Object.keys(partitions).length,
@@ -117,6 +156,14 @@ function held(state: ReplicatedState): Held {
     requestIds: requestIds.length,
   };
   return { position: { index, term }, content, summary };
+}
+
+/** Turns the failure of a user's method into an error with a code. */
+function blameMachine(error: unknown): never {
+  if (!isStateMachineError(error)) throw error;
+  const { message, method, index, cause } = error;
+  const code = isUnsupportedVersion(error) ? 'UnsupportedVersion' : 'InvalidArgument';
+  throwAtCaller(new ClusterError(code, message, { method, index }, { cause }));
 }
 
 function report(source: MigratedState, target: MigratedState, controller: string | null): MigrateReport {

@@ -2,8 +2,10 @@
  * Reads the state of a log in etcd without taking part in it: the newest snapshot and the entries after it, up to the
  * end of the log at one moment. Its processes continue to write in the meantime.
  */
-import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
 import { createReplicatedState, type ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
+import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
+import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
+import { refuseState } from '../../offline/stored-state.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import type { KeyValue, KvOperation } from '../log/kv.js';
 import { get, unconditional } from '../log/kv.js';
@@ -22,25 +24,33 @@ import {
   type SnapshotRecord,
 } from '../log/layout.js';
 
-export interface StateInEtcd {
+export interface StateInEtcd<Machine> {
   /** The end of the log. Its index is 0 if there is no log. */
   readonly head: Head;
   /** A process that was the controller at that moment and had not resigned. Null if there was none. */
   readonly controller: string | null;
   readonly state: ReplicatedState;
-  /** The version of the rules in force. */
-  readonly rules: number;
+  readonly machine: Machine;
 }
+
+/** Creates an empty state machine for each attempt. */
+export interface MachineSource<Machine> {
+  /** The name of a user's state machine. Absent for the metadata. */
+  readonly name?: string;
+  create(): Machine | Promise<Machine>;
+}
+
+export const METADATA: MachineSource<ReturnType<typeof createMetadataMachine>> = { create: createMetadataMachine };
 
 const BATCHES_PER_READ = 32;
 /** The number of attempts, since the log may be trimmed during each. */
 const ATTEMPTS = 5;
 
 /** Rejects with `NoLeader` if etcd does not respond, and with `CorruptLog` if the prefix contains other data. */
-export async function readStateInEtcd(etcd: EtcdKeys): Promise<StateInEtcd> {
+export async function readStateInEtcd<Machine extends HostedStateMachine>(etcd: EtcdKeys, source: MachineSource<Machine>): Promise<StateInEtcd<Machine>> {
   try {
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-      const read = await tryToRead(etcd);
+      const read = await tryToRead(etcd, source);
       if (read !== null) return read;
     }
   } catch (error) {
@@ -51,21 +61,21 @@ export async function readStateInEtcd(etcd: EtcdKeys): Promise<StateInEtcd> {
 }
 
 /** Null if a newer snapshot has replaced the one being read. */
-async function tryToRead(etcd: EtcdKeys): Promise<StateInEtcd | null> {
+async function tryToRead<Machine extends HostedStateMachine>(etcd: EtcdKeys, source: MachineSource<Machine>): Promise<StateInEtcd<Machine> | null> {
   const [heads, snapshots, controllers] = await find(etcd, get(keys.head), get(keys.snapshot), get(keys.controller));
-  const head = decodeHead(heads);
+  const head = decodeHead(heads, source.name);
   const snapshot = decodeSnapshotRecord(snapshots);
-  const machine = createMetadataMachine();
+  const machine = await source.create();
   const state = createReplicatedState(machine, noMembers);
   if (snapshot !== null) {
     const bytes = await readChunks(etcd, snapshot);
     if (bytes === null) return null;
-    if (!state.restore(bytes, { ...snapshot, configuration: noMembers })) {
+    if (!state.restore(bytes, { ...snapshot, configuration: noMembers }, refuseState)) {
       throw new UnreadableLog(`this state machine cannot restore the snapshot at ${snapshot.index}`);
     }
   }
-  if (!(await applyUpTo(etcd, state, head.index))) return null;
-  return { head, controller: controllerIn(controllers), state, rules: machine.image().rules };
+  if (!(await applyUpTo(etcd, state, head.index, source.name))) return null;
+  return { head, controller: controllerIn(controllers), state, machine };
 }
 
 function controllerIn(found: readonly KeyValue[] | undefined): string | null {
@@ -89,11 +99,11 @@ async function readChunks(etcd: EtcdKeys, snapshot: SnapshotRecord): Promise<Uin
 }
 
 /** Returns false if entries are missing. */
-async function applyUpTo(etcd: EtcdKeys, state: ReplicatedState, last: number): Promise<boolean> {
+async function applyUpTo(etcd: EtcdKeys, state: ReplicatedState, last: number, name?: string): Promise<boolean> {
   while (state.appliedIndex < last) {
     const next = state.appliedIndex + 1;
     const [found = []] = await find(etcd, get(logKey(next), { to: afterAll(keys.log), limit: BATCHES_PER_READ }));
-    const batches = found.map((stored) => decodeBatch(stored)).filter(({ firstIndex }) => firstIndex <= last);
+    const batches = found.map((stored) => decodeBatch(stored, name)).filter(({ firstIndex }) => firstIndex <= last);
     for (const batch of batches) {
       if (batch.firstIndex !== state.appliedIndex + 1) return false;
       state.applyRuns([batch]);

@@ -13,7 +13,7 @@ import { get, put } from '../log/kv.js';
 import { decodeHead, encodeBatch, encodeHead, headAfter, keys, logKey, type Head } from '../log/layout.js';
 import { withEtcdKeys, type EtcdKeys } from './etcd-keys.js';
 import type { EtcdPlace } from './migrate.js';
-import { readStateInEtcd } from './state-in-etcd.js';
+import { METADATA, readStateInEtcd } from './state-in-etcd.js';
 
 /** The number of attempts. Each append by another process moves the end of the log, and causes another one. */
 const ATTEMPTS = 1_000;
@@ -33,7 +33,8 @@ export interface UpgradeReport {
  */
 export async function upgradeRules(location: EtcdPlace): Promise<UpgradeReport> {
   return withEtcdKeys(resolveAccess(location), async (etcd) => {
-    const { head, rules } = await readStateInEtcd(etcd);
+    const { head, machine } = await readStateInEtcd(etcd, METADATA);
+    const { rules } = machine.image();
     if (rules < NEWEST_RULES) await append(etcd, head);
     return { from: rules, to: NEWEST_RULES, changes: rulesSince(rules) };
   });

@@ -22,7 +22,7 @@ import { encodeHead, keys } from '../../../src/etcd/log/layout.js';
 import { resolveAccess } from '../../../src/etcd/connect-options.js';
 import { withEtcdKeys, type EtcdKeys } from '../../../src/etcd/migration/etcd-keys.js';
 import { importState } from '../../../src/etcd/migration/import-state.js';
-import { readStateInEtcd } from '../../../src/etcd/migration/state-in-etcd.js';
+import { METADATA, readStateInEtcd } from '../../../src/etcd/migration/state-in-etcd.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
@@ -222,7 +222,7 @@ withEtcd('an answer that is lost is not taken for another log', (etcd) =>
       const { found } = await keyed.txn(everything);
       assert.is(must(found[0], 'a range').filter(({ key }) => key === keys.head).length, 1);
     });
-    assert.is(await codeOf(onKeys(place, readStateInEtcd)), 'CorruptLog', 'these bytes are no state');
+    assert.is(await codeOf(onKeys(place, (etcd) => readStateInEtcd(etcd, METADATA))), 'CorruptLog', 'these bytes are no state');
   }),
 );
 
