@@ -92,6 +92,7 @@ const parts = {
   cli: {
     may: [
       'cluster/faults/faults-in-force',
+      'cluster/machine-name',
       'cluster/own-cluster-note',
       'cluster/isolation/baseline',
       'cluster/broker-health',

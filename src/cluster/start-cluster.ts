@@ -148,7 +148,8 @@ async function upgradeDefinition(host: ClusterHost, leader: NodeHost, deadline: 
 async function openStorage(options: ResolvedOptions, deadline: Deadline): Promise<ClusterStorage> {
   const { files, nodes, stateMachine } = options;
   if (files === null) return new ClusterMemory(nodes ?? DEFAULT_NODES);
-  const machine = stateMachine === null ? null : await endsBy(readMachine(stateMachine, 'when a dataDir is set'), deadline);
+  const machine =
+    stateMachine === null ? null : await endsBy(readMachine(stateMachine, 'when a dataDir is set'), deadline);
   const wanted = { nodes, stateMachine: machine?.name ?? null };
   const what = `confirmation that no other process uses ${files.dataDir}`;
   return openClusterFolder(files, wanted, () => checkDeadline({ ...deadline, at: deadline.at, what }));

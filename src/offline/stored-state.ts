@@ -69,7 +69,10 @@ export function startingState(
   machine: HostedStateMachine = file.stateMachine === null ? createMetadataMachine() : createStandIn(),
 ): ReplicatedState {
   const state = createReplicatedState(machine, file.bootstrap);
-  if (snapshot !== null && !state.restore(readSnapshotContent(disk, snapshot.path), snapshot.description, refuseState)) {
+  if (
+    snapshot !== null &&
+    !state.restore(readSnapshotContent(disk, snapshot.path), snapshot.description, refuseState)
+  ) {
     throw corruptLog(snapshot.path, 0, `it is not the state at entry ${snapshot.description.index}`);
   }
   return state;
@@ -105,10 +108,9 @@ function readNodes(cluster: StoredCluster): ReadNode[] {
 
 function furthestOf(nodes: readonly ReadNode[]): ReadNode {
   // The election restriction: the log with the later last term wins, and then the longer one (paper 5.4.1).
-  return nodes.reduce(
-    (best, node) =>
-      node.last.term > best.last.term || (node.last.term === best.last.term && node.last.index > best.last.index)
-        ? node
-        : best,
+  return nodes.reduce((best, node) =>
+    node.last.term > best.last.term || (node.last.term === best.last.term && node.last.index > best.last.index)
+      ? node
+      : best,
   );
 }

@@ -59,6 +59,7 @@ export const CLUSTER = {
   client: {
     'rejects what cannot be applied': shownBy('typed/client', 'calls that the running definition', '.client('),
   },
+  watch: { 'waits for a result that differs': shownBy('typed/watch', 'it yields the present result', '.watch(') },
   propose: {
     'waits for a quorum': needsQuorum((cluster) =>
       cluster.propose(bytesOf({ type: 'delete_topic', data: { name: 'orders' } })),

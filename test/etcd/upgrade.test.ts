@@ -34,6 +34,7 @@ onCluster('new processes run previous until one upgrades, and older code then en
   assert.equal([await one.client(v2).cents(), (await other.status()).version], [8_200, 2]);
   const message = /upgraded to version 2, but this definition has version 1/;
   await rejects(older.client(v1).euros(), { code: 'UnsupportedVersion', message });
+  assert.match((await older.ended)?.message ?? '', message);
   await rejects(connect(etcd, '/till', 'v1'), { code: 'UnsupportedVersion', message });
 });
 

@@ -41,7 +41,8 @@ const at = ({ endpoints }: EtcdCluster, prefix: string): EtcdPlace => ({ endpoin
 const onKeys = <T>(place: EtcdPlace, work: (etcd: EtcdKeys) => Promise<T>): Promise<T> =>
   withEtcdKeys(resolveAccess({ ...place }), work);
 
-const rulesAt = async (place: EtcdPlace): Promise<number> => (await onKeys(place, (etcd) => readStateInEtcd(etcd, METADATA))).machine.image().rules;
+const rulesAt = async (place: EtcdPlace): Promise<number> =>
+  (await onKeys(place, (etcd) => readStateInEtcd(etcd, METADATA))).machine.image().rules;
 
 /** Restores the log that an older program left. */
 async function restoreLog(place: EtcdPlace): Promise<void> {

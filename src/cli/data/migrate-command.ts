@@ -73,7 +73,15 @@ function withEtcd(options: ParsedMigrateOptions, command: Command): MigrateReque
   if (foreign !== undefined) throw usageError(`${foreign} requires --to kafka.`);
   if (data === undefined) throw usageError("Required option '--data <folder>' not specified.");
   const direction = to === undefined ? 'from etcd' : 'to etcd';
-  return { command: 'migrate', direction, etcd: etcdTarget(options), data, nodes, ...(stateMachine && { stateMachine }), output };
+  return {
+    command: 'migrate',
+    direction,
+    etcd: etcdTarget(options),
+    data,
+    nodes,
+    ...(stateMachine && { stateMachine }),
+    output,
+  };
 }
 
 /** The options as Commander returns them. */

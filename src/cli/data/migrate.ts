@@ -33,7 +33,10 @@ export async function migrate(request: MigrateRequest, { stdout, stderr, environ
     remark(stderr, `a process still leads at ${source}, or ended without resigning; ${advice}`);
   }
   if (output === 'json') stdout.write(`${printableJson(report)}\n`);
-  else stdout.write(`${contentText(report.target, request)}\n\n${sidesText(report, source, target, coloursFor(stdout, environment))}\n`);
+  else
+    stdout.write(
+      `${contentText(report.target, request)}\n\n${sidesText(report, source, target, coloursFor(stdout, environment))}\n`,
+    );
   if (report.equal) return ExitCode.ok;
   throw new CommandError(`The state in ${target} differs from the state in ${source}.`, ExitCode.failure);
 }

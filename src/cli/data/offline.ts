@@ -6,7 +6,16 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readMachine } from '../../cluster/machine-name.js';
-import { ClusterError, dumpLog, inspectSnapshot, recover, repair, restoreSnapshot, saveSnapshot, startCluster } from '../../index.js';
+import {
+  ClusterError,
+  dumpLog,
+  inspectSnapshot,
+  recover,
+  repair,
+  restoreSnapshot,
+  saveSnapshot,
+  startCluster,
+} from '../../index.js';
 import type { LostEntries, RepairReport, SnapshotInspection } from '../../index.js';
 import { printable, printableJson } from '../../text/printable.js';
 import { counted } from '../../text/words.js';
@@ -40,7 +49,7 @@ export function workOffline(request: OfflineRequest, terminal: Terminal): Promis
 function lacksStateMachine(request: OfflineRequest, error: unknown): error is ClusterError {
   const hasOption = ['snapshot save', 'snapshot restore', 'migrate'].includes(request.command);
   if (!hasOption || 'stateMachine' in request || !(error instanceof ClusterError)) return false;
-  return /(the state machine "|custom state machine)/.test(error.message);
+  return /the state machine "|custom state machine|stateMachine/.test(error.message);
 }
 
 async function work(request: OfflineRequest, terminal: Terminal): Promise<number> {
@@ -108,7 +117,10 @@ function dump(folder: string, node: number | null, { stdout }: Terminal): void {
 }
 
 /** Starts the cluster to take a snapshot, since the newest state is only in the log. */
-async function takeSnapshot({ data: dataDir, stateMachine }: { data: string; stateMachine?: URL }, terminal: Terminal): Promise<void> {
+async function takeSnapshot(
+  { data: dataDir, stateMachine }: { data: string; stateMachine?: URL },
+  terminal: Terminal,
+): Promise<void> {
   // Without this check, starting would create a new cluster.
   if (!existsSync(join(dataDir, 'cluster.json'))) {
     throw new CommandError(`${dataDir} contains no cluster.`, ExitCode.failure);
@@ -116,7 +128,11 @@ async function takeSnapshot({ data: dataDir, stateMachine }: { data: string; sta
   const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   progress.begin(`Taking a snapshot of ${dataDir}`);
   try {
-    const cluster = await startCluster({ ...(stateMachine ? { stateMachine } : WITHOUT_HEARTBEATS), dataDir, signal: terminal.interrupt });
+    const cluster = await startCluster({
+      ...(stateMachine ? { stateMachine } : WITHOUT_HEARTBEATS),
+      dataDir,
+      signal: terminal.interrupt,
+    });
     try {
       const leader = await cluster.waitForLeader();
       await leader.takeSnapshot();

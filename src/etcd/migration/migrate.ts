@@ -9,7 +9,11 @@ import { digestOf } from '../../consensus/state-machine/digest.js';
 import type { ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
 import { createUserMachine } from '../../consensus/state-machine/load-user-machine.js';
 import { decodeSnapshot } from '../../consensus/state-machine/replicated-snapshot.js';
-import { isStateMachineError, isUnsupportedVersion, type HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
+import {
+  isStateMachineError,
+  isUnsupportedVersion,
+  type HostedStateMachine,
+} from '../../consensus/state-machine/state-machine.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
 import { throwAtCaller } from '../../errors/user-frames.js';
 import { refuseUnknown } from '../../input/known-names.js';
@@ -65,13 +69,19 @@ export interface MigrateOptions {
  * one, one with another state machine, or a prefix that is not empty), `DataDirInUse`, `CorruptLog` and
  * `StorageFailed`, and with `NoLeader` if etcd does not respond.
  */
-export async function migrateToEtcd(dataDir: string, to: EtcdPlace, options: MigrateOptions = {}): Promise<MigrateReport> {
+export async function migrateToEtcd(
+  dataDir: string,
+  to: EtcdPlace,
+  options: MigrateOptions = {},
+): Promise<MigrateReport> {
   const access = resolveAccess(to);
   refuseUnknown(options, ['stateMachine'], 'option');
   const machines = await machinesFor(options);
   const { name } = machines.source;
   const own = name === undefined ? undefined : { name, machine: await machines.source.create() };
-  const source = await readStoredCluster(dataDir, (cluster) => machines.hold(readStoredState(cluster, own).state)).catch(blameMachine);
+  const source = await readStoredCluster(dataDir, (cluster) =>
+    machines.hold(readStoredState(cluster, own).state),
+  ).catch(blameMachine);
   if (source.summary.index === 0) throw invalid(`${dataDir} contains no entries yet.`);
   return withEtcdKeys(access, async (etcd) => {
     await importState(etcd, { ...source.position, content: source.content, stateMachine: name });

@@ -47,7 +47,10 @@ const BATCHES_PER_READ = 32;
 const ATTEMPTS = 5;
 
 /** Rejects with `NoLeader` if etcd does not respond, and with `CorruptLog` if the prefix contains other data. */
-export async function readStateInEtcd<Machine extends HostedStateMachine>(etcd: EtcdKeys, source: MachineSource<Machine>): Promise<StateInEtcd<Machine>> {
+export async function readStateInEtcd<Machine extends HostedStateMachine>(
+  etcd: EtcdKeys,
+  source: MachineSource<Machine>,
+): Promise<StateInEtcd<Machine>> {
   try {
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
       const read = await tryToRead(etcd, source);
@@ -61,7 +64,10 @@ export async function readStateInEtcd<Machine extends HostedStateMachine>(etcd: 
 }
 
 /** Null if a newer snapshot has replaced the one being read. */
-async function tryToRead<Machine extends HostedStateMachine>(etcd: EtcdKeys, source: MachineSource<Machine>): Promise<StateInEtcd<Machine> | null> {
+async function tryToRead<Machine extends HostedStateMachine>(
+  etcd: EtcdKeys,
+  source: MachineSource<Machine>,
+): Promise<StateInEtcd<Machine> | null> {
   const [heads, snapshots, controllers] = await find(etcd, get(keys.head), get(keys.snapshot), get(keys.controller));
   const head = decodeHead(heads, source.name);
   const snapshot = decodeSnapshotRecord(snapshots);

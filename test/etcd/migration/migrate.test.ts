@@ -222,7 +222,11 @@ withEtcd('an answer that is lost is not taken for another log', (etcd) =>
       const { found } = await keyed.txn(everything);
       assert.is(must(found[0], 'a range').filter(({ key }) => key === keys.head).length, 1);
     });
-    assert.is(await codeOf(onKeys(place, (etcd) => readStateInEtcd(etcd, METADATA))), 'CorruptLog', 'these bytes are no state');
+    assert.is(
+      await codeOf(onKeys(place, (etcd) => readStateInEtcd(etcd, METADATA))),
+      'CorruptLog',
+      'these bytes are no state',
+    );
   }),
 );
 

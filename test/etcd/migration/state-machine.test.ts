@@ -1,0 +1,95 @@
+/**
+ * Moves the data of a user's state machine to etcd and back, and through a snapshot file.
+ * @long It starts etcd, and runs the command.
+ */
+import { rejects } from 'node:assert/strict';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connectStateMachine, migrateFromEtcd, migrateToEtcd } from '../../../src/index.js';
+import { printed, runCommand } from '../../support/cli/command.js';
+import { withCluster } from '../../support/clusters.js';
+import { withDataDir } from '../../support/data-dirs.js';
+import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
+import jobs from '../../support/jobs-machine.js';
+import { moduleOf, v2 } from '../../support/till.js';
+
+const test = suite("moving a user's data");
+const onCluster = onEtcd(test, "moving a user's data");
+const stateMachine = new URL('../../support/jobs-machine.js', import.meta.url);
+const withModule = ['--state-machine', fileURLToPath(stateMachine)];
+
+onCluster('state, request ids and indexes arrive in etcd, and come back', (etcd) =>
+  withDataDir(async (folder) => {
+    const place = { endpoints: etcd.endpoints, prefix: '/jobs' };
+    const dataDir = join(folder, 'first');
+    const id = await withCluster('first', { stateMachine, dataDir, nodes: 1 }, (cluster) =>
+      cluster.client(jobs, { requestId: 'once' }).add('mail'),
+    );
+    await rejects(migrateToEtcd(dataDir, place), /belongs to the state machine "jobs \(typed\)"/);
+    await rejects(migrateToEtcd(dataDir, place, { stateMachine: moduleOf('v1') }), /not to "till \(typed\)"/);
+    assert.ok((await migrateToEtcd(dataDir, place, { stateMachine })).equal);
+
+    await using replica = await connectStateMachine({ ...optionsAt(etcd, 0, place), stateMachine });
+    assert.is(await replica.client(jobs, { requestId: 'once', timeoutMs: 60_000 }).add('mail'), id);
+    const counts = replica.watch(jobs).count('mail');
+    assert.is((await counts.next()).value, 1);
+    const next = counts.next();
+    const secondId = await replica.client(jobs, { timeoutMs: 60_000 }).add('mail');
+    assert.equal([secondId > id, (await next).value], [true, 2]);
+    assert.ok((await replica.metrics()).nodes[0]?.store);
+
+    const back = join(folder, 'back');
+    const command = [
+      'migrate',
+      '--from',
+      'etcd',
+      '--endpoints',
+      etcd.endpoints.join(),
+      '--prefix',
+      '/jobs',
+      '--data',
+      back,
+    ];
+    assert.match((await runCommand(command)).stderr, 'Pass its module with --state-machine');
+    await replica.close();
+    assert.equal([await replica.ended, (await counts.next()).done], [null, true]);
+    assert.match(await printed(...command, '--nodes', '1', ...withModule), '1 request id');
+    await withCluster('back', { stateMachine, dataDir: back }, async (cluster) => {
+      assert.ok((await cluster.client(jobs).add('mail')) > secondId);
+      assert.is(await cluster.client(jobs).count('mail'), 3);
+    });
+  }),
+);
+
+onCluster('the version moves with the state, and older code cannot move it', (etcd) =>
+  withDataDir(async (dataDir) => {
+    const place = { endpoints: etcd.endpoints, prefix: '/till' };
+    const options = { stateMachine: moduleOf('v2') };
+    await using replica = await connectStateMachine({ ...optionsAt(etcd, 0, place), ...options });
+    await replica.client(v2, { timeoutMs: 60_000 }).pay(5);
+    await rejects(migrateFromEtcd(place, dataDir, { stateMachine: moduleOf('v1') }), { code: 'UnsupportedVersion' });
+    assert.ok((await migrateFromEtcd(place, dataDir, { ...options, nodes: 1 })).equal);
+    await withCluster('back', { stateMachine: moduleOf('v2Alone'), dataDir }, async (cluster) =>
+      assert.is(await cluster.client(v2).cents(), 500),
+    );
+  }),
+);
+
+test('a snapshot file restores the state', () =>
+  withDataDir(async (folder) => {
+    const dataDir = join(folder, 'first');
+    const file = join(folder, 'backup');
+    const restored = join(folder, 'restored');
+    await withCluster('first', { stateMachine, dataDir, nodes: 1 }, (cluster) => cluster.client(jobs).add('mail'));
+    const save = ['snapshot', 'save', file, '--data', dataDir];
+    assert.match((await runCommand(save)).stderr, 'Pass its module with --state-machine');
+    await printed(...save, ...withModule);
+    await printed('snapshot', 'restore', file, '--data', restored, '--nodes', '1', ...withModule);
+    await withCluster('restored', { stateMachine, dataDir: restored }, async (cluster) =>
+      assert.is(await cluster.client(jobs).count('mail'), 1),
+    );
+  }));
+
+test.run();
