@@ -72,6 +72,8 @@ class EtcdLogShell implements EtcdLogControl {
 
   /** Resolves once etcd was notified, or could not be. */
   async resign(): Promise<void> {
+    // The store's last messages come first.
+    await new Promise((resolve) => setImmediate(resolve));
     await this.#step({ kind: 'resign' });
   }
 

@@ -15,6 +15,7 @@ import { MetadataStoreMeters, type MetadataStoreMetrics } from '../src/metrics/m
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import type { ActorContext } from '../src/runtime/serve.js';
 import { createReplicatedState, type ReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
+import type { ResultDifference } from '../src/consensus/state-machine/result-difference.js';
 import {
   isUnsupportedVersion,
   type DefinedMachine,
@@ -73,6 +74,7 @@ export class StateStore implements StateStoreControl {
       callTimeoutMs: config.stateMachine === null ? Number.POSITIVE_INFINITY : config.proposalTimeoutMs,
       pullWindowBytes: PULL_WINDOW_BYTES,
       postHost: this.#serve(context.port('host'), null),
+      checksResults: config.checksResults === true,
       isTracing: context.isTracing,
       meters: this.#meters,
     });
@@ -81,6 +83,10 @@ export class StateStore implements StateStoreControl {
 
   appliedIndex(): number {
     return this.#state.appliedIndex;
+  }
+
+  resultDifference(): ResultDifference | null {
+    return this.#store.resultDifference;
   }
 
   areRulesInForce(): boolean {

@@ -74,6 +74,8 @@ export type EngineToStore =
       /** Entries up to this index were in the log before the engine started. Infinity: all so far. */
       readonly replayEnd: number;
     }
+  /** The results that other processes of the shared log have acknowledged. */
+  | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
   /** Any process has saved this snapshot in the shared log. */
   | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number }
   /** Reads to answer once `index` is applied. */
@@ -93,10 +95,15 @@ export type StoreToEngine = Extract<
   { readonly kind: 'pull' | 'propose' | 'snapshotDurable' | 'snapshotChunk' | 'snapshotRestored' }
 >;
 
+/** In the order of the log. The hashes are those of `hashResult`. */
+export type ResultHashes = readonly (readonly [index: number, hash: number])[];
+
 /** Only for an engine whose log several processes share. */
 export type StoreToSharedLog =
   /** The results of reads that the engine has forwarded from another process. */
   | AnsweredReads
+  /** Publishes the results that this process has acknowledged. */
+  | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
   /** Saves this snapshot or a later one, even if this process is not the controller. */
   | { readonly kind: 'saveSnapshot'; readonly index: number };
 

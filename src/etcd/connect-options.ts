@@ -3,6 +3,7 @@ import { moduleUrl } from '../cluster/options/options.js';
 import { invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
+import { readFlag } from '../store/options.js';
 import { integer, loggerOption, MAX_DELAY_MS, MAX_ENTRIES, signalOption, startLimit } from '../store/start-options.js';
 import { originOf } from '../input/text-input.js';
 import type { EtcdAccess } from './etcd-access.js';
@@ -47,11 +48,14 @@ export interface ConnectOptions {
 export interface ConnectStateMachineOptions extends Omit<ConnectOptions, 'brokerSessionTimeoutMs'> {
   /** The module of your definition. That of a state machine with bytes must also export `name`. */
   stateMachine: URL;
+  /** Whether this process compares its results with those that other processes have acknowledged. Default: true. */
+  compareResults?: boolean;
 }
 
 export interface ResolvedConnectOptions {
   /** The URL of the user's module. Null for the metadata. */
   readonly stateMachine: string | null;
+  readonly compareResults: boolean;
   readonly access: EtcdAccess;
   /** Null if there is no limit. */
   readonly startTimeoutMs: number | null;
@@ -98,6 +102,7 @@ export function resolveConnectOptions(given: unknown, names = NAMES): ResolvedCo
     integer(options[name], name, fallback, [least, MAX_DELAY_MS]);
   return {
     stateMachine: null,
+    compareResults: false,
     access: accessOf(options),
     startTimeoutMs: startLimit(options['startTimeoutMs']),
     proposalTimeoutMs: milliseconds('proposalTimeoutMs', 5_000),
@@ -112,8 +117,12 @@ export function resolveConnectOptions(given: unknown, names = NAMES): ResolvedCo
 
 /** Throws `InvalidArgument`. */
 export function resolveMachineOptions(given: ConnectStateMachineOptions): ResolvedConnectOptions {
-  const names = [...NAMES.filter((name) => name !== 'brokerSessionTimeoutMs'), 'stateMachine'];
-  return { ...resolveConnectOptions(given, names), stateMachine: moduleUrl(given.stateMachine) };
+  const names = [...NAMES.filter((name) => name !== 'brokerSessionTimeoutMs'), 'stateMachine', 'compareResults'];
+  return {
+    ...resolveConnectOptions(given, names),
+    stateMachine: moduleUrl(given.stateMachine),
+    compareResults: readFlag({ ...given }, 'compareResults', true),
+  };
 }
 
 /** Reads only the address and the credentials of etcd. Throws `InvalidArgument`. */

@@ -28,6 +28,7 @@ import {
 import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import { refuseMalformed } from '../metadata/apply.js';
+import { explainDifference } from '../consensus/state-machine/result-difference.js';
 import { createRandom } from '../random/random.js';
 import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
@@ -104,7 +105,7 @@ export class EtcdHost {
     logger: HostLogger | null,
   ) {
     const { access, proposalTimeoutMs, brokerSessionTimeoutMs, snapshotEntries } = options;
-    const { controllerTimeoutMs, trailingEntries, stateMachine } = options;
+    const { controllerTimeoutMs, trailingEntries, stateMachine, compareResults: checksResults } = options;
     this.#machine = machine;
     this.#options = options;
     const random = createRandom(Math.floor(Math.random() * 2 ** 32));
@@ -133,6 +134,7 @@ export class EtcdHost {
         proposalTimeoutMs,
         brokerSessionTimeoutMs,
         keepsRules: true,
+        checksResults,
       },
       ports: { host: hostStore.port2, node: logStore.port2 },
       runsUserModule: stateMachine !== null,
@@ -144,7 +146,7 @@ export class EtcdHost {
       config: {
         access,
         tls,
-        log: { writer, controllerTimeoutMs, trailingEntries, ...contentsOf(machine) },
+        log: { writer, controllerTimeoutMs, trailingEntries, checksResults, ...contentsOf(machine) },
       },
       ports: { host: hostLog.port2, store: logStore.port1 },
     });
@@ -194,13 +196,22 @@ export class EtcdHost {
   async report(): Promise<EtcdReport> {
     this.checkRuns();
     const { endpoints, prefix } = this.#options.access;
-    const [log, appliedIndex, version, responses] = await Promise.all([
+    const [log, appliedIndex, version, divergence, responses] = await Promise.all([
       this.#log.status(),
       this.#store.appliedIndex(),
       this.#store.version(),
+      this.#store.resultDifference(),
       this.#log.askEtcd(),
     ]);
-    return { endpoints, prefix, ...log, appliedIndex, ...(version !== null && { version }), answers: responses };
+    return {
+      endpoints,
+      prefix,
+      ...log,
+      appliedIndex,
+      ...(version !== null && { version }),
+      ...(divergence !== null && { divergence }),
+      answers: responses,
+    };
   }
 
   /** Resolves once the definition's version and the newest format are in force. */
@@ -218,6 +229,8 @@ export class EtcdHost {
     const deadline = callerDeadline(options, this.#options.proposalTimeoutMs, 'a snapshot to be saved in etcd');
     const definition = this.#machine?.definition ?? null;
     if (definition !== null) await this.#catchUp(definition, options, 'takeSnapshot');
+    const difference = await endsBy(this.#store.within(MAX_DELAY_MS).resultDifference(), deadline);
+    if (difference !== null) throw invalid(`No snapshot was saved. ${explainDifference(difference)}`);
     const saved = this.#store.within(MAX_DELAY_MS).takeSnapshot();
     const index = await endsBy(saved, deadline).catch((error: unknown) => {
       const { problem } = this.router;

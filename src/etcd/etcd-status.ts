@@ -1,13 +1,14 @@
 /** The status of a store in etcd, and the judgement whether it is healthy. Pure. */
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
+import { describeDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
 import type { EtcdResponses, EtcdLogReport } from './etcd-messages.js';
 
 /**
  * The reasons why a store in etcd is not healthy. `noEngine`: etcd does not respond, or refuses writes. `notJoined`:
  * this process does not follow the log yet. `noController`: no process leads. `alarms`: etcd has raised the named
- * alarms.
+ * alarms. `diverged`: a result of this process differs from the acknowledged one.
  */
-export type EtcdReason = 'noEngine' | 'notJoined' | 'noController' | 'alarms';
+export type EtcdReason = 'noEngine' | 'notJoined' | 'noController' | 'alarms' | 'diverged';
 
 /** The health of etcd itself. */
 export interface EtcdHealth {
@@ -36,6 +37,8 @@ interface StoreFacts extends EtcdLogReport {
   readonly appliedIndex: number;
   /** The version in force of your definition, as far as this process has applied the log. Absent without one. */
   readonly version?: number;
+  /** The first result of this process that differs from the acknowledged one. Absent if there is none. */
+  readonly divergence?: ResultDifference;
 }
 
 /** The status of a store in etcd, as this process sees it. */
@@ -43,7 +46,7 @@ export interface EtcdStatus extends StoreFacts {
   readonly engine: 'etcd';
   /** The health of etcd itself, or in `unknown` the reason why etcd does not report it. */
   readonly etcd: EtcdHealth | { readonly unknown: string };
-  /** True if this process follows the log, a process leads, and etcd accepts writes and has raised no alarm. */
+  /** True if there is none of the `reasons`. */
   readonly healthy: boolean;
   /** One readable line for each problem. Empty if the store is healthy. */
   readonly problems: readonly string[];
@@ -79,7 +82,7 @@ function healthIn({ member, alarms }: EtcdResponses, endpoint: string): EtcdStat
 }
 
 function reasonsOf(
-  { problem, joined, controller }: StoreFacts,
+  { problem, joined, controller, divergence }: StoreFacts,
   alarms: readonly string[],
 ): HealthProblem<EtcdReason>[] {
   const reasons: HealthProblem<EtcdReason>[] = [];
@@ -90,6 +93,7 @@ function reasonsOf(
   else if (!joined) find('notJoined', 'the log in etcd is being joined');
   if (joined && controller === null) find('noController', 'no process leads');
   if (alarms.length > 0) find('alarms', `etcd has raised ${alarms.join(', ')}`, [...alarms]);
+  if (divergence !== undefined) find('diverged', `replicas have diverged: ${describeDifference(divergence)}`);
   return reasons;
 }
 

@@ -10,6 +10,7 @@ import type { Publisher } from '../metadata/watching/publisher.js';
 import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
 import { halveRuns, payloadBytes, type EntryRun } from '../consensus/raft/entries.js';
 import type { SnapshotWrite } from '../consensus/raft/messages.js';
+import { explainDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
 import { toResultRuns, type ResultRun } from '../consensus/state-machine/result-runs.js';
 import { ControllerHolder } from '../consensus/state-machine/controller-holder.js';
 import type { ReplicatedState } from '../consensus/state-machine/exactly-once.js';
@@ -19,6 +20,7 @@ import type { HostedStateMachine } from '../consensus/state-machine/state-machin
 import { WatchedQueries } from '../consensus/state-machine/watched-queries.js';
 import type { SnapshotStore } from '../consensus/storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
+import { ResultCheck } from './result-check.js';
 import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from './store-shell.js';
 import { WriteTracer } from './write-tracer.js';
@@ -56,6 +58,8 @@ export interface NodeStoreOptions extends Hosted {
   /** The maximum size of committed entries in flight to this store. */
   readonly pullWindowBytes: number;
   readonly postHost: Post;
+  /** Whether results are compared with those of the other processes of a shared log. */
+  readonly checksResults?: boolean;
   readonly isTracing: boolean;
   readonly meters?: MetadataStoreMeters;
 }
@@ -80,6 +84,7 @@ export class NodeStore {
   readonly #state: NodeStoreOptions['state'];
   readonly #meters: MetadataStoreMeters | undefined;
   readonly #tracer: WriteTracer | null;
+  readonly #resultCheck: ResultCheck | null;
   readonly #pullAgainBytes: number;
   readonly #maxUnsplitEntries: number;
   /** Null for a custom state machine, which has no controller. */
@@ -106,6 +111,7 @@ export class NodeStore {
     this.#watchedQueries = options.machine.definition === undefined ? null : new WatchedQueries(watching);
     this.#meters = meters;
     this.#tracer = options.isTracing ? new WriteTracer(shell.log) : null;
+    this.#resultCheck = options.checksResults === true ? this.#openResultCheck() : null;
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
     this.#maxUnsplitEntries = options.maxUnsplitEntries;
     this.snapshots = new SnapshotKeeping({
@@ -128,6 +134,10 @@ export class NodeStore {
     shell.postNode({ kind: 'pull', bytes: options.pullWindowBytes, appliedIndex: state.appliedIndex });
   }
 
+  get resultDifference(): ResultDifference | null {
+    return this.#resultCheck?.difference ?? null;
+  }
+
   areRulesInForce(): boolean {
     return this.#controllerHolder?.areRulesInForce() !== false;
   }
@@ -146,6 +156,9 @@ export class NodeStore {
     switch (message.kind) {
       case 'committed':
         for (const runs of this.#partsOf(message)) this.#apply(runs, message);
+        return;
+      case 'resultHashes':
+        this.#resultCheck?.acknowledged(message.hashes, this.#state.appliedIndex);
         return;
       case 'snapshotSaved':
         this.snapshots.savedInSharedLog(message.index, message.bytes);
@@ -195,6 +208,8 @@ export class NodeStore {
     const before = this.#state.appliedIndex;
     const results = this.#state.applyRuns(runs);
     this.#tracer?.entries('entry applied', runs);
+    // Before responding, so that the engine has the hashes if the caller closes at once.
+    this.#resultCheck?.applied(runs, results, answer);
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
     if (answer && results.length > 0) {
@@ -213,6 +228,17 @@ export class NodeStore {
     this.snapshots.applied(bytes);
     for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();
+  }
+
+  #openResultCheck(): ResultCheck {
+    return new ResultCheck({
+      definition: this.#machine.definition,
+      publish: (hashes) => this.#shell.postNode({ kind: 'resultHashes', hashes }),
+      found: (difference) => {
+        this.snapshots.stopSavingWrites();
+        this.#shell.warn('result difference', explainDifference(difference));
+      },
+    });
   }
 
   // ------------------------------------------------------------ clients
@@ -300,6 +326,7 @@ export class NodeStore {
     const ok = !isNew || this.#state.restore(Buffer.concat(chunks), snapshot, endNode);
     if (isNew && ok) {
       this.#meters?.received();
+      this.#resultCheck?.restored(snapshot.index);
       this.#shell.log('info', 'snapshot received', { index: snapshot.index, term: snapshot.term });
       this.#publisher?.restored(snapshot.index);
       this.snapshots.keepReceived({ description: snapshot, received: true, serialize: () => chunks });

@@ -20,6 +20,7 @@ import type { CopiedEntry } from '../consensus/raft/copy-entries.js';
 import type { RaftLimits } from '../consensus/raft/limits.js';
 import type { Configuration, Member, MembershipChange, RefusalReason } from '../consensus/raft/messages.js';
 import type { RaftStatus } from '../consensus/raft/status.js';
+import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
 import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import type { NodeFiles } from '../consensus/storage/storage.js';
 import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from '../consensus/transport/messages.js';
@@ -144,6 +145,8 @@ export interface StateStoreConfig {
    * itself.
    */
   readonly keepsRules?: true;
+  /** Whether results are compared with those of the other processes that apply the same log. */
+  readonly checksResults?: boolean;
 }
 
 // ---------------------------------------------------------------- control planes (comlink)
@@ -173,6 +176,7 @@ export interface LogExcerpt {
 }
 
 export interface StateStoreControl {
+  resultDifference(): ResultDifference | null;
   appliedIndex(): number;
   /** Whether the rules in force are those that a leader here would put in force. */
   areRulesInForce(): boolean;

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
-import { nodeFolder } from '../../src/consensus/storage/data-folder.js';
 import { leaderAndFollowers, withCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
 import till from '../support/till-machine.js';
@@ -26,7 +25,7 @@ function run<Result>(code: 'buggy' | 'fixed', nodes: number, body: (cluster: Clu
 }
 
 function snapshotsOf(id: number): string[] {
-  const folder = nodeFolder(dataDir, id);
+  const folder = join(dataDir, `node-${id}`);
   return readdirSync(folder).flatMap((name) => (name.startsWith('snapshot-') ? [join(folder, name)] : []));
 }
 

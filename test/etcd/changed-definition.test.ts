@@ -6,11 +6,13 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, type ConnectStateMachineOptions } from '../../src/index.js';
+import { connectStateMachine, type ConnectedStateMachine, type ConnectStateMachineOptions } from '../../src/index.js';
 import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { keysInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 import till from '../support/till-machine.js';
+import { warningsOf } from '../support/warnings.js';
 
 const test = suite('a changed definition on etcd');
 const onCluster = onEtcd(test, 'a changed definition on etcd');
@@ -33,6 +35,49 @@ onCluster('any process saves its writes, when it closes and while it runs, and a
   await eventually(async () => (await controller.status()).snapshotIndex >= appliedIndex, 'a snapshot');
   await fixed.client(till).pad(2);
   assert.ok((await controller.takeSnapshot()).index > appliedIndex);
+});
+
+/** After a large snapshot, the next one is not due for a long time. */
+async function delaySnapshots(replica: ConnectedStateMachine): Promise<number> {
+  await replica.client(till).pad(3_000_000);
+  return (await replica.takeSnapshot()).index;
+}
+
+onCluster('a process notices a differing result, live and in a replay, and saves nothing', async (etcd) => {
+  await using writer = await connect(etcd, '/differs', 'buggy');
+  const snapshotIndex = await delaySnapshots(writer);
+  const warnings = await warningsOf(async () => {
+    await using live = await connect(etcd, '/differs', 'fixed');
+    await rejects(writer.client(till).pay(30), /a typo/);
+    const divergence = { index: (await writer.status()).appliedIndex, command: 'pay' };
+    await eventually(async () => !(await live.status()).healthy, 'the live process to notice');
+    await using replayed = await connect(etcd, '/differs', 'fixed');
+    for (const replica of [live, replayed]) {
+      assert.equal((await replica.status()).divergence, divergence);
+      assert.is(await replica.client(till).balance(), 70);
+      await rejects(replica.takeSnapshot(), { code: 'InvalidArgument', message: /diverged/ });
+    }
+    await using reworded = await connect(etcd, '/differs', 'wording=other');
+    await using unchecked = await connect(etcd, '/differs', 'fixed', { compareResults: false });
+    for (const replica of [writer, reworded, unchecked]) assert.is((await replica.status()).divergence, undefined);
+  });
+  assert.is(warnings.length, 2);
+  assert.match(warnings.join(), /the command "pay" at log index \d+ differs.*previous/);
+  assert.is((await writer.status()).snapshotIndex, snapshotIndex);
+});
+
+onCluster('a process that closes at once has published its results, which are trimmed with the log', async (etcd) => {
+  const stateMachine = new URL('../support/counter-machine.js', import.meta.url);
+  const options = { ...optionsAt(etcd, 0, { prefix: '/closes', trailingEntries: 0 }), stateMachine };
+  const countHashes = async () => (await keysInEtcd(etcd.endpoints[0] ?? '', '/closes/result-hashes/')).length;
+  {
+    await using brief = await connectStateMachine(options);
+    await brief.propose(Uint8Array.of(1), { timeoutMs: 60_000 });
+  }
+  assert.is(await countHashes(), 1);
+  await using later = await connectStateMachine(options);
+  await later.takeSnapshot({ timeoutMs: 60_000 });
+  assert.is(await countHashes(), 0);
 });
 
 test.run();

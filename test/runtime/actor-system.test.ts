@@ -28,6 +28,8 @@ function spawnStore(
       files: null,
       bootstrap: { voters: [], learners: [] },
       snapshotEntries: 10,
+      nodes: 1,
+      proposalTimeoutMs: 5_000,
       brokerSessionTimeoutMs: 9_000,
     },
     ports: { host, node: node.port2 },

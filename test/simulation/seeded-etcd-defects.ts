@@ -91,7 +91,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
     row: 79,
     name: 'more is trimmed than a snapshot covers',
     file: 'etcd/log/snapshot-saving',
-    text: 'logKey(Math.max(1, index - trailingEntries + 1))',
+    text: 'logKey(firstKept)',
     replacement: 'afterAll(keys.log)',
     detector,
   },

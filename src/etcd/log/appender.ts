@@ -8,6 +8,7 @@
  */
 import { must } from '../../errors/assert.js';
 import { EntryKind, packPayloads, payloadAt, type PackedPayloads } from '../../consensus/raft/entries.js';
+import type { HashPublishing } from './hash-publishing.js';
 import type { EtcdLogConfig } from './inputs.js';
 import type { KeyValue, KvFailure, KvOperation, TxnResult } from './kv.js';
 import { get, put, unconditional } from './kv.js';
@@ -46,6 +47,7 @@ interface InFlight {
 export interface AppenderOptions extends Pick<EtcdLogConfig, 'writer' | 'firstRules' | 'stateMachine'> {
   readonly outbox: Outbox;
   readonly tail: LogTail;
+  readonly hashes: HashPublishing;
   /** In ms, on a clock that never goes back. */
   readonly now: () => number;
   /** Draws from [0, 1). */
@@ -173,10 +175,19 @@ export class Appender {
       then.push({ kind: 'delete', key: keys.calls, to: afterAll(keys.calls) });
     }
     const missed = get(logKey(batch.firstIndex), { to: afterAll(keys.log), limit: MISSED_BATCHES });
+    const publication = this.#options.hashes.takeForAppend();
+    const always = publication?.operations ?? [];
     outbox.request(
-      { compare: [{ key: keys.head, value: encodeHead(expected, stateMachine) }], then, else: [missed] },
       {
-        answered: (result) => this.#answered(next, result),
+        compare: [{ key: keys.head, value: encodeHead(expected, stateMachine) }],
+        then: [...then, ...always],
+        else: [missed, ...always],
+      },
+      {
+        answered: (result) => {
+          publication?.confirm();
+          this.#answered(next, result);
+        },
         failed: (failure) => {
           if (failure.kind === 'noSpace') this.#checkOutcome(next, missed);
           // The append had no effect, so it is no longer in flight.

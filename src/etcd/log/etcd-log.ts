@@ -14,6 +14,7 @@ import { Appender } from './appender.js';
 import { CallForwarding } from './call-forwarding.js';
 import { ControllerTerm } from './controller-term.js';
 import { Following } from './following.js';
+import { HashPublishing } from './hash-publishing.js';
 import type { EtcdLogConfig, EtcdLogInput, EtcdLogStatus, Surroundings } from './inputs.js';
 import { Joining, type JoinedLog } from './joining.js';
 import type { KvFailure } from './kv.js';
@@ -33,6 +34,7 @@ export class EtcdLog {
   readonly #delivery: StoreDelivery;
   readonly #tail: LogTail;
   readonly #appender: Appender;
+  readonly #hashes: HashPublishing;
   readonly #barrier: ReadBarrier;
   readonly #calls: CallForwarding;
   readonly #controller: ControllerTerm;
@@ -62,7 +64,9 @@ export class EtcdLog {
     const tail = this.#tail;
     this.#leadership = new LeadershipEvents(outbox, this.#delivery);
     this.#failureTracker = new FailureTracker({ outbox, now, random });
-    this.#appender = new Appender({ ...config, outbox, tail, now, random, failed });
+    const trimmedIndex = (): number => (this.#saving.record?.index ?? 0) - trailingEntries;
+    this.#hashes = new HashPublishing({ outbox, now, trimmedIndex, failed });
+    this.#appender = new Appender({ ...config, outbox, tail, hashes: this.#hashes, now, random, failed });
     this.#calls = new CallForwarding({ writer, outbox, failed });
     this.#maintenance = new Maintenance({ outbox, now });
     this.#controller = new ControllerTerm({ writer, controllerTimeoutMs, outbox, now, random, failed });
@@ -86,6 +90,7 @@ export class EtcdLog {
       tail,
       failed,
       backlog: this.#delivery,
+      readHashes: (stored) => this.#following.takeHashes(stored),
       joined: (log) => this.#join(log),
     });
     const controller = this.#controller;
@@ -119,6 +124,7 @@ export class EtcdLog {
     return Math.min(
       this.#failureTracker.nextDueAt,
       this.#appender.nextDueAt(),
+      this.#hashes.nextDueAt(),
       this.#appender.claiming ? Number.POSITIVE_INFINITY : this.#controller.nextDueAt(head),
       this.#maintenance.nextDueAt(),
     );
@@ -162,6 +168,7 @@ export class EtcdLog {
       case 'wake':
         return;
       case 'resign':
+        this.#hashes.flushAll();
         if (this.#joined) this.#controller.resign(this.#tail.head);
     }
   }
@@ -187,6 +194,9 @@ export class EtcdLog {
         return;
       case 'snapshotDurable':
         this.#saving.offer(message.index);
+        return;
+      case 'resultHashes':
+        this.#hashes.add(message.hashes);
         return;
       case 'saveSnapshot':
         this.#saving.demand(message.index);
@@ -267,6 +277,7 @@ export class EtcdLog {
     this.#controller.heartbeatIfDue(head);
     this.#saving.saveIfDue(this.#leads());
     this.#appender.flush();
+    this.#hashes.flush();
   }
 
   // ------------------------------------------------------------ failures
@@ -281,6 +292,7 @@ export class EtcdLog {
   #pauseWrites(reason: string): void {
     this.#outbox.add({ kind: 'log', level: 'warn', text: 'etcd refuses writes', fields: { reason } });
     this.#failureTracker.pauseWrites();
+    this.#hashes.abandon();
     this.#leadership.close();
     this.#calls.refuseAll();
     this.#saving.abandon();
@@ -294,6 +306,7 @@ export class EtcdLog {
     this.#outbox.forgetAll();
     this.#tail.forgetAhead();
     this.#appender.reset();
+    this.#hashes.abandon();
     this.#barrier.refuseAll();
     this.#calls.refuseAll();
     this.#saving.abandon();

@@ -3,13 +3,13 @@ import type { CallForwarding } from './call-forwarding.js';
 import type { ControllerTerm } from './controller-term.js';
 import type { EtcdLogConfig } from './inputs.js';
 import type { KeyChange, KeyValue, KvFailure } from './kv.js';
-import { answersKey, decodeBatch, decodeSnapshotRecord, keys, readLogKey } from './layout.js';
+import { answersKey, decodeBatch, decodeHashes, decodeSnapshotRecord, keys, readLogKey } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
 import type { SnapshotSaving } from './snapshot-saving.js';
 import type { Maintenance } from './maintenance.js';
 
-export interface FollowingOptions extends Pick<EtcdLogConfig, 'stateMachine'> {
+export interface FollowingOptions extends Pick<EtcdLogConfig, 'stateMachine' | 'checksResults'> {
   readonly writer: string;
   readonly outbox: Outbox;
   readonly tail: LogTail;
@@ -38,10 +38,17 @@ export class Following {
           return;
         }
       } else if (key === keys.controller) controller.onRecord(stored);
+      else if (key.startsWith(keys.hashes)) this.takeHashes([stored]);
       else if (key === keys.snapshot) saving.learn(decodeSnapshotRecord([stored]));
       else if (key === answersKey(writer)) calls.onResponse(stored);
       else if (key.startsWith(keys.calls)) this.takeCalls([stored]);
     }
+  }
+
+  takeHashes(stored: readonly KeyValue[]): void {
+    const { outbox, checksResults } = this.#options;
+    if (checksResults !== true || stored.length === 0) return;
+    outbox.toStore({ kind: 'resultHashes', hashes: stored.flatMap(decodeHashes) });
   }
 
   /** Calls from other processes, if the controller runs here. */

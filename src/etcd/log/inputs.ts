@@ -17,6 +17,8 @@ export interface EtcdLogConfig {
   readonly stateMachine?: string | undefined;
   /** The start loads the newest snapshot even if the entries before it remain. */
   readonly startsFromSnapshot?: boolean | undefined;
+  /** The store gets the hashes of the results that other processes have acknowledged. */
+  readonly checksResults?: boolean | undefined;
 }
 
 export interface Surroundings {

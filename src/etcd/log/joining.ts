@@ -10,10 +10,13 @@ import { get, unconditional } from './kv.js';
 import type { SnapshotRecord } from './layout.js';
 import {
   afterAll,
+  afterIndexes,
+  afterKey,
   chunkKey,
   decodeBatch,
   decodeHead,
   decodeSnapshotRecord,
+  hashesKey,
   keys,
   logKey,
   noMembers,
@@ -28,6 +31,8 @@ const MAX_BATCHES_PER_READ = 1_024;
 const FIRST_BATCHES_PER_READ = 8;
 /** The limit on forwarded calls in one read. Further calls wait until their senders repeat them. */
 const CALLS_PER_READ = 256;
+/** Hashes follow their entries, so an interruption may have lost those of this many accepted entries. */
+const REREAD_HASHES = 1_000;
 
 /** What the last read found when nothing was missing any more. */
 export interface JoinedLog {
@@ -38,7 +43,7 @@ export interface JoinedLog {
   readonly calls: readonly KeyValue[];
 }
 
-export interface JoiningOptions extends Pick<EtcdLogConfig, 'stateMachine' | 'startsFromSnapshot'> {
+export interface JoiningOptions extends Pick<EtcdLogConfig, 'stateMachine' | 'startsFromSnapshot' | 'checksResults'> {
   readonly outbox: Outbox;
   readonly tail: LogTail;
   /**
@@ -46,6 +51,7 @@ export interface JoiningOptions extends Pick<EtcdLogConfig, 'stateMachine' | 'st
    * none.
    */
   readonly backlog: { readonly hasRoom: boolean; readonly empty: boolean };
+  readonly readHashes: (stored: readonly KeyValue[]) => void;
   readonly joined: (log: JoinedLog) => void;
   readonly failed: (failure: KvFailure) => void;
 }
@@ -53,6 +59,8 @@ export interface JoiningOptions extends Pick<EtcdLogConfig, 'stateMachine' | 'st
 export class Joining {
   readonly #options: JoiningOptions;
   #batches = FIRST_BATCHES_PER_READ;
+  /** The first key of the hashes that were not read yet. */
+  #hashesFrom = '';
   #isReading = false;
   /** Whether the next read is due as soon as the backlog has space. */
   #due = false;
@@ -68,6 +76,7 @@ export class Joining {
   begin(): void {
     this.#isReading = false;
     this.#due = this.#restoring === null;
+    this.#hashesFrom = hashesKey(Math.max(0, this.#options.tail.head.index - REREAD_HASHES));
   }
 
   stop(): void {
@@ -76,13 +85,15 @@ export class Joining {
   }
 
   flush(): void {
-    const { outbox, tail, backlog, failed } = this.#options;
+    const { outbox, tail, backlog, failed, checksResults } = this.#options;
     if (!this.#due || this.#isReading || !(this.#needsSnapshot ? backlog.empty : backlog.hasRoom)) return;
     this.#due = false;
     this.#isReading = true;
     const log = get(logKey(tail.head.index + 1), { to: afterAll(keys.log), limit: this.#batches });
     const calls = get(keys.calls, { to: afterAll(keys.calls), limit: CALLS_PER_READ });
-    outbox.request(unconditional(get(keys.head), log, get(keys.snapshot), get(keys.controller), calls), {
+    const hashes = get(this.#hashesFrom, { to: afterIndexes(keys.hashes), limit: this.#batches });
+    const reads = [get(keys.head), log, get(keys.snapshot), get(keys.controller), calls];
+    outbox.request(unconditional(...reads, ...(checksResults === true ? [hashes] : [])), {
       answered: (result) => {
         this.#isReading = false;
         this.#onRead(result);
@@ -92,8 +103,8 @@ export class Joining {
   }
 
   #onRead({ found, revision }: TxnResult): void {
-    const [heads, log = [], snapshots, controllers = [], calls = []] = found;
-    const { tail, joined, stateMachine, startsFromSnapshot } = this.#options;
+    const [heads, log = [], snapshots, controllers = [], calls = [], hashes = []] = found;
+    const { tail, joined, stateMachine } = this.#options;
     const head = decodeHead(heads, stateMachine);
     const snapshot = decodeSnapshotRecord(snapshots);
     if (head.index < tail.head.index) {
@@ -102,25 +113,41 @@ export class Joining {
       );
     }
     const before = tail.head.index;
-    if (startsFromSnapshot === true && before === 0 && snapshot !== null) {
+    if (this.#startsFrom(snapshot)) {
       this.#load(snapshot);
       return;
     }
-    for (const stored of log) tail.accept(decodeBatch(stored, stateMachine));
-    this.#measure(log);
-    tail.forgetAhead();
-    if (tail.head.index === head.index) {
+    const hasMoreHashes = this.#takeHashes(hashes);
+    this.#takeBatches(log, hashes);
+    const isAtEnd = tail.head.index === head.index;
+    if (isAtEnd && !hasMoreHashes) {
       tail.confirmEnd(head);
       joined({ revision, controller: controllers[0], snapshot, calls });
-    } else if (tail.head.index > before) {
+    } else if (isAtEnd || tail.head.index > before) {
       this.#due = true;
     } else {
       this.#load(snapshot);
     }
   }
 
-  #measure(log: readonly KeyValue[]): void {
-    const bytes = log.reduce((sum, { value }) => sum + value.length, 1);
+  #startsFrom(snapshot: SnapshotRecord | null): boolean {
+    const { tail, startsFromSnapshot } = this.#options;
+    return startsFromSnapshot === true && tail.head.index === 0 && snapshot !== null;
+  }
+
+  /** Returns true if more may follow. */
+  #takeHashes(hashes: readonly KeyValue[]): boolean {
+    const last = hashes.at(-1);
+    if (last !== undefined) this.#hashesFrom = afterKey(last.key);
+    this.#options.readHashes(hashes);
+    return hashes.length === this.#batches;
+  }
+
+  #takeBatches(log: readonly KeyValue[], hashes: readonly KeyValue[]): void {
+    const { tail, stateMachine } = this.#options;
+    for (const stored of log) tail.accept(decodeBatch(stored, stateMachine));
+    tail.forgetAhead();
+    const bytes = [...log, ...hashes].reduce((sum, { value }) => sum + value.length, 1);
     const wanted = Math.floor((log.length * BYTES_PER_READ) / bytes);
     if (log.length > 0) this.#batches = Math.min(Math.max(wanted, 1), MAX_BATCHES_PER_READ);
   }
@@ -176,6 +203,7 @@ export class Joining {
     this.#restoring = null;
     if (!ok) throw new UnreadableLog(`this state machine cannot restore the snapshot at ${index}`);
     this.#options.tail.restored(snapshot);
+    this.#hashesFrom = hashesKey(index + 1);
     this.#due = true;
   }
 }

@@ -10,10 +10,11 @@
  * | `entries/<first index>`        | a batch: a line of JSON, then the packed entries as in any `EntryRun`       |
  * | `head`                         | the last batch: its last index, its term, its name                          |
  * | `import`                       | the process that imports a state before `head` exists                       |
+ * | `result-hashes/<last index>`   | hashes of the results that one process has acknowledged, up to that index   |
  * | `snapshot`                     | the newest complete snapshot: index, term, name, chunks, bytes              |
  * | `snapshots/<index>/<name>/<n>` | the chunks; each process that saves a snapshot uses another name            |
  *
- * Processes watch the first four as one range, and `snapshot`.
+ * Processes watch the first four as one range, the hashes, and `snapshot`. Earlier releases ignore the hashes.
  *
  * The line of a batch that changes the rules (`src/versions/rules.ts`) has another form. Programs that know no versions
  * of rules would skip such an entry, but they refuse this form and stop.
@@ -25,6 +26,7 @@
  * Lines and values are JSON with a fixed order of fields, since etcd compares values as bytes. Integers in keys have
  * sixteen digits, so that keys sort in numerical order.
  */
+import type { ResultHashes } from '../../consensus/engine.js';
 import type { PackedPayloads } from '../../consensus/raft/entries.js';
 import type { Configuration } from '../../consensus/raft/messages.js';
 import { isIndexOrTerm, isWellPacked } from '../../consensus/raft/well-formed.js';
@@ -36,6 +38,8 @@ const METADATA_FORMAT = 1;
 const MACHINE_FORMAT = 2;
 const DIGITS = 16;
 const NEWLINE = 10;
+/** Little-endian: the distance to the index in the key u32, and the hash i32. */
+const HASH_BYTES = 8;
 
 export const keys = {
   head: 'head',
@@ -45,6 +49,7 @@ export const keys = {
   chunks: 'snapshots/',
   calls: 'calls/',
   answers: 'answers/',
+  hashes: 'result-hashes/',
   import: 'import',
 } as const;
 
@@ -89,7 +94,11 @@ export interface SnapshotRecord {
 }
 
 /** The ranges of keys whose changes are watched. Changes arrive in order only within one range. */
-export const watchedKeys: readonly KeyRange[] = [{ key: keys.answers, to: afterAll(keys.log) }, { key: keys.snapshot }];
+export const watchedKeys: readonly KeyRange[] = [
+  { key: keys.answers, to: afterAll(keys.log) },
+  { key: hashesKey(0), to: afterIndexes(keys.hashes) },
+  { key: keys.snapshot },
+];
 
 export const emptyHead: Head = { index: 0, term: 0, batch: '' };
 
@@ -119,6 +128,15 @@ export function readLogKey(key: string): number {
   return Number(key.slice(keys.log.length));
 }
 
+export function hashesKey(lastIndex: number): string {
+  return keys.hashes + numberInKey(lastIndex);
+}
+
+/** The end of the keys in this folder that begin with an index below 10^14. Another prefix's keys sort after it. */
+export function afterIndexes(folder: string): string {
+  return `${folder}01`;
+}
+
 export function chunkKey({ index, name }: Pick<SnapshotRecord, 'index' | 'name'>, chunk: number): string {
   return `${chunksFrom(index)}${name}/${numberInKey(chunk)}`;
 }
@@ -144,6 +162,11 @@ export function answersKey(writer: string): string {
 /** The exclusive end of all keys that begin with this prefix. */
 export function afterAll(prefix: string): string {
   return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+}
+
+/** The first key that sorts after this one. */
+export function afterKey(key: string): string {
+  return `${key}\0`;
 }
 
 export function headAfter({ firstIndex, count, term, batch }: LogBatch): Head {
@@ -225,6 +248,27 @@ export function decodeSnapshotRecord(found: readonly KeyValue[] | undefined): Sn
   if (!isIndexOrTerm(index) || !isIndexOrTerm(term) || typeof name !== 'string') throw malformed(stored);
   if (!isIndexOrTerm(chunks) || !isIndexOrTerm(bytes)) throw malformed(stored);
   return { index, term, name, chunks, bytes };
+}
+
+export function encodeHashes(hashes: ResultHashes): Uint8Array {
+  const lastIndex = hashes.at(-1)?.[0] ?? 0;
+  const bytes = Buffer.alloc(hashes.length * HASH_BYTES);
+  for (const [position, [index, hash]] of hashes.entries()) {
+    const offset = bytes.writeUInt32LE(lastIndex - index, position * HASH_BYTES);
+    bytes.writeInt32LE(hash, offset);
+  }
+  return bytes;
+}
+
+/** Empty for a key or a value of another form, since the log does not depend on the hashes. */
+export function decodeHashes({ key, value }: KeyValue): ResultHashes {
+  const lastIndex = Number(key.slice(keys.hashes.length));
+  if (key !== hashesKey(lastIndex) || value.length % HASH_BYTES !== 0) return [];
+  const view = new DataView(value.buffer, value.byteOffset, value.length);
+  return Array.from({ length: value.length / HASH_BYTES }, (_, position) => [
+    lastIndex - view.getUint32(position * HASH_BYTES, true),
+    view.getInt32(position * HASH_BYTES + Uint32Array.BYTES_PER_ELEMENT, true),
+  ]);
 }
 
 export function encodeJson(value: object): Uint8Array {

@@ -7,7 +7,16 @@ import type { StoreToEngine } from '../../consensus/engine.js';
 import type { KvFailure } from './kv.js';
 import { get, put, unconditional } from './kv.js';
 import type { SnapshotRecord } from './layout.js';
-import { afterAll, chunkKey, chunksFrom, decodeSnapshotRecord, encodeSnapshotRecord, keys, logKey } from './layout.js';
+import {
+  afterAll,
+  chunkKey,
+  chunksFrom,
+  decodeSnapshotRecord,
+  encodeSnapshotRecord,
+  hashesKey,
+  keys,
+  logKey,
+} from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
 import type { Maintenance } from './maintenance.js';
@@ -133,13 +142,15 @@ export class SnapshotSaving {
     const { outbox, trailingEntries, tail, failed } = this.#options;
     const record = { index, term: tail.termAt(index), name, chunks, bytes };
     const before = this.#record;
+    const firstKept = Math.max(1, index - trailingEntries + 1);
     outbox.request(
       {
         compare: [{ key: keys.snapshot, value: before === null ? null : encodeSnapshotRecord(before) }],
         then: [
           put(keys.snapshot, encodeSnapshotRecord(record)),
           { kind: 'delete', key: keys.chunks, to: chunksFrom(index) },
-          { kind: 'delete', key: keys.log, to: logKey(Math.max(1, index - trailingEntries + 1)) },
+          { kind: 'delete', key: keys.log, to: logKey(firstKept) },
+          { kind: 'delete', key: hashesKey(0), to: hashesKey(firstKept) },
           { kind: 'delete', key: keys.answers, to: afterAll(keys.answers) },
         ],
         else: [get(keys.snapshot)],

@@ -25,6 +25,12 @@ export async function putInEtcd(endpoint: string, key: string, value: string | U
   await askEtcd(endpoint, 'kv/put', { key: base64(key), value: base64(value) });
 }
 
+export async function keysInEtcd(endpoint: string, prefix: string): Promise<string[]> {
+  const request = { ...rangeBelow(prefix), keys_only: true };
+  const { kvs = [] } = await askEtcd<{ kvs?: { key: string }[] }>(endpoint, 'kv/range', request);
+  return kvs.map(({ key }) => Buffer.from(key, 'base64').toString());
+}
+
 /** Compacts all history up to now, so that no client can read on from an earlier revision. */
 export async function compactEtcd(endpoint: string): Promise<void> {
   const { header } = await askEtcd<{ header: { revision: string } }>(endpoint, 'kv/range', { key: 'AA==' });

@@ -74,6 +74,8 @@ export class StoreDouble {
       case 'leadership':
         this.#learn(message.leadership);
         return;
+      case 'resultHashes':
+        return;
       case 'snapshotSaved':
         this.savedIndex = message.index;
         return;

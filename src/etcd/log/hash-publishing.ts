@@ -1,0 +1,96 @@
+/**
+ * Publishes the hashes of the results that this process has acknowledged, so that the others can compare theirs. They
+ * are collected briefly, and then share the transaction of an append, or get one of their own.
+ */
+import type { ResultHashes } from '../../consensus/engine.js';
+import { put, unconditional, type KvFailure, type KvOperation } from './kv.js';
+import { encodeHashes, hashesKey } from './layout.js';
+import type { Outbox } from './outbox.js';
+
+const WITH_APPEND_AFTER_MS = 20;
+const ALONE_AFTER_MS = 50;
+/** 64 KiB, which still fit beside the largest batch. */
+const MAX_HASHES = 8_192;
+
+export interface Publication {
+  readonly operations: readonly KvOperation[];
+  /** Call it once etcd has performed the operations. */
+  readonly confirm: () => void;
+}
+
+export interface HashPublishingOptions {
+  readonly outbox: Outbox;
+  readonly now: () => number;
+  /** The entries up to this index are trimmed, or may be. */
+  readonly trimmedIndex: () => number;
+  readonly failed: (failure: KvFailure) => void;
+}
+
+export class HashPublishing {
+  readonly #options: HashPublishingOptions;
+  #unsent: ResultHashes[number][] = [];
+  #unsentSince = 0;
+  #inFlight: ResultHashes | null = null;
+  #trimmedIndex = 0;
+
+  constructor(options: HashPublishingOptions) {
+    this.#options = options;
+  }
+
+  add(hashes: ResultHashes): void {
+    if (this.#unsent.length === 0) this.#unsentSince = this.#options.now();
+    for (const each of hashes) this.#unsent.push(each);
+  }
+
+  nextDueAt(): number {
+    return this.#dueAt(ALONE_AFTER_MS);
+  }
+
+  /** Null if nothing is due. */
+  takeForAppend(): Publication | null {
+    return this.#options.now() >= this.#dueAt(WITH_APPEND_AFTER_MS) ? this.#take() : null;
+  }
+
+  flush(): void {
+    if (this.#options.now() >= this.nextDueAt()) this.#send(this.#take());
+  }
+
+  /** Sends all that is not confirmed, since this process ends. */
+  flushAll(): void {
+    this.abandon();
+    while (this.#unsent.length > 0) this.#send(this.#take());
+  }
+
+  /** What is in flight may be lost, and is sent again. A repetition does no harm. */
+  abandon(): void {
+    this.#unsent = [...(this.#inFlight ?? []), ...this.#unsent];
+    this.#inFlight = null;
+  }
+
+  #dueAt(afterMs: number): number {
+    return this.#inFlight === null && this.#unsent.length > 0 ? this.#unsentSince + afterMs : Number.POSITIVE_INFINITY;
+  }
+
+  #send({ operations, confirm }: Publication): void {
+    const { outbox, failed } = this.#options;
+    outbox.request(unconditional(...operations), { answered: confirm, failed });
+  }
+
+  #take(): Publication {
+    const hashes = this.#unsent.splice(0, MAX_HASHES);
+    const lastIndex = hashes.at(-1)?.[0] ?? 0;
+    this.#inFlight = hashes;
+    const confirm = (): void => {
+      if (this.#inFlight === hashes) this.#inFlight = null;
+    };
+    return { operations: [...this.#trim(lastIndex), put(hashesKey(lastIndex), encodeHashes(hashes))], confirm };
+  }
+
+  /** A controller of an earlier release trims only the entries. etcd refuses to put and delete one key at once. */
+  #trim(putIndex: number): KvOperation[] {
+    const index = Math.min(this.#options.trimmedIndex(), putIndex - 1);
+    if (index <= this.#trimmedIndex) return [];
+    this.#trimmedIndex = index;
+    return [{ kind: 'delete', key: hashesKey(0), to: hashesKey(index + 1) }];
+  }
+}

@@ -1,0 +1,118 @@
+/**
+ * Compares the results of a user's state machine between the processes of a shared log. The result of the process that
+ * appended an entry is the acknowledged one. Its hash may arrive before or after the entry is applied here.
+ */
+import type { ResultHashes } from '../consensus/engine.js';
+import { lastIndexOf, payloadAt, type EntryRun } from '../consensus/raft/entries.js';
+import { openEnvelope, type Result } from '../consensus/state-machine/envelope.js';
+import { RECORDED_RESULTS, slotOf } from '../consensus/state-machine/machine-record.js';
+import { hashResult } from '../consensus/state-machine/result-hash.js';
+import type { DefinedMachine } from '../consensus/state-machine/state-machine.js';
+import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
+
+/** Entries of other processes are kept up to twice these limits, to name the command of a late hash. */
+const KEPT_BYTES = 4 * 1024 * 1024;
+const KEPT_RUNS = 4_096;
+
+export interface ResultCheckOptions {
+  /** Undefined for a state machine with bytes. */
+  readonly definition: DefinedMachine | undefined;
+  readonly publish: (hashes: ResultHashes) => void;
+  /** Called for the first difference only. */
+  readonly found: (difference: ResultDifference) => void;
+}
+
+export class ResultCheck {
+  readonly #options: ResultCheckOptions;
+  /** A ring buffer of this process's results for the entries of others. */
+  readonly #indexes = new Float64Array(RECORDED_RESULTS);
+  readonly #hashes = new Int32Array(RECORDED_RESULTS);
+  /** The acknowledged hashes of entries that are not applied yet, by log index. */
+  readonly #expected = new Map<number, number>();
+  #olderRuns: EntryRun[] = [];
+  #newerRuns: EntryRun[] = [];
+  #newerBytes = 0;
+  #difference: ResultDifference | null = null;
+
+  constructor(options: ResultCheckOptions) {
+    this.#options = options;
+  }
+
+  get difference(): ResultDifference | null {
+    return this.#difference;
+  }
+
+  /** `isOwn`: this process has appended these entries. */
+  applied(runs: readonly EntryRun[], results: readonly Result[], isOwn: boolean): void {
+    const hashes = this.#hashAll(runs[0]?.firstIndex ?? 0, results);
+    if (isOwn) {
+      if (hashes.length > 0) this.#options.publish(hashes);
+      return;
+    }
+    if (this.#options.definition !== undefined) this.#keep(runs);
+    for (const [index, hash] of hashes) {
+      this.#indexes[slotOf(index)] = index;
+      this.#hashes[slotOf(index)] = hash;
+      const expected = this.#expected.get(index);
+      if (expected === undefined) continue;
+      this.#expected.delete(index);
+      this.#compare(index, expected);
+    }
+  }
+
+  acknowledged(hashes: ResultHashes, appliedIndex: number): void {
+    for (const [index, hash] of hashes) {
+      if (index > appliedIndex) this.#expected.set(index, hash);
+      else this.#compare(index, hash);
+    }
+  }
+
+  /** Called when a snapshot has replaced the entries up to its index. */
+  restored(snapshotIndex: number): void {
+    for (const index of this.#expected.keys()) if (index <= snapshotIndex) this.#expected.delete(index);
+  }
+
+  /** Leaves out refusals, and the remembered results of repeated commands, which have an earlier index. */
+  #hashAll(firstIndex: number, results: readonly Result[]): ResultHashes {
+    const hashes: [index: number, hash: number][] = [];
+    let nextIndex = firstIndex;
+    for (const each of results) {
+      if (each.index < nextIndex || !('result' in each)) continue;
+      nextIndex = each.index + 1;
+      hashes.push([each.index, hashResult(this.#comparedPart(each.result))]);
+    }
+    return hashes;
+  }
+
+  /** A definition's result is an object only if its command threw. Versions of Node word their errors differently. */
+  #comparedPart(result: unknown): unknown {
+    const isFailure = this.#options.definition !== undefined && typeof result === 'object';
+    return isFailure ? { ...result, message: undefined } : result;
+  }
+
+  #keep(runs: readonly EntryRun[]): void {
+    if (this.#newerBytes >= KEPT_BYTES || this.#newerRuns.length >= KEPT_RUNS) {
+      this.#olderRuns = this.#newerRuns;
+      this.#newerRuns = [];
+      this.#newerBytes = 0;
+    }
+    for (const run of runs) {
+      this.#newerRuns.push(run);
+      this.#newerBytes += run.data.length;
+    }
+  }
+
+  #compare(index: number, expected: number): void {
+    const slot = slotOf(index);
+    if (this.#difference !== null || this.#indexes[slot] !== index || this.#hashes[slot] === expected) return;
+    this.#difference = { index, command: this.#commandAt(index) };
+    this.#options.found(this.#difference);
+  }
+
+  #commandAt(index: number): string | null {
+    const runs = [...this.#olderRuns, ...this.#newerRuns];
+    const run = runs.find((each) => each.firstIndex <= index && index <= lastIndexOf(each));
+    const envelope = run === undefined ? null : openEnvelope(payloadAt(run, index - run.firstIndex));
+    return envelope === null ? null : (this.#options.definition?.commandIn(envelope.command) ?? null);
+  }
+}

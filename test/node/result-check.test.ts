@@ -1,0 +1,50 @@
+/** The comparison of results between the processes of a shared log. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { ResultHashes } from '../../src/consensus/engine.js';
+import { packPayloads } from '../../src/consensus/raft/entries.js';
+import { sealEnvelope } from '../../src/consensus/state-machine/envelope.js';
+import type { DefinedMachine } from '../../src/consensus/state-machine/state-machine.js';
+import { decodeHashes, encodeHashes, hashesKey } from '../../src/etcd/log/layout.js';
+import { ResultCheck } from '../../src/node/result-check.js';
+
+const test = suite('results in a shared log');
+const session = 's'.repeat(16);
+const definition = { commandIn: (entry) => Buffer.from(entry).toString() } as DefinedMachine;
+
+/** Applies the entries from index 1 on. Returns what the process publishes, and the difference that it finds. */
+function run(results: readonly unknown[], hashes?: { readonly before?: ResultHashes; readonly after?: ResultHashes }) {
+  let published: ResultHashes = [];
+  const check = new ResultCheck({ definition, publish: (own) => (published = own), found: () => undefined });
+  const envelope = { session, sequence: 1, lowestUnanswered: 1, fingerprint: 0 };
+  const payloads = packPayloads(results.map((_, place) => sealEnvelope(envelope, Buffer.from(`command ${place + 1}`))));
+  const applied = results.map((result, place) => ({ session, sequence: 1, index: place + 1, result }));
+  check.acknowledged(hashes?.before ?? [], 0);
+  check.applied([{ firstIndex: 1, term: 1, ...payloads }], applied, hashes === undefined);
+  check.acknowledged(hashes?.after ?? [], results.length);
+  return { published, difference: check.difference };
+}
+
+test('the first difference is found, whether the hashes or the entries come first', () => {
+  const { published } = run(['a', 'b', 'c']);
+  for (const hashes of [{ before: published }, { after: published }]) {
+    assert.is(run(['a', 'b', 'c'], hashes).difference, null);
+    assert.equal(run(['a', 'x', 'y'], hashes).difference, { index: 2, command: 'command 2' });
+  }
+});
+
+test('the message of an error does not count, but its code does', () => {
+  const failure = { name: 'Error', message: 'one', code: 'A' };
+  const before = run([failure]).published;
+  assert.is(run([{ ...failure, message: 'other' }], { before }).difference, null);
+  assert.is(run([{ ...failure, code: 'B' }], { before }).difference?.index, 1);
+});
+
+test('stored hashes keep their values and their form', () => {
+  const { published } = run(['1', 'a'.repeat(200), { name: 'Error', message: '', code: 7 }]);
+  const value = Buffer.from('020000002d08627e01000000555806bc000000007805b4f2', 'hex');
+  assert.is(Buffer.from(encodeHashes(published)).toString('hex'), value.toString('hex'));
+  assert.equal(decodeHashes({ key: hashesKey(3), value }), published);
+});
+
+test.run();
