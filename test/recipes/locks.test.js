@@ -37,6 +37,24 @@ test('each test starts without locks, and only the owner can release one', async
   assert.is(await locks.leaseOf('printer'), null);
 });
 
+/** Waits for the lock without polling: until its owner releases it, or until the lease can have expired. */
+async function waitForLock(lock, owner, leaseMs) {
+  for (;;) {
+    const lease = await locks.acquire(lock, owner, leaseMs);
+    if (lease.owner === owner) return lease;
+    const signal = AbortSignal.timeout(Math.max(0, lease.since + lease.leaseMs - Date.now()));
+    for await (const current of cluster.watch(definition, { signal }).leaseOf(lock)) if (current === null) break;
+  }
+}
+
+test('a waiting client gets the lock once it is released, or once its lease has expired', async () => {
+  await locks.acquire('printer', 'alice', 600_000);
+  const waiting = waitForLock('printer', 'bob', 200);
+  await locks.release('printer', 'alice');
+  assert.is((await waiting).owner, 'bob');
+  assert.is((await waitForLock('printer', 'carol', 200)).owner, 'carol');
+});
+
 test('leases expire although one clock is far ahead', async () => {
   await at(1e15).acquire('printer', 'alice', 1_000);
   assert.is((await at(0).acquire('printer', 'bob', 1_000)).owner, 'alice');
