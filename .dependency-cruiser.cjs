@@ -256,7 +256,7 @@ const packages = [
   packagesOnlyIn({
     name: 'immer-only-in-state-machines',
     packages: ['immer'],
-    in: '^(src/metadata|src/typed|test/typed)/',
+    in: '^(src/metadata|src/typed|src/simulation/workloads|test/typed)/',
     comment: 'Drafts must not leave the state machine: they cannot be posted, and have no rollback.',
   }),
   packagesOnlyIn({

@@ -221,7 +221,7 @@ export default defineConfig({
         'src/broker/control/host-messages.ts',
         'src/broker/security/msk-login.ts',
         'src/kafka/protocol/scram-proof.ts',
-        'src/simulation/workloads/user-{definition,options,queries}.ts',
+        'src/simulation/workloads/{breaking-calls,user-definition,user-options,user-queries}.ts',
       ],
       rules: { 'no-restricted-imports': 'off' },
     },

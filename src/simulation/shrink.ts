@@ -35,29 +35,40 @@ export function shrink(
     result = attempted;
     return true;
   };
-  let parts = 2;
-  while (only.length > 0 && attempts < MAXIMUM_ATTEMPTS && goesOn()) {
-    const size = Math.ceil(only.length / parts);
-    const rest = firstThatFails(only, size, (numbers) => attempts < MAXIMUM_ATTEMPTS && goesOn() && fails(numbers));
-    if (rest !== null) {
-      only = rest;
-      parts = Math.max(2, parts - 1);
-    } else if (size === 1) break;
-    else parts = Math.min(only.length, parts * 2);
-  }
+  only = minimize(only, fails, () => attempts < MAXIMUM_ATTEMPTS && goesOn());
   const left = new Map<number, string>();
   result = run({ ...options, only: new Set(only), taken: left });
   return { only, steps: only.map((number) => `${number}: ${left.get(number) ?? 'nothing'}`), attempts, result };
 }
 
+/** Removes items until no single one can be removed. `goesOn`: called before each attempt. */
+export function minimize<Item>(
+  items: readonly Item[],
+  fails: (kept: readonly Item[]) => boolean,
+  goesOn: () => boolean = () => true,
+): Item[] {
+  let kept = [...items];
+  let parts = 2;
+  while (kept.length > 0 && goesOn()) {
+    const size = Math.ceil(kept.length / parts);
+    const rest = firstThatFails(kept, size, (attempt) => goesOn() && fails(attempt));
+    if (rest !== null) {
+      kept = rest;
+      parts = Math.max(2, parts - 1);
+    } else if (size === 1) break;
+    else parts = Math.min(kept.length, parts * 2);
+  }
+  return kept;
+}
+
 /** Tries to leave out one part after another. */
-function firstThatFails(
-  numbers: readonly number[],
+function firstThatFails<Item>(
+  items: readonly Item[],
   size: number,
-  fails: (numbers: readonly number[]) => boolean,
-): number[] | null {
-  for (let start = 0; start < numbers.length; start += size) {
-    const rest = [...numbers.slice(0, start), ...numbers.slice(start + size)];
+  fails: (kept: readonly Item[]) => boolean,
+): Item[] | null {
+  for (let start = 0; start < items.length; start += size) {
+    const rest = [...items.slice(0, start), ...items.slice(start + size)];
     if (fails(rest)) return rest;
   }
   return null;

@@ -4,19 +4,21 @@
  * seed that fails will fail again.
  */
 /// <reference types="node" preserve="true" />
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError, invalid } from '../errors/errors.js';
 import { warn } from '../errors/warn.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { isDefinition } from '../typed/methods.js';
 import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.js';
-import { addResult, checksRun, createTotals } from './totals.js';
+import { addResult, checksRun, createTotals, type Totals } from './totals.js';
+import type { CommandCounts } from './workloads/call-outcomes.js';
 import { DefinitionWorkload, type DefinitionWorkloadOptions } from './workloads/user-definition.js';
 import type { Draw, UserOptions } from './workloads/user-options.js';
 import { UserWorkload } from './workloads/user-workload.js';
+import type { Workload } from './workloads/workload.js';
 
-export type { Draw, StateMachine };
+export type { CommandCounts, Draw, StateMachine };
 
 export interface SimulateOptions<Machine extends StateMachine = StateMachine>
   extends UserOptions<Machine>, RunOptions {}
@@ -47,6 +49,8 @@ export interface SimulateReport {
   readonly faults: Readonly<Record<string, number>>;
   /** How often the built-in checks ran. */
   readonly checks: number;
+  /** For a definition, by command: how many committed calls have returned, and how many have thrown. */
+  readonly commands?: Readonly<Record<string, CommandCounts>>;
   readonly failure?: SimulateFailure;
 }
 
@@ -73,8 +77,11 @@ const NAMES = Object.keys({
   nodes: true,
   only: true,
   log: true,
-} satisfies Record<keyof SimulateOptions, true>);
+  maxClockStepMs: true,
+} satisfies Record<keyof SimulateOptions | keyof SimulateDefinitionOptions, true>);
 const MAXIMUM_NODES = 7;
+/** Ten years. Even thousands of such steps leave a valid date. */
+const MAX_CLOCK_STEP_MS = 3_650 * 86_400_000;
 /** Shrinking stops after this many simulated events. A limit on its time would make the report differ between runs. */
 const SHRINKING_EVENTS = 150_000;
 const HINTS: Readonly<Record<string, string>> = {
@@ -93,29 +100,30 @@ export function simulate<State, Commands, Queries>(
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
 export function simulate(options: SimulateOptions | SimulateDefinitionOptions): SimulateReport {
   checkOptions(options);
-  const { seeds = DEFAULT_SEEDS, from = 1, nodes, log } = options;
-  const only = options.only === undefined ? undefined : parseOnly(options.only);
-  const common = {
-    workload: hasDefinition(options) ? new DefinitionWorkload(options) : new UserWorkload(options),
-    ...(nodes === undefined ? {} : { nodes }),
-    ...(only === undefined ? {} : { only }),
-  };
+  const { seeds = DEFAULT_SEEDS, from = 1, log } = options;
+  const workload = hasDefinition(options) ? new DefinitionWorkload(options) : new UserWorkload(options);
+  const common = { workload, ...runOptionsOf(options) };
   const totals = createTotals();
-  let failure: SimulateFailure | undefined;
-  for (let seed = from; seed < from + seeds && failure === undefined; seed += 1) {
-    const result = simulateOne({ ...common, seed, ...(log === undefined ? {} : { log }) });
-    addResult(totals, result);
-    if (result.failure !== undefined) failure = explain({ ...common, seed }, result.failure);
+  let last: SimulationResult | undefined;
+  for (let seed = from; seed < from + seeds && last?.failure === undefined; seed += 1) {
+    last = simulateOne({ ...common, seed, ...(log === undefined ? {} : { log }) });
+    addResult(totals, last);
   }
-  common.workload.warnings(failure !== undefined).forEach((message) => warn(message));
-  return {
-    seeds: totals.seeds,
-    events: totals.events,
-    commits: totals.commits,
-    faults: totals.faults,
-    checks: checksRun(totals),
-    ...(failure === undefined ? {} : { failure }),
-  };
+  // Read first, since the runs that shrink a failure must not count.
+  const report = reportOf(totals, workload);
+  const failure = last?.failure && explain({ ...common, seed: last.seed }, last.failure);
+  workload.warnings(failure !== undefined).forEach((message) => warn(message));
+  return failure === undefined ? report : { ...report, failure };
+}
+
+function runOptionsOf({ nodes, only }: RunOptions): Pick<SimulationOptions, 'nodes' | 'only'> {
+  return { ...(nodes !== undefined && { nodes }), ...(only !== undefined && { only: parseOnly(only) }) };
+}
+
+function reportOf(totals: Totals, workload: Workload): SimulateReport {
+  const { seeds, events, commits, faults } = totals;
+  const commands = workload instanceof DefinitionWorkload && { commands: workload.outcomes.counts() };
+  return { seeds, events, commits, faults, checks: checksRun(totals), ...commands };
 }
 
 function hasDefinition(options: SimulateOptions | SimulateDefinitionOptions): options is SimulateDefinitionOptions {
@@ -130,11 +138,18 @@ function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): voi
   if (seeds !== undefined) checkNumber('seeds', seeds, 1);
   if (from !== undefined) checkNumber('from', from, 0);
   if (nodes !== undefined) checkNumber('nodes', nodes, 1, MAXIMUM_NODES);
+  if ('maxClockStepMs' in options) checkClockStep(options);
   if (typeof compareSnapshots !== 'boolean')
     throw new ClusterError(
       'InvalidArgument',
       `compareSnapshots must be a boolean, but its type is ${typeof compareSnapshots}.`,
     );
+}
+
+function checkClockStep({ stateMachine, maxClockStepMs }: SimulateDefinitionOptions): void {
+  if (maxClockStepMs === undefined) return;
+  if (!isDefinition(stateMachine)) throw invalid('maxClockStepMs needs a stateMachine from defineStateMachine().');
+  checkNumber('maxClockStepMs', maxClockStepMs, 0, MAX_CLOCK_STEP_MS);
 }
 
 function explain(options: SimulationOptions, { check, message }: { check: string; message: string }): SimulateFailure {
@@ -144,12 +159,16 @@ function explain(options: SimulationOptions, { check, message }: { check: string
   const replay = { from: seed, seeds: 1 as const, ...(kept === null ? {} : { only: formatNumbers(kept) }) };
   const steps = shrunk?.steps ?? [];
   const facts = shrunk?.result.failure?.message ?? message;
-  const hint = hintOf(options, check);
-  return { seed, check, message: hint === undefined ? facts : `${facts}. ${hint}`, steps, replay };
+  return { seed, check, message: facts + adviceOf(options, check), steps, replay };
 }
 
-function hintOf({ workload }: SimulationOptions, check: string): string | undefined {
-  return workload instanceof DefinitionWorkload && check.startsWith('equal ') ? DEFINITION_HINT : HINTS[check];
+/** The text that follows the facts of a failure. */
+function adviceOf({ workload }: SimulationOptions, check: string): string {
+  const hint = HINTS[check];
+  if (!(workload instanceof DefinitionWorkload)) return hint === undefined ? '' : `. ${hint}`;
+  if (check.startsWith('equal ')) return `. ${DEFINITION_HINT}`;
+  const calls = workload.explain(check);
+  return calls === null ? '' : `\n${calls}`;
 }
 
 function shrinkWithinLimit(options: SimulationOptions): Shrunk | null {

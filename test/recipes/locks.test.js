@@ -75,6 +75,7 @@ test('all nodes agree on every lease under simulated faults', () => {
     invariants: {
       'tokens are unique': ({ leases }) => new Set([...leases.values()].map(({ token }) => token)).size === leases.size,
     },
+    maxClockStepMs: 10_000,
     seeds: 5,
   });
   assert.is(failure?.message, undefined);

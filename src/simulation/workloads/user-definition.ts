@@ -1,15 +1,20 @@
 /** Turns the options for a defined state machine into those of the byte interface. */
-import { inspect } from 'node:util';
 import { isUint8Array } from 'node:util/types';
+import { freeze } from 'immer';
+import { DEFINED } from '../../consensus/state-machine/state-machine.js';
+import { must } from '../../errors/assert.js';
 import { invalid } from '../../errors/errors.js';
-import { userFramesOf } from '../../errors/user-frames.js';
-import type { ArgumentsOf, Replica, StateMachineDefinition } from '../../typed/definition.js';
+import type { ArgumentsOf, QueryContext, Replica, StateMachineDefinition } from '../../typed/definition.js';
 import { BuiltInQuery, decodeRecord, encodeCall, encodeFirstEntry, type Outcome } from '../../typed/format.js';
 import { createMethods } from '../../typed/methods.js';
-import { Violation } from '../checks/violation.js';
+import { DefinedReplica } from '../../typed/replica.js';
+import { describeFailure, Violation } from '../checks/violation.js';
+import { digestValue } from '../digest.js';
 import type { Plan } from '../plan.js';
-import { FIRST_UNIX_MS } from './user-globals.js';
-import { listInvariants, type Draw, type UserOptions } from './user-options.js';
+import { describeBreakingCalls, describeCall, describeState, type CommittedCall } from './breaking-calls.js';
+import { CallOutcomes } from './call-outcomes.js';
+import { CallerClock } from './caller-clock.js';
+import { listInvariants, readInvariants, type Draw, type UserOptions } from './user-options.js';
 import { UserWorkload } from './user-workload.js';
 import type { Workload, WorkloadMachine } from './workload.js';
 
@@ -19,58 +24,100 @@ type Calls<All> = { readonly [Name in keyof All]: (...args: ArgumentsOf<All[Name
 export interface DefinitionWorkloadOptions<State, Commands, Queries> {
   /** The result of `defineStateMachine()`. */
   readonly stateMachine: StateMachineDefinition<State, Commands, Queries>;
-  /** Returns a client's next command, as in `(random, bank) => bank.deposit('ann', random.integer(1, 9))`. */
-  readonly operations: (random: Draw, commands: Calls<Commands>) => Uint8Array;
+  /**
+   * Returns a client's next command, as in `(random, bank) => bank.deposit('ann', random.integer(1, 9))`. `state` is
+   * recent and read-only, so that the command can name a valid id or token.
+   */
+  readonly operations: (random: Draw, commands: Calls<Commands>, state: Readonly<State>) => Uint8Array;
   /** Returns the next query, which must have the same result on all nodes and after a restore. */
-  readonly queries?: (random: Draw, queries: Calls<Queries>) => Uint8Array;
+  readonly queries?: (random: Draw, queries: Calls<Queries>, state: Readonly<State>) => Uint8Array;
   /** Conditions that must always hold, by name. Checked after each command and after a snapshot is restored. */
   readonly invariants?: Readonly<Record<string, (state: State) => boolean>>;
+  /** The largest step of `this.now` between two commands. Set it above your longest lease. Default: under a second. */
+  readonly maxClockStepMs?: number;
 }
 
-/** The callers' clock advances by up to this much for each command. */
-const MAX_STEP_MS = 1_000;
-/** These errors are rarely thrown on purpose. */
-const BUG_NAMES = new Set(['TypeError', 'ReferenceError']);
-const BRIEFLY = { depth: 4, maxArrayLength: 20, maxStringLength: 100 };
+type Options = DefinitionWorkloadOptions<object, object, object>;
+
+/** What the replicas of one simulated cluster share. */
+interface Run {
+  readonly plan: Plan;
+  readonly clock: CallerClock;
+  /** In the order of the log. */
+  readonly committed: CommittedCall[];
+  /** The replica that was the first to apply the last of those. */
+  furthest: Replica<object> | null;
+  /** A copy of its state, until the next command. */
+  recentState: object | null;
+  /** The log index of the last command that any replica has applied, which after a failure is the failing one. */
+  currentIndex: number;
+}
 
 export class DefinitionWorkload implements Workload {
   readonly operation: Workload['operation'];
+  readonly outcomes: CallOutcomes;
+  readonly #options: Options;
+  readonly #bytes: UserOptions<Replica<object>>;
   readonly #workload: UserWorkload<Replica<object>>;
-  /** By command or query: its first error, or null once it has succeeded. */
-  readonly #errors = new Map<string, string | null>();
-  /** By command or query: its first error of those in `BUG_NAMES`. */
-  readonly #bugs = new Map<string, string>();
   /** The last command of each replica, unless a restore has followed it. */
   readonly #lastCalls = new WeakMap<object, Uint8Array>();
-  #plan: Plan | null = null;
-  #now = FIRST_UNIX_MS;
+  #run: Run | null = null;
+  #readsTime = false;
+  #longestRunMs = 0;
 
-  constructor(options: DefinitionWorkloadOptions<object, object, object>) {
-    this.#workload = new UserWorkload(this.#withBytes(options));
+  constructor(options: Options) {
+    this.#options = options;
+    this.outcomes = new CallOutcomes(Object.keys(options.stateMachine.commands));
+    this.#bytes = this.#withBytes(options);
+    this.#workload = new UserWorkload(this.#bytes);
     this.operation = this.#workload.operation;
   }
 
   createMachine(plan: Plan): WorkloadMachine {
     // Each run starts at the same time, so that a seed can be replayed alone.
-    if (plan !== this.#plan) this.#now = FIRST_UNIX_MS;
-    this.#plan = plan;
+    if (plan !== this.#run?.plan) {
+      const clock = new CallerClock(this.#options.maxClockStepMs, digestValue(plan));
+      this.#run = { plan, clock, committed: [], furthest: null, recentState: null, currentIndex: 0 };
+    }
     return this.#workload.createMachine(plan);
   }
 
-  /** A throw is a regular result here, so a command that cannot work would otherwise pass unnoticed. */
   warnings(hasFailed: boolean): string[] {
-    const neverWorked = [...this.#errors].flatMap(([name, error]) =>
-      error === null || hasFailed || this.#bugs.has(name)
-        ? []
-        : `Every simulated call of ${name}() has thrown. The first error: ${error}`,
-    );
-    const bugs = [...this.#bugs].map(([name, error]) => `A simulated call of ${name}() has thrown ${error}`);
-    return [...this.#workload.warnings(hasFailed), ...neverWorked, ...bugs];
+    const warnings = [...this.#workload.warnings(hasFailed), ...this.outcomes.warnings(hasFailed)];
+    if (hasFailed || !this.#readsTime || this.#options.maxClockStepMs !== undefined) return warnings;
+    const covered = `${Math.ceil(this.#longestRunMs / 1_000)} seconds`;
+    return [
+      ...warnings,
+      `The definition reads this.now, but no simulated run has covered more than ${covered}, so nothing that lasts ` +
+        'longer has expired. Set maxClockStepMs above your longest lease or timeout.',
+    ];
   }
 
-  #withBytes(options: DefinitionWorkloadOptions<object, object, object>): UserOptions<Replica<object>> {
-    const { stateMachine, operations, queries = () => encodeCall(BuiltInQuery.describe, []) } = options;
-    const encode = (name: string, args: unknown[]): Uint8Array => encodeCall(name, args, this.#now);
+  /** For the latest run, which has failed in `check`. Null if no invariant has failed. */
+  explain(check: string): string | null {
+    const { committed, currentIndex } = this.#currentRun();
+    const checkInvariants = readInvariants(this.#bytes.invariants ?? {}, () => undefined);
+    const isBroken = (replica: Replica<object>): boolean => {
+      try {
+        checkInvariants(replica);
+        return false;
+      } catch (error) {
+        return describeFailure(error).check === check;
+      }
+    };
+    const calls = committed.filter(({ index }) => index <= currentIndex);
+    const found = describeBreakingCalls(calls, () => this.#createReplica(), isBroken);
+    if (found !== null || !check.startsWith('invariant: ')) return found;
+    return 'The same commands do not break it on one replica. Check that they are deterministic.';
+  }
+
+  #currentRun(): Run {
+    return must(this.#run, 'a run begins with its first machine');
+  }
+
+  #withBytes(options: Options): UserOptions<Replica<object>> {
+    const { stateMachine, operations, queries } = options;
+    const encode = (name: string, args: unknown[]): Uint8Array => encodeCall(name, args, this.#currentRun().clock.now);
     const commandCalls = createMethods(stateMachine.commands, encode);
     const queryCalls = createMethods(stateMachine.queries, encode);
     const invariants = listInvariants<object>(options.invariants ?? {}).map(
@@ -78,14 +125,39 @@ export class DefinitionWorkload implements Workload {
     );
     return {
       ...options,
-      stateMachine: () => this.#watch(startAtItsVersion(stateMachine)),
+      stateMachine: () => this.#watch(this.#createReplica()),
       operations: (random) => {
-        this.#now += random.integer(0, MAX_STEP_MS);
-        return checkCall('operations', operations(random, commandCalls));
+        const { clock } = this.#currentRun();
+        clock.advance(random);
+        this.#longestRunMs = Math.max(this.#longestRunMs, clock.elapsedMs);
+        return checkCall('operations', operations(random, commandCalls, this.#recentState()));
       },
-      queries: (random) => checkCall('queries', queries(random, queryCalls)),
+      queries: (random) =>
+        queries === undefined
+          ? encodeCall(BuiltInQuery.describe, [])
+          : checkCall('queries', queries(random, queryCalls, this.#recentState())),
       ...(invariants.length > 0 && { invariants: Object.fromEntries(invariants) }),
     };
+  }
+
+  #recentState(): object {
+    const run = this.#currentRun();
+    run.recentState ??= freeze((run.furthest ?? this.#createReplica()).state(), true);
+    return run.recentState;
+  }
+
+  #createReplica(): Replica<object> {
+    const { stateMachine } = this.#options;
+    const onRead = (): void => void (this.#readsTime = true);
+    const commands = withWatchedTime(stateMachine.commands, onRead);
+    const replica = new DefinedReplica({
+      ...stateMachine,
+      commands,
+      queries: withWatchedTime(stateMachine.queries, onRead),
+    });
+    // A simulated log has no entry before the first command, so each replica applies that entry by itself.
+    replica.apply(encodeFirstEntry(stateMachine), { index: 0, term: 0 });
+    return replica;
   }
 
   /** Adds the call and the state to a failure, since the simulator's log shows neither. */
@@ -94,37 +166,36 @@ export class DefinitionWorkload implements Workload {
     if (result !== false) return result as boolean;
     const call = this.#lastCalls.get(replica);
     const when = call === undefined ? '' : ` after ${describeCall(call)}`;
-    throw new Violation(
-      `invariant: ${name}`,
-      `does not hold${when}, in the state ${inspect(replica.state(), BRIEFLY)}`,
-    );
-  }
-
-  #note(call: Uint8Array, outcome: Outcome, fetchFrames?: () => string): Outcome {
-    const [name] = decodeRecord(call).values;
-    if (typeof name !== 'string') return outcome;
-    if (typeof outcome === 'string') {
-      this.#errors.set(name, null);
-      return outcome;
-    }
-    const errors = BUG_NAMES.has(outcome.name) ? this.#bugs : this.#errors;
-    if (errors.has(name)) return outcome;
-    const error = Object.assign(new Error(), { stack: `\n${outcome.frames ?? fetchFrames?.() ?? ''}` });
-    errors.set(name, [`${outcome.name}: ${outcome.message}`, ...userFramesOf(error)].join('\n'));
-    return outcome;
+    throw new Violation(`invariant: ${name}`, `does not hold${when}, in the state ${describeState(replica)}`);
   }
 
   #watch(replica: Replica<object>): Replica<object> {
-    const watched: Replica<object> = {
+    const run = this.#currentRun();
+    const watched: Replica<object> & { readonly [DEFINED]: unknown } = {
+      [DEFINED]: Reflect.get(replica, DEFINED),
       apply: (entry, context) => {
+        const { index } = context;
         this.#lastCalls.set(watched, entry);
-        const frames = (): string => replica.query(encodeCall(BuiltInQuery.framesAt, [context.index])) as string;
-        return this.#note(entry, replica.apply(entry, context) as Outcome, frames);
+        const outcome = replica.apply(entry, context) as Outcome;
+        run.currentIndex = index;
+        if (index <= (run.committed.at(-1)?.index ?? 0)) return outcome;
+        run.committed.push({ index, entry });
+        Object.assign(run, { furthest: replica, recentState: null });
+        const command = String(decodeRecord(entry).values[0]);
+        this.outcomes.count(command, outcome);
+        this.outcomes.note(command, outcome, () => replica.query(encodeCall(BuiltInQuery.framesAt, [index])) as string);
+        return outcome;
       },
-      query: (request) => withoutFrames(this.#note(request, replica.query(request) as Outcome)),
+      query: (request) => {
+        const outcome = replica.query(request) as Outcome;
+        const [name] = decodeRecord(request).values;
+        if (typeof name === 'string') this.outcomes.note(name, outcome, ({ frames }) => frames);
+        return withoutFrames(outcome);
+      },
       snapshot: () => replica.snapshot(),
       restore: (bytes) => {
         this.#lastCalls.delete(watched);
+        run.currentIndex = Infinity;
         replica.restore(bytes);
       },
       state: () => replica.state(),
@@ -133,16 +204,18 @@ export class DefinitionWorkload implements Workload {
   }
 }
 
-/** A simulated log has no entry before the first command, so each replica applies that entry by itself. */
-function startAtItsVersion(definition: StateMachineDefinition): Replica<object> {
-  const replica = definition();
-  replica.apply(encodeFirstEntry(definition), { index: 0, term: 0 });
-  return replica;
-}
-
-function describeCall(call: Uint8Array): string {
-  const [name, ...args] = decodeRecord(call).values;
-  return `${String(name)}(${args.map((each) => inspect(each, BRIEFLY)).join(', ')})`;
+function withWatchedTime(handlers: object, onRead: () => void): object {
+  const entries = Object.entries(handlers as Record<string, (...args: unknown[]) => unknown>).map(([name, handler]) => {
+    function watched(this: QueryContext, ...args: unknown[]): unknown {
+      const get = (context: QueryContext, field: PropertyKey): unknown => {
+        if (field === 'now') onRead();
+        return Reflect.get(context, field);
+      };
+      return handler.apply(new Proxy(this, { get }), args);
+    }
+    return [name, watched] as const;
+  });
+  return Object.fromEntries(entries);
 }
 
 /** Query results are compared, and stacks may differ. */

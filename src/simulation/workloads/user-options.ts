@@ -6,7 +6,7 @@ import { inspect } from 'node:util';
 import { isMap, isPromise } from 'node:util/types';
 import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
 import { toBytes } from '../../consensus/state-machine/user-machine.js';
-import { assert } from '../../errors/assert.js';
+import { invalid } from '../../errors/errors.js';
 import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
 import { Violation } from '../checks/violation.js';
 
@@ -67,7 +67,7 @@ function drawsOf(random: Random): Draw {
     integer: (from, to) => drawInteger(random, from, to),
     chance: (rate) => drawChance(random, rate),
     pick<Value>(values: readonly Value[]) {
-      assert(values.length > 0, 'a value to pick');
+      if (values.length === 0) throw invalid('random.pick() got an empty list. Check its length first.');
       return values[drawInteger(random, 0, values.length)] as Value;
     },
   };

@@ -1,0 +1,36 @@
+/** The callers' clock in one simulated run, which commands and queries see as `this.now`. */
+import type { Draw } from './user-options.js';
+import { FIRST_UNIX_MS } from './user-globals.js';
+
+/** The clock advances by less than this for most commands. */
+const SMALL_STEP_MS = 1_000;
+/** Each run has one of these shares of large steps, so that in some runs most leases expire, and in others few. */
+const LARGE_STEP_RATES = [0.02, 0.1, 0.3];
+
+export class CallerClock {
+  now = FIRST_UNIX_MS;
+  readonly #maxStepMs: number | undefined;
+  readonly #largeStepRate: number;
+
+  /** `variant`: any integer that depends only on the run's seed. */
+  constructor(maxStepMs: number | undefined, variant: number) {
+    this.#maxStepMs = maxStepMs;
+    this.#largeStepRate = LARGE_STEP_RATES.at(variant % LARGE_STEP_RATES.length) ?? 0;
+  }
+
+  get elapsedMs(): number {
+    return this.now - FIRST_UNIX_MS;
+  }
+
+  advance(random: Draw): void {
+    this.now += this.#drawStep(random);
+  }
+
+  #drawStep(random: Draw): number {
+    const maxStepMs = this.#maxStepMs;
+    if (maxStepMs === undefined) return random.integer(0, SMALL_STEP_MS);
+    if (!random.chance(this.#largeStepRate)) return random.integer(0, Math.min(SMALL_STEP_MS, maxStepMs + 1));
+    // The second form reaches every order of magnitude alike, for a definition with several durations.
+    return Math.round(random.chance(0.5) ? maxStepMs * random.fraction() : maxStepMs ** random.fraction());
+  }
+}
