@@ -8,6 +8,7 @@ import { must } from '../src/errors/assert.js';
 import { serveActor } from '../src/runtime/serve.js';
 import { locateSyntaxError } from '../src/runtime/syntax-error.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
+import { importUserModule } from '../src/runtime/user-module.js';
 import { setCurrentNodeId } from '../src/typed/node-id.js';
 import { NondeterminismCheck } from '../src/typed/nondeterminism.js';
 import { StateStore } from './state-store.js';
@@ -22,7 +23,8 @@ export default function userStore(task: ActorTask<'metadata-store'>): Promise<Ac
     // Other runtimes than Node may lack this function.
     (process as Partial<NodeJS.Process>).setSourceMapsEnabled?.(true);
     const nondeterminism = new NondeterminismCheck(context.warn);
-    const machine = await loadUserMachine(must(stateMachine, "the user's module")).catch(locateSyntaxError);
+    const module = must(stateMachine, "the user's module");
+    const machine = await loadUserMachine(module, importUserModule(module)).catch(locateSyntaxError);
     const record = new MachineRecord(context.config.record);
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
     return new StateStore(context, {

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import { findCodeCacheFolder } from './code-cache-folder.js';
 import { createBundleLoader } from './code-cache.js';
+import { importUserModule } from './user-module.js';
 
 /** Jest runs tests with globals of their own. The library must have the same ones, and a script would not. */
 const isSandboxed = runInThisContext('Object') !== Object;
@@ -14,5 +15,5 @@ export function loadLibrary(name: string): unknown {
 
 /** For `importNatively`, which needs an `import()` in a file that Node itself has loaded. */
 export function importModule(url: string): Promise<unknown> {
-  return import(url);
+  return importUserModule(url);
 }

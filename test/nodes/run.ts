@@ -13,6 +13,7 @@ const SHORT = [
   'test/runtime/thread-flags',
   'test/runtime/reuse',
   'test/cluster/replicas/debugging',
+  'test/typed/typescript',
   'test/cluster/brokers/start-cost',
   'test/cluster/helpers/topic',
   'test/cli/command-line',

@@ -30,7 +30,7 @@ const follow = (page: string, ...names: string[]) =>
     for (const name of ['.bin', '@types', 'uvu'])
       symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name));
     execSync('node src/build/build.js --tests --types', { cwd: root });
-    const commands = blocks.find(({ code }) => code.startsWith('npx tsc'))?.code ?? '';
+    const commands = blocks.find(({ code }) => code.includes('npx tsc'))?.code ?? '';
     return execSync(`set -e\n${commands}`, { cwd, encoding: 'utf8' });
   });
 

@@ -7,7 +7,7 @@ import { readMachine } from '../../cluster/machine-name.js';
 import { moduleUrl } from '../../cluster/options/options.js';
 import { digestOf } from '../../consensus/state-machine/digest.js';
 import type { ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
-import { createUserMachine } from '../../consensus/state-machine/load-user-machine.js';
+import { loadUserMachine } from '../../consensus/state-machine/load-user-machine.js';
 import { decodeSnapshot } from '../../consensus/state-machine/replicated-snapshot.js';
 import {
   isStateMachineError,
@@ -143,7 +143,7 @@ async function machinesFor({ stateMachine }: MigrateOptions): Promise<Machines> 
   const module = moduleUrl(stateMachine);
   const { name } = await readMachine(module, 'to be migrated');
   return {
-    source: { name, create: () => createUserMachine(module, importNatively(module)) },
+    source: { name, create: () => loadUserMachine(module, importNatively(module)) },
     // Equal states of a user may have different bytes, so the target is compared as it was stored.
     target: { name, create: createStandIn },
     hold: (state) => held(state, false),

@@ -22,7 +22,8 @@ for (const [name, source] of Object.entries(MODULES))
     withDataDir(async (folder) => {
       mkdirSync(folder, { recursive: true });
       writeFileSync(join(folder, name), source);
-      const machine = await loadUserMachine(pathToFileURL(join(folder, name)).href);
+      const { href } = pathToFileURL(join(folder, name));
+      const machine = await loadUserMachine(href, import(href));
       assert.equal(machine.apply(new Uint8Array(), { index: 1, term: 1 }), []);
     }));
 
