@@ -25,7 +25,7 @@ recipes('uvu', async () => {
 
 recipes('a lock service in uvu', async () => {
   const { stdout } = await node('test/recipes/locks.test.js');
-  assert.match(stdout, /Passed: +4\b/);
+  assert.match(stdout, /Passed: +5\b/);
 });
 
 recipes("node's own test runner", async () => {
