@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert';
 import { eventually } from '../../../support/deadline.js';
 import { asOneTest } from '../../../support/fixtures.js';
 import stamps from '../../../support/stamping-machine.js';
+import { warningsOf } from '../../../support/warnings.js';
 import { inRepository } from '../../programs.js';
 
 const test = suite('unseen failures');
@@ -87,6 +88,21 @@ test("a definition's states are compared, also after a restore, and the error ha
     });
   await run(true);
   await rejects(run(false), /diverged: state\.jobs\.get\(.b.\)\.at differs between nodes/);
+});
+
+test('a comparison of states that leaves out a node warns, unless two others stand in for a paused one', async () => {
+  const options = { ...OPTIONS, stateMachine: new URL('../../../support/stamping-machine.js', import.meta.url) };
+  const warningsWith = (paused: number) =>
+    warningsOf(() =>
+      asOneTest(options, async (cluster) => {
+        await cluster.client(stamps).add('a', true);
+        const { leader } = await cluster.waitForHealthy();
+        for (const id of cluster.nodeIds.filter((each) => each !== leader).slice(0, paused))
+          await cluster.node(id).pause();
+      }),
+    );
+  assert.equal(await warningsWith(1), []);
+  assert.match((await warningsWith(2)).join(), /states were not all compared.*Node \d is paused.*Node \d is paused/);
 });
 
 test.run();
