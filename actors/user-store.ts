@@ -5,6 +5,7 @@
 import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.js';
 import { MachineRecord, withRecord } from '../src/consensus/state-machine/machine-record.js';
 import { must } from '../src/errors/assert.js';
+import { warnOfFullHeap } from '../src/metrics/heap-warning.js';
 import { serveActor } from '../src/runtime/serve.js';
 import { locateSyntaxError } from '../src/runtime/syntax-error.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
@@ -22,6 +23,7 @@ export default function userStore(task: ActorTask<'metadata-store'>): Promise<Ac
     if (files !== null) setCurrentNodeId(files.identity.member.id);
     // Other runtimes than Node may lack this function.
     (process as Partial<NodeJS.Process>).setSourceMapsEnabled?.(true);
+    warnOfFullHeap(context.warn);
     const nondeterminism = new NondeterminismCheck(context.warn);
     const module = must(stateMachine, "the user's module");
     const machine = await loadUserMachine(module, importUserModule(module)).catch(locateSyntaxError);
