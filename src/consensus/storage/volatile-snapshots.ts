@@ -52,6 +52,8 @@ export function createVolatileSnapshots(first: NewSnapshot, stored: StoredSnapsh
     },
     *keep(snapshot) {
       if (store !== null) yield* store(snapshot);
+      // A captured state holds on to what has changed since, so a transfer that has stalled must not keep it forever.
+      if (sending !== null && sending.index < latest.description.index) yield* sending.makeRest();
       latest = snapshot;
     },
     read(read) {
@@ -86,6 +88,13 @@ class LazyBytes {
       bytes: this.#made.slice(start, end),
       done: this.#whole && end === this.#length,
     };
+  }
+
+  *makeRest(): Generator<void, void, void> {
+    while (!this.#whole) {
+      this.#makeUpTo(this.#length + 1);
+      yield;
+    }
   }
 
   /** One byte more than requested shows whether any follow. */

@@ -236,4 +236,15 @@ test('in memory, only requested snapshots are made', () => {
   assert.is(made.slices, 3);
 });
 
+test('in memory, a transfer that has stalled lets go of its captured state, and can still go on', () => {
+  const store = createVolatileSnapshots(newSnapshot(0, bytes(0)));
+  const made = { slices: 0 };
+  keep(store, newSnapshot(5, bytes(50_000), made));
+  store.read({ to, index: 5, offset: 0, length: 2500 });
+  for (const index of [6, 7]) keep(store, newSnapshot(index, bytes(100)));
+  assert.is(made.slices, 50);
+  const { index, done } = store.read({ to, index: 5, offset: 2500, length: 50_000 });
+  assert.equal([index, done], [5, true]);
+});
+
 test.run();
