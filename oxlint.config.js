@@ -155,7 +155,7 @@ export default defineConfig({
         'src/runtime/thread.ts',
         'src/page/vite.config.ts',
         'bench/index.ts',
-        'bench/load/no-op-machine.ts',
+        'bench/load/{no-op,jobs}-machine.ts',
       ],
       rules: {
         'eslint-js/no-restricted-syntax': [

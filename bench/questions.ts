@@ -19,6 +19,7 @@ import { measureOpenLoop } from './open-loop.js';
 import { measureOperations } from './operations.js';
 import { measureEtcd } from './peers/etcd.js';
 import { measureMillionPartitions } from './million-partitions.js';
+import { measureMillionRecords } from './million-records.js';
 import { measureLiferaft } from './peers/liferaft.js';
 import { measureStoreInEtcd } from './peers/store-in-etcd.js';
 import { measureNats } from './peers/nats.js';
@@ -68,6 +69,7 @@ export const questions: readonly Question[] = [
   { name: 'state-size', measure: measureStateSize, seconds: 40, quickSeconds: 5, uses: ['charts'] },
   { name: 'fencing', measure: measureFencing, seconds: 15, quickSeconds: 6 },
   { name: 'million-partitions', measure: measureMillionPartitions, seconds: 40, quickSeconds: null },
+  { name: 'million-records', measure: measureMillionRecords, seconds: 60, quickSeconds: null },
   { name: 'watch', measure: measureWatch, seconds: 27, quickSeconds: null },
   { name: 'view', measure: measureView, seconds: 28, quickSeconds: 16 },
   { name: 'page', measure: measurePage, seconds: 42, quickSeconds: null },
