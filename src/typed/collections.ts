@@ -5,22 +5,40 @@
 import type { CollectionContainer } from './containers.js';
 import { IMMER_STATE, immerStateOf, INSPECT, inspectDraft } from './libraries.js';
 import { DraftHandler, OBJECT_TARGET } from './proxies.js';
-import { CONTAINER, containerOf } from './transaction.js';
+import { CONTAINER } from './transaction.js';
 import { isPrimitive } from './values.js';
 
-type Method = (...args: never[]) => unknown;
-type Keys = Iterator<unknown, undefined>;
+type Property = (container: CollectionContainer) => unknown;
+type Keys = IterableIterator<unknown, undefined>;
 
 /** The only real key of a draft. Native code that copies the entries fails on it, instead of finding none. */
 const UNCLONEABLE = Symbol('A draft of the state, which current() of immer can copy,');
-const MAP_PROPERTIES = hidingProperties(Map.prototype);
-const SET_PROPERTIES = hidingProperties(Set.prototype);
+/** Each is bound to its draft, so that it can be passed to `filter` or `map`. */
+const METHODS: Readonly<Partial<Record<string, Property>>> = {
+  has: (container) => (key: unknown) => opened(container).has(key),
+  get: (container) => (key: unknown) => valueAt(container, key),
+  set: (container) => (key: unknown, value: unknown) => insert(opened(container), key, value),
+  add: (container) => (key: unknown) => insert(opened(container), key, null),
+  delete: (container) => (key: unknown) => container.transaction.remove(opened(container), key),
+  clear: (container) => () => container.transaction.clear(container),
+  keys: (container) => () => iterate(container, (key) => key),
+  values: (container) => () => iterate(container, (key) => valueAt(container, key)),
+  entries: (container) => () => iterate(container, (key) => [key, valueAt(container, key)]),
+  forEach: (container) => (visit: (...args: unknown[]) => void, self: unknown) => {
+    for (const key of iterate(container, (each) => each))
+      visit.call(self, valueAt(container, key), key, container.draft);
+  },
+};
+const MAP_PROPERTIES = propertiesOf(Map.prototype);
+const SET_PROPERTIES = propertiesOf(Set.prototype);
+const OWN_MAP_PROPERTIES = hidingProperties(Map.prototype);
+const OWN_SET_PROPERTIES = hidingProperties(Set.prototype);
 
 export function createCollectionDraft(container: CollectionContainer): object {
   if (container.transaction.format === 1) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
   const isMap = container.content instanceof Map;
   const draft = isMap ? new Map().set(UNCLONEABLE, null) : new Set().add(UNCLONEABLE);
-  for (const [name, descriptor] of isMap ? MAP_PROPERTIES : SET_PROPERTIES)
+  for (const { name, descriptor } of isMap ? OWN_MAP_PROPERTIES : OWN_SET_PROPERTIES)
     Object.defineProperty(draft, name, descriptor);
   Object.defineProperty(draft, CONTAINER, { value: container });
   // Otherwise `map[key] = value` would be lost in silence.
@@ -28,80 +46,48 @@ export function createCollectionDraft(container: CollectionContainer): object {
 }
 
 /** A library may copy these properties to a collection of its own, where they must act like the built-in ones. */
-function hidingProperties(prototype: object): [string | symbol, PropertyDescriptor][] {
-  const names = [...Object.getOwnPropertyNames(prototype), Symbol.iterator, IMMER_STATE, INSPECT];
-  return names
-    .filter((name) => name !== 'constructor')
-    .map((name) => {
-      function get(this: object): unknown {
-        const container = containerOf(this) as CollectionContainer | undefined;
-        if (container === undefined) return Reflect.get(prototype, name, this);
-        if (name === IMMER_STATE) return immerStateOf(container);
-        return name === INSPECT ? inspectDraft : propertyOf(container, name);
-      }
-      return [name, { get, configurable: true }];
-    });
+function hidingProperties(prototype: object): { name: string | symbol; descriptor: PropertyDescriptor }[] {
+  const properties = new Map<string | symbol, Property>([
+    ...propertiesOf(prototype),
+    [IMMER_STATE, immerStateOf],
+    [INSPECT, () => inspectDraft],
+  ]);
+  return Array.from(properties, ([name, property]) => {
+    function get(this: { readonly [CONTAINER]?: CollectionContainer }): unknown {
+      const container = this[CONTAINER];
+      return container?.draft === this ? property(opened(container)) : Reflect.get(prototype, name, this);
+    }
+    return { name, descriptor: { get, configurable: true } };
+  });
 }
 
-function prototypeOf({ content }: CollectionContainer): object {
-  return content instanceof Map ? Map.prototype : Set.prototype;
+/** Further methods of a `Set`, such as `union`, only read. Those of a `Map` write, so they throw. */
+function propertiesOf(prototype: object): Map<string | symbol, Property> {
+  const names = [...Object.getOwnPropertyNames(prototype), Symbol.iterator].filter((name) => name !== 'constructor');
+  return new Map(
+    names.map((name): [string | symbol, Property] => {
+      if (name === 'size') return [name, ({ size }) => size];
+      const builtIn = Reflect.get(prototype, name) as () => unknown;
+      const onCopy: Property = (container) =>
+        builtIn.bind(container.content instanceof Set ? new Set(container.keys()) : {});
+      // Only its own name tells whether the default iterator is `entries` or `values`.
+      return [name, METHODS[name === Symbol.iterator ? builtIn.name : String(name)] ?? onCopy];
+    }),
+  );
 }
 
-function propertyOf(container: CollectionContainer, name: string | symbol): unknown {
-  if (name === 'size') return container.size;
-  const builtIn: unknown = Reflect.get(prototypeOf(container), name);
-  if (typeof builtIn !== 'function' || name in Object.prototype) return builtIn;
-  // Only its own name tells whether the default iterator is `entries` or `values`.
-  const method = methodOf(container, name === Symbol.iterator ? builtIn.name : name);
-  if (method !== undefined) return method;
-  // Further methods of a `Set`, such as `union`, only read. Those of a `Map` write, so they throw.
-  if (container.content instanceof Set) return builtIn.bind(new Set(iterate(container, (key) => key)));
-  return builtIn.bind(new Proxy(OBJECT_TARGET, {}));
-}
-
-function methodOf(container: CollectionContainer, name: string | symbol): Method | undefined {
-  const { transaction } = container;
-  const opened = (): CollectionContainer => {
-    transaction.checkOpen(container);
-    return container;
-  };
-  switch (name) {
-    case 'has':
-      return (key) => opened().has(key);
-    case 'get':
-      return (key) => valueAt(container, key);
-    case 'set':
-    case 'add':
-      return (key, value) => insert(opened(), key, value);
-    case 'delete':
-      return (key) => transaction.remove(opened(), key);
-    case 'clear':
-      return () => transaction.clear(container);
-    case 'keys':
-      return () => iterate(container, (key) => key);
-    case 'values':
-      return () => iterate(container, (key) => valueAt(container, key));
-    case 'entries':
-      return () => iterate(container, (key) => [key, valueAt(container, key)]);
-    case 'forEach':
-      return (visit: (...args: unknown[]) => void, self) => {
-        for (const key of iterate(container, (each) => each))
-          visit.call(self, valueAt(container, key), key, container.draft);
-      };
-    default:
-      return undefined;
-  }
+function opened(container: CollectionContainer): CollectionContainer {
+  container.transaction.checkOpen(container);
+  return container;
 }
 
 function valueAt(container: CollectionContainer, key: unknown): unknown {
-  container.transaction.checkOpen(container);
-  return container.content instanceof Map ? container.transaction.read(container, key) : key;
+  return opened(container).content instanceof Map ? container.transaction.read(container, key) : key;
 }
 
 function insert(container: CollectionContainer, key: unknown, value: unknown): unknown {
   if (!isPrimitive(key) && container.rewrite === null)
-    for (const walk of FORMAT_1_WALKS.get(container) ?? [])
-      walk.keys = [...new DraftIterator(container, walk.keys)].values();
+    for (const walk of FORMAT_1_WALKS.get(container) ?? []) walk.keys = [...walk.keys].values();
   container.transaction.insert(container, key, value);
   return container.draft;
 }
@@ -117,7 +103,7 @@ class DraftIterator {
   readonly #keys: Keys;
   readonly #map: (key: unknown) => unknown;
 
-  constructor(container: CollectionContainer, keys: Keys, map = (key: unknown): unknown => key) {
+  constructor(container: CollectionContainer, keys: Keys, map: (key: unknown) => unknown) {
     this.#container = container;
     this.#keys = keys;
     this.#map = map;
@@ -128,6 +114,10 @@ class DraftIterator {
     const step = this.#keys.next();
     if (step.done !== true) step.value = this.#map(step.value);
     return step;
+  }
+
+  get [Symbol.toStringTag](): string {
+    return this.#container.content instanceof Map ? 'Map Iterator' : 'Set Iterator';
   }
 
   [Symbol.iterator](): this {
@@ -155,7 +145,9 @@ function* iterateInFormat1(container: CollectionContainer, map: (key: unknown) =
 
 class Format1Handler extends DraftHandler<CollectionContainer> implements ProxyHandler<object> {
   protected getProperty(name: string | symbol): unknown {
-    return propertyOf(this.container, name);
+    const { container } = this;
+    const property = (container.content instanceof Map ? MAP_PROPERTIES : SET_PROPERTIES).get(name);
+    return property === undefined ? Reflect.get(this.getPrototypeOf(), name) : property(container);
   }
 
   has(_: object, name: string | symbol): boolean {
@@ -167,6 +159,6 @@ class Format1Handler extends DraftHandler<CollectionContainer> implements ProxyH
   }
 
   getPrototypeOf(): object {
-    return prototypeOf(this.container);
+    return this.container.content instanceof Map ? Map.prototype : Set.prototype;
   }
 }

@@ -4,7 +4,7 @@
  */
 import { itemsOf, refill, setChild } from './items.js';
 import type { Transaction } from './transaction.js';
-import type { Path } from './values.js';
+import { isPrimitive, type Path } from './values.js';
 
 export type Undo = () => void;
 export type Collection = Map<unknown, unknown> | Set<unknown>;
@@ -18,6 +18,10 @@ export class Write {
   value: unknown;
   /** How many writes the call had made when it last wrote this value. */
   order: number;
+  /** What the commit stores. */
+  checked: unknown = undefined;
+  /** Format 1 checks the values that a `Map` had when an object became a key, even if they are removed later. */
+  isAlwaysChecked = false;
 
   constructor(container: Container, key: unknown, value: unknown, order: number) {
     this.container = container;
@@ -71,7 +75,12 @@ export abstract class Container<Content extends object = object> implements Path
     return write.key;
   }
 
-  /** Called when the command can no longer fail. */
+  /** Replaces a write by its checked value. */
+  store(write: Write): void {
+    setChild(this.content, this.keyOf(write), write.checked);
+  }
+
+  /** Called when all writes are stored. */
   finish(): void {}
 
   noteDifference(): void {
@@ -177,6 +186,10 @@ abstract class KeyedContainer<Content extends object> extends Container<Content>
     if (!this.pending.added.delete(key)) this.pending.removed.add(key);
   }
 
+  override store({ key, checked }: Write): void {
+    setChild(this.pending?.added.has(key) === true ? this.pending.added : this.content, key, checked);
+  }
+
   override finish(): void {
     if (this.pending === null) return;
     for (const key of this.pending.removed) this.contentDelete(key);
@@ -210,6 +223,17 @@ export class ObjectContainer extends KeyedContainer<Fields> {
   }
 }
 
+/** Collections that need no new search for an object among their keys. Small ones are not worth an entry. */
+const WITH_PRIMITIVE_KEYS = new WeakSet<Collection>();
+const MAX_SEARCHED_KEYS = 16;
+
+export function hasPrimitiveKeys(stored: Collection): boolean {
+  if (WITH_PRIMITIVE_KEYS.has(stored)) return true;
+  for (const key of stored.keys()) if (!isPrimitive(key)) return false;
+  if (stored.size > MAX_SEARCHED_KEYS) WITH_PRIMITIVE_KEYS.add(stored);
+  return true;
+}
+
 export class CollectionContainer extends KeyedContainer<Collection> {
   /** Set once an object has become a key. The commit then replaces all entries by copies. */
   rewrite: Write | null = null;
@@ -229,13 +253,25 @@ export class CollectionContainer extends KeyedContainer<Collection> {
     this.content.delete(key);
   }
 
+  override store(write: Write): void {
+    if (this.rewrite === null) super.store(write);
+  }
+
+  override finish(): void {
+    if (this.rewrite === null) super.finish();
+    else if (this.isInPlace) {
+      WITH_PRIMITIVE_KEYS.delete(this.content);
+      refill(this.content, itemsOf(this.rewrite.checked as Collection));
+    }
+  }
+
   get size(): number {
     const { content, pending } = this;
     return pending === null ? content.size : content.size - pending.removed.size + pending.added.size;
   }
 
   /** Like the iterator of a `Map` or `Set`, it sees the changes that are made meanwhile. */
-  keys(): Iterator<unknown, undefined> {
+  keys(): IterableIterator<unknown, undefined> {
     let keys: Iterator<unknown, undefined> = this.content.keys();
     let isInContent = true;
     const next = (): IteratorResult<unknown, undefined> => {
@@ -247,7 +283,8 @@ export class CollectionContainer extends KeyedContainer<Collection> {
       keys = this.pending?.added.keys() ?? keys;
       return keys.next();
     };
-    return { next };
+    const iterator = { next, [Symbol.iterator]: () => iterator };
+    return iterator;
   }
 
   /**

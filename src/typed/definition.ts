@@ -13,7 +13,14 @@ export interface CommandContext extends QueryContext {
   readonly index: number;
 }
 
-export type Handlers<State, Context> = Record<string, (this: Context, state: State, ...args: never[]) => unknown>;
+/**
+ * An argument's type is `never`, so that a handler may declare any. TypeScript checks the default of a pattern, as in
+ * `{ limit = 10 } = {}`, before it has inferred `NoKey`. Until then, this form of `never` accepts every value.
+ */
+export type Handlers<State, Context, NoKey extends 'any'> = Record<
+  string,
+  (this: Context, state: State, ...args: { any: unknown }[NoKey][]) => unknown
+>;
 
 export interface DefinitionOptions<State, Commands, Queries> {
   /** Ties a data folder or an etcd prefix to this state machine. */

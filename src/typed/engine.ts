@@ -4,7 +4,7 @@ import { createCollectionDraft } from './collections.js';
 import { CollectionContainer, type ArrayContainer, type Container, type ObjectContainer } from './containers.js';
 import type { CommandContext, QueryContext } from './definition.js';
 import { toFailure } from './failure.js';
-import { encodeQuickly, encodeValue, NEWEST_FORMAT, type FormatVersion, type Outcome } from './format.js';
+import { encodeResult, encodeValue, NEWEST_FORMAT, type FormatVersion, type Outcome } from './format.js';
 import { History, type Moment } from './history.js';
 import { withCloneableDrafts } from './libraries.js';
 import { createProxy } from './proxies.js';
@@ -30,7 +30,8 @@ export class Engine {
     const transaction = new Transaction(this.state, { format, history: this.#history, createDraft });
     return run(transaction, () => {
       const result = callDefinedHandler(handler, context, [transaction.root, ...args]);
-      const encoded = encodeValue(copyDrafts(result, RESULT));
+      const encode = format > 1 ? encodeResult : encodeValue;
+      const encoded = encode(copyDrafts(result, RESULT));
       transaction.commit();
       return encoded;
     });
@@ -40,7 +41,7 @@ export class Engine {
     const transaction = new Transaction(this.state, { format: NEWEST_FORMAT, history: null, createDraft });
     return run(transaction, () => {
       const result = callDefinedHandler(handler, context, [transaction.root, ...args]);
-      return encodeQuickly(copyDrafts(result, RESULT));
+      return encodeResult(copyDrafts(result, RESULT));
     });
   }
 

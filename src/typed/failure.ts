@@ -5,6 +5,8 @@ import { withoutDrafts } from './libraries.js';
 import { copyDrafts } from './transaction.js';
 import { isPrimitive, rootPath } from './values.js';
 
+type FormatStack = (error: Error, sites: NodeJS.CallSite[]) => unknown;
+
 /** The name of the function at which the user's frames end in a stack. */
 const LAST_FRAME = 'callDefinedHandler';
 const STANDARD_FIELDS = new Set(['name', 'message', 'code', 'stack', '__proto__']);
@@ -22,14 +24,36 @@ export function toFailure(thrown: unknown, format: FormatVersion = 1): Failure {
     message: typeof message === 'string' ? message : 'A value without a message was thrown. Throw an Error instead.',
     ...((typeof code === 'string' || typeof code === 'number') && { code }),
     ...(format > 1 && fieldsOf(error)),
-    frames: isNativeError(thrown) ? userFramesIn(String(thrown.stack)) : '',
+    frames: isNativeError(thrown) ? userFramesOf(thrown) : '',
   };
 }
 
-function userFramesIn(stack: string): string {
-  const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
-  const end = frames.findIndex((line) => line.includes(LAST_FRAME));
-  return (end === -1 ? frames : frames.slice(0, end)).join('\n');
+function userFramesOf(error: Error): string {
+  const lines = stackOf(error).split('\n');
+  const frames = lines.filter((line) => /^\s+at /.test(line));
+  return before(frames, (line) => line.includes(LAST_FRAME)).join('\n');
+}
+
+/** V8 formats a stack when it is first read. Formatting Conclave's own frames would cost more than the command. */
+function stackOf(error: Error): string {
+  const format = Reflect.get(Error, 'prepareStackTrace') as FormatStack | undefined;
+  if (typeof format !== 'function') return String(error.stack);
+  const formatUserFrames: FormatStack = (thrown, sites) =>
+    format(
+      thrown,
+      before(sites, (site) => site.getFunctionName() === LAST_FRAME),
+    );
+  Reflect.set(Error, 'prepareStackTrace', formatUserFrames);
+  try {
+    return String(error.stack);
+  } finally {
+    Reflect.set(Error, 'prepareStackTrace', format);
+  }
+}
+
+function before<Frame>(frames: Frame[], isLast: (frame: Frame) => boolean): Frame[] {
+  const end = frames.findIndex(isLast);
+  return end === -1 ? frames : frames.slice(0, end);
 }
 
 /** `node:assert` prints the target of a proxy, and ignores how a value wants to be inspected. */

@@ -56,11 +56,11 @@ export function withCloneableDrafts<Result>(work: () => Result): Result {
       return builtIn(withoutDrafts(args[0]), args[1]);
     }
   };
-  Reflect.set(globalThis, 'structuredClone', structuredClone);
+  globalThis.structuredClone = structuredClone as typeof builtIn;
   try {
     return work();
   } finally {
-    Reflect.set(globalThis, 'structuredClone', builtIn);
+    globalThis.structuredClone = builtIn;
   }
 }
 

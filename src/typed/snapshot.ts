@@ -8,7 +8,7 @@ import { constants } from 'node:buffer';
 import type { DeclaredFields } from './added-fields.js';
 import { decodeLines, encodeLines } from './chunks.js';
 import { findDifference } from './difference.js';
-import { decodeRecord, encodeRecord } from './format.js';
+import { decodeRecord, encodeRecord, unlessTooLong } from './format.js';
 import type { Moment } from './history.js';
 import { rootPath } from './values.js';
 import { FIRST_IN_FORCE, type InForce } from './versions.js';
@@ -39,13 +39,8 @@ export function* encodeSnapshot(snapshot: Snapshot, moment: Moment): Generator<U
 
 /** Null if the values are too large for that, so that no release could read them in format 1. */
 function encodeInOneString(values: readonly unknown[]): Uint8Array | null {
-  try {
-    const record = encodeRecord(values, 0, 1);
-    return record.length <= constants.MAX_STRING_LENGTH ? record : null;
-  } catch (error) {
-    if (error instanceof RangeError || (error as { code?: unknown }).code === 'ERR_STRING_TOO_LONG') return null;
-    throw error;
-  }
+  const record = unlessTooLong(() => encodeRecord(values, 0, 1));
+  return record !== null && record.length <= constants.MAX_STRING_LENGTH ? record : null;
 }
 
 export function decodeSnapshot(bytes: Uint8Array): Snapshot {

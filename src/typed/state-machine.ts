@@ -39,11 +39,12 @@ export function defineStateMachine<
   Commands extends object,
   Queries extends object = object,
   Previous = object,
+  NoKey extends 'any' = never,
 >(
   options: DefinitionOptions<
     State,
-    Commands & Handlers<State, CommandContext>,
-    Queries & Handlers<State, QueryContext>
+    Commands & Handlers<State, CommandContext, NoKey>,
+    Queries & Handlers<State, QueryContext, NoKey>
   > &
     VersionOptions<Given<State>, Previous> &
     CheckOptions,

@@ -24,7 +24,7 @@ const bank = defineStateMachine({
   queries: {
     balance({ balances }, account: string) {
       const balance = balances.get(account);
-      if (balance === undefined) throw new Error(`${account} has no account`);
+      if (balance === undefined) throw Object.assign(new Error(`${account} has no account`), { account });
       return balance;
     },
     notes: ({ notes }) => notes,

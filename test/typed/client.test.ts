@@ -49,6 +49,7 @@ test("a throw rejects with the command's line and the caller's, and the nodes st
     assert.equal([error.details['command'], (error.cause as { code: string }).code], ['withdraw', 'OVERDRAWN']);
     const onFollower = cluster.client(bank, { node: followers[0] ?? 0 });
     assert.is(await onFollower.balance('ann'), 5);
+    await rejects(client.balance('bob'), ({ cause }: Error) => Reflect.get(cause as object, 'account') === 'bob');
     assert.is(await codeOf(onFollower.deposit('ann', 1)), 'NotLeader');
     await equalState(cluster);
   }));

@@ -1,11 +1,14 @@
 /** The stored formats of a user's state machine stay readable. `etcd/state-machine` opens the prefix on a real etcd. */
+import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { decodeBatch, decodeHead, encodeHead, keys } from '../../src/etcd/log/layout.js';
+import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { restoreFiles } from '../upgrade/fixture.js';
 import { checkStoredBank, storedFiles, storedKeys } from '../support/stored-bank.js';
+import { digestOfLog, RECORDED } from './released-logs.js';
 
 const test = suite('the stored formats of a definition');
 const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
@@ -15,6 +18,13 @@ test('a data folder in the first format opens whole', () =>
     restoreFiles(storedFiles, dataDir);
     return withCluster('format 1', { stateMachine, dataDir }, checkStoredBank);
   }));
+
+test('generated logs of format 1 give the results and the snapshot that they gave in its last release', () => {
+  const digests = JSON.parse(readFileSync(RECORDED, 'utf8')) as string[];
+  assert.ok(digests.length > 0);
+  for (const [position, digest] of digests.entries())
+    assert.is(digestOfLog(defineStateMachine, position + 1), digest, `log ${position + 1}`);
+});
 
 test('in etcd, the head and each batch are refused for any other state machine', () => {
   const name = 'bank (typed)';
