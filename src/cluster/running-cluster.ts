@@ -39,6 +39,7 @@ import type {
 } from './cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
+import { errorAdvice } from './error-advice.js';
 import type { ClusterEvent } from './events.js';
 import { CallLog, type HelperCall } from './report/call-log.js';
 import { gatherMetrics } from './metrics/gather.js';
@@ -92,6 +93,7 @@ export class RunningCluster implements Cluster {
   constructor(host: ClusterHost) {
     this.#host = host;
     ownRegistries.set(this, host.registry);
+    errorAdvice.set(this, host.router.advice);
     memberRestorers.set(this, (ids) => this.#restoreMembers(ids));
     this.#proposer = createProposer(host.router, (id) => this.node(id));
     this.#machineClients = new MachineClients(this.#proposer);

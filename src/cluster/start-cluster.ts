@@ -35,9 +35,10 @@ export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
   return new RunningCluster(host);
 }
 
-/** A cluster with a user's state machine, for a test fixture, which reports its failures itself. */
+/** A cluster for one test. Its fixture reports the failures of a user's state machine itself. */
 export interface CheckedCluster {
   readonly cluster: Cluster;
+  readonly countWrites: () => number;
   readonly listFailures: () => readonly MachineFailure[];
   /** Lets the followers apply the last entries, so that the list is complete. `format`: that of a definition. */
   readonly check: (format: Format | undefined) => Promise<void>;
@@ -48,10 +49,12 @@ export async function startCheckedCluster(options: ClusterOptions): Promise<Chec
   const host = await startHost(options);
   return {
     cluster: new RunningCluster(host),
+    countWrites: () => host.router.writeCount,
     listFailures: () => host.replicas?.failures.list() ?? [],
     async check(format) {
+      if (host.replicas === null) return;
       const leader = host.router.leader();
-      if (leader === null) host.replicas?.compare();
+      if (leader === null) host.replicas.compare();
       else await compareLastResults(host.sources, host.changes, leader.id);
       if (format !== undefined) await compareStates(host, format);
     },

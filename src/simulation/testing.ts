@@ -26,6 +26,16 @@ export interface SimulateOptions<Machine extends StateMachine = StateMachine>
 export interface SimulateDefinitionOptions<State = object, Commands = object, Queries = object>
   extends DefinitionWorkloadOptions<State, Commands, Queries>, RunOptions {}
 
+/* oxlint-disable typescript/no-explicit-any -- a state machine of the type `any` can be of either kind */
+interface UntypedSimulateOptions extends RunOptions, Pick<SimulateOptions, 'compareSnapshots'> {
+  /** Only `any` is assignable to this, as from an `import()` of a URL. */
+  readonly stateMachine: { readonly [Symbol.species]: never };
+  readonly operations: (random: Draw, commands: any) => Uint8Array;
+  readonly queries?: (random: Draw, queries: any) => Uint8Array;
+  readonly invariants?: Readonly<Record<string, (machineOrState: any) => boolean>>;
+}
+/* oxlint-enable typescript/no-explicit-any */
+
 interface RunOptions {
   /** The number of seeds. Default: 100. The run stops at the first failure. */
   readonly seeds?: number;
@@ -94,11 +104,13 @@ const HINTS: Readonly<Record<string, string>> = {
 const DEFINITION_HINT =
   'Check that state() and the commands use no random numbers, no variables of the module, and no clock but this.now.';
 
+export function simulate(options: UntypedSimulateOptions): SimulateReport;
 export function simulate<State, Commands, Queries>(
   options: SimulateDefinitionOptions<State, Commands, Queries>,
 ): SimulateReport;
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
-export function simulate(options: SimulateOptions | SimulateDefinitionOptions): SimulateReport {
+export function simulate(given: object): SimulateReport {
+  const options = given as SimulateOptions | SimulateDefinitionOptions;
   checkOptions(options);
   const { seeds = DEFAULT_SEEDS, from = 1, log } = options;
   const workload = hasDefinition(options) ? new DefinitionWorkload(options) : new UserWorkload(options);

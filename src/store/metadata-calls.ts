@@ -232,7 +232,11 @@ export class MetadataCalls {
 
   #forms<Asked extends Call>(holding: Holding<Asked>): Forms<Asked> {
     const form = (valueOf: ValueOf): ResultForm<Asked> => {
-      return (index, result, call) => this.#views.settle({ index, call, value: valueOf(index, result) }, holding);
+      return (index, result, call) => {
+        const found = valueOf(index, result);
+        const value = found instanceof ClusterError ? this.#router.withAdvice(found) : found;
+        return this.#views.settle({ index, call, value }, holding);
+      };
     };
     return {
       valueAlone: form(valueAlone),

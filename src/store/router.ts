@@ -5,7 +5,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
-import { toClusterError, type ClusterError, type ErrorValue } from '../errors/errors.js';
+import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../errors/errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
 import { unpackResults } from './packed-results.js';
@@ -64,6 +64,10 @@ export class Router {
   readonly views: Views;
   /** Why nothing can be written or confirmed now, if the engine reports it. */
   problem: ErrorValue | null = null;
+  /** Sentences that a test fixture adds to refusals, by their code. */
+  readonly advice = new Map<ErrorCode, string>();
+  /** The number of writes that were called so far. */
+  writeCount = 0;
   readonly #links = new Map<number, AttachedNode>();
   readonly #aborts = new AbortWatch();
   readonly #proposals: Proposals;
@@ -180,6 +184,7 @@ export class Router {
   /** Settles with the value that `form` makes of the response, or rejects with a ClusterError. */
   propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: ResultForm<Write>): Promise<unknown> {
     const caller = new Caller(this.options.callSites?.capture(call.calledAtMs), this.options.onWritten);
+    this.writeCount += 1;
     const refusal = this.#refusal(call, false);
     if (refusal === null) {
       this.#proposals.submit(writer, command, call, { form, caller });
@@ -223,6 +228,11 @@ export class Router {
     return withTimeoutCauses(error, { call, stall: describeStall?.(), lostMajority: describeLostMajority?.() });
   }
 
+  withAdvice(error: ClusterError): ClusterError {
+    const advice = this.advice.get(error.code);
+    return advice === undefined ? error : new ClusterError(error.code, `${error.message} ${advice}`, error.details);
+  }
+
   metrics(): ClientMetrics {
     return readClientMetrics(this.#proposals, this.#reads);
   }
@@ -245,7 +255,7 @@ export class Router {
   }
 
   #refusal(call: CallArguments, local: boolean): ClusterError | null {
-    if (this.#ended === 'stopped') return this.#stopReason();
+    if (this.#ended === 'stopped') return this.withAdvice(this.#stopReason());
     if (call.signal?.aborted === true) return this.neverSent('Aborted');
     if (local) return null;
     if (this.#ended === 'leaderLost') return leaderLostForGood();

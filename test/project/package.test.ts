@@ -165,7 +165,7 @@ installed('its types are found as its modules are, from either kind of module an
 
 const consumer = `
 import { ClusterError, startCluster, type Cluster, type TopicInfo } from 'conclave';
-import { testCluster } from 'conclave/jest';
+import { testCluster, testStore } from 'conclave/jest';
 import { defineStateMachine, type StateMachineClient } from 'conclave/state-machine';
 import { KafkaContainer, type StartedKafkaContainer } from 'conclave/testcontainers';
 import { simulate, type SimulateReport } from 'conclave/testing';
@@ -201,6 +201,10 @@ export const container: Promise<StartedKafkaContainer> = new KafkaContainer('kaf
 export const servers: string[] = testCluster({ topics: ['orders'], betweenTests: 'keep' }).bootstrapServers;
 const untyped = testCluster(JSON.parse('{}'));
 export const ofEitherKind = [untyped.url, untyped.propose, untyped.then(({ variables }) => variables)];
+export const ofBothKinds = [untyped.node(1).status(), untyped.addNode().then((node) => node.dump()), untyped.topic('a').send('b')];
+simulate({ stateMachine: JSON.parse(''), operations: () => Uint8Array.of(1), invariants: { small: (machine) => machine.size < 2 } });
+simulate({ stateMachine: JSON.parse(''), operations: (random, { add }) => add(random.integer(0, 1)) });
+export const topics: Promise<TopicInfo[]> = testStore({ nodes: 1 }).store().listTopics();
 export const isRefusal = (error: unknown): boolean => error instanceof ClusterError && error.code === 'TopicExists';
 `;
 const kinds = [

@@ -1,8 +1,9 @@
 /**
  * The code on every page of the documentation works. Each `js` block runs as a separate program, in a folder where
  * `conclave` is installed. A block whose first line is `// name.js` is kept under that name for the later blocks of its
- * page. A comment after `console.log` must be what that call prints. Each npm script of a `sh` block exists. A part of
- * a recipe runs with its recipe instead, and `manual/pasted` runs the `conclave` commands.
+ * page. A comment after `console.log` must be what that call prints. Tests also pass when they run twice. Each npm
+ * script of a `sh` block exists. A part of a recipe runs with its recipe instead, and `manual/pasted` runs the
+ * `conclave` commands.
  * @long It runs every program of the pages.
  */
 import { execFile } from 'node:child_process';
@@ -30,6 +31,8 @@ const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   'src/docs/guides/state-machine.md': ['ts', 'ts'],
   'src/docs/start/store.md': ['ts'],
 };
+
+const DECLARES_TEST = /^test\(/m;
 
 /** Runs a program, and returns the results in its comments that are wrong. */
 async function runExample(cwd: string, name: string, code: string): Promise<string[]> {
@@ -89,6 +92,12 @@ for (const { path, blocks } of pages) {
       },
     );
   }
+
+  for (const { code, line } of programs.filter((block) => DECLARES_TEST.test(block.code)))
+    examples(`${path}: the tests at line ${line} pass twice in one file`, async () => {
+      const twice = code.replace(new RegExp(DECLARES_TEST, 'gm'), 'for (const round of [1, 2]) test(');
+      assert.equal(await runExample(join(folder, path.replaceAll('/', '-')), `twice-${line}.js`, twice), []);
+    });
 
   const shell = blocks.filter(({ language }) => ['sh', 'console'].includes(language)).map(({ code }) => code);
   const named = Array.from(shell.join('\n').matchAll(/\bnpm run ([\w-]+)/g), ([, name = '']) => name);

@@ -82,9 +82,10 @@ test('pytest: the last step of the CI job, the README, the launcher, and two wor
   const variables = [`PYTHONPATH=${wheel}:${packages}`, `PATH=${pathWith(join(wheel, 'bin'), join(packages, 'bin'))}`];
   const job = parse(read(copyOf('ci'), 'github-actions.yaml')) as { jobs: { test: { steps: { run?: string }[] } } };
   const readme = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'README.md'));
-  writeFileSync(join(folder, 'test_readme.py'), readme.find(({ language }) => language === 'python')?.code ?? '');
+  const example = readme.find(({ language }) => language === 'python')?.code ?? '';
+  writeFileSync(join(folder, 'test_readme.py'), example + example.replaceAll('def test_', 'def test_again_'));
   for (const [place, line, count] of [
-    [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 6],
+    [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 7],
     [own, 'pytest test_helpers.py test_isolation.py test_event_loop.py test_container.py test_reports.py', 29],
     [own, 'pytest test_manual.py', 8],
     [own, 'conclave run --nodes 1 --brokers 2 -- pytest test_borrowing.py', 1],

@@ -1,9 +1,10 @@
-/** Runs code as a test of `testCluster({ stateMachine })` does, without a test runner. */
+/** Runs code as a test of `testStore()` or `testCluster({ stateMachine })` does, without a test runner. */
 import { Fixture } from '../../src/launchers/node/fixture.js';
 import type {
   MachineTestCluster,
   MachineTestClusterOptions,
   StartingMachineCluster,
+  TestStoreOptions,
 } from '../../src/launchers/node/machine-cluster.js';
 
 export async function asOneTest(
@@ -17,4 +18,20 @@ export async function asOneTest(
   } finally {
     await fixture.stop();
   }
+}
+
+export type StoreFixture = Fixture<StartingMachineCluster>;
+
+export async function withTestStore<Result>(options: TestStoreOptions, use: (fixture: StoreFixture) => Result) {
+  const fixture: StoreFixture = new Fixture({ proposalTimeoutMs: 60_000, ...options }, () => undefined, 'testStore');
+  try {
+    return await use(fixture);
+  } finally {
+    await fixture.stop();
+  }
+}
+
+export async function runAsTest<Result>(fixture: StoreFixture, body: () => Promise<Result>): Promise<Result> {
+  await fixture.beginTest(body, 'a test', null, Infinity);
+  return body().finally(() => fixture.endTest(body));
 }

@@ -4,11 +4,16 @@ import { warnWithFrames } from '../../errors/user-frames.js';
 import { blameCallerOf } from './caller-stack.js';
 import { Isolation, type Hooks } from './isolation.js';
 import { KafkaCluster } from './kafka-cluster.js';
-import { MachineCluster, type MachineTestClusterOptions } from './machine-cluster.js';
+import {
+  MachineCluster,
+  type FixtureName,
+  type MachineTestClusterOptions,
+  type TestStoreOptions,
+} from './machine-cluster.js';
 import type { ClusterOwner, ManagedCluster } from './managed-cluster.js';
 import type { StartingCluster, TestClusterOptions } from './test-cluster.js';
 
-export type FixtureOptions = TestClusterOptions | MachineTestClusterOptions;
+export type FixtureOptions = TestClusterOptions | MachineTestClusterOptions | TestStoreOptions;
 
 /** The timeout of each of our hooks. Jest's default is too short for a start on a busy machine. */
 export const HOOK_TIMEOUT_MS = 60_000;
@@ -26,13 +31,16 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   readonly #unchecked = new Set<object>();
 
   /** `entry`: the function that the test file has called. */
-  constructor(options: FixtureOptions, entry: () => unknown) {
+  constructor(options: FixtureOptions, entry: () => unknown, name: FixtureName = 'testCluster') {
     const owner: ClusterOwner = {
       catchUp: () => this.catchUp(),
       noteStart: (keep) => this.#isolation.noteStart(keep),
       blame: blameCallerOf(entry),
     };
-    this.#managed = hasMachine(options) ? new MachineCluster(options, owner) : new KafkaCluster(options, owner);
+    this.#managed =
+      name === 'testStore' || hasMachine(options)
+        ? new MachineCluster(options, owner, name)
+        : new KafkaCluster(options as TestClusterOptions, owner);
     this.#isolation = new Isolation(this.#managed);
     // A promise cannot resolve with an object that has `then`, so the started cluster is a second object without it.
     const started = this.#managed.createHandle();
@@ -139,6 +147,6 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   }
 }
 
-function hasMachine(options: FixtureOptions): options is MachineTestClusterOptions {
+function hasMachine(options: FixtureOptions): boolean {
   return (options as Partial<MachineTestClusterOptions>).stateMachine !== undefined;
 }

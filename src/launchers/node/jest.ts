@@ -13,11 +13,17 @@ import {
   type Hook,
   type Work,
 } from './jest-state.js';
-import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
+import type {
+  FixtureName,
+  MachineTestCluster,
+  MachineTestClusterOptions,
+  StartingMachineCluster,
+  TestStoreOptions,
+} from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
 
-export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
+export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 
 type Globals = Record<
   'beforeAll' | 'beforeEach' | 'afterEach' | 'afterAll',
@@ -41,9 +47,18 @@ export function testCluster(options: MachineTestClusterOptions): StartingMachine
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options?: TestClusterOptions): StartingCluster;
 export function testCluster(options: object = {}): PromiseLike<object> {
+  return attachFixture(options, 'testCluster');
+}
+
+/** Gives each test three new Raft nodes with an empty metadata store, and no brokers. */
+export function testStore(options: TestStoreOptions = {}): StartingMachineCluster {
+  return attachFixture(options, 'testStore') as StartingMachineCluster;
+}
+
+function attachFixture(options: object, name: FixtureName): PromiseLike<object> {
   const state = findState();
   const { currentDescribeBlock: own, rootDescribeBlock: root } = state;
-  const fixture = new Fixture(options, testCluster);
+  const fixture = new Fixture(options, { testCluster, testStore }[name], name);
   const explain: Work = async () => {
     const test = state.currentlyRunningTest;
     if (test === null || test.errors.length === 0) return;

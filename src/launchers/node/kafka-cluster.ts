@@ -2,6 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Acquired } from '../../cli/launch/acquire.js';
+import { errorAdvice } from '../../cluster/error-advice.js';
 import { must } from '../../errors/assert.js';
 import { invalid, messageOf } from '../../errors/errors.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
@@ -15,6 +16,9 @@ import { TestCluster, type TestClusterOptions } from './test-cluster.js';
 const REPORT_TIMEOUT_MS = 20_000;
 const NOT_STARTED =
   'The cluster has not started yet. Read its addresses in a test or a hook, or write: const cluster = await testCluster()';
+
+const BROKER_EXISTS_ADVICE =
+  'testCluster() keeps brokers between tests. Use testStore(), where each test begins without any.';
 
 export class KafkaCluster implements ManagedCluster {
   readonly #options: TestClusterOptions;
@@ -135,6 +139,7 @@ export class KafkaCluster implements ManagedCluster {
     const acquired = await launchHere(options);
     this.#formerVariables = setVariables(acquired.launched.variables);
     this.#acquired = acquired;
+    if (acquired.cluster !== null) errorAdvice.get(acquired.cluster)?.set('BrokerExists', BROKER_EXISTS_ADVICE);
     if (tracksBrokers && acquired.cluster !== null) this.#registered = new RegisteredBrokers(acquired.cluster.store());
     // A failed `beforeAll` gets a report too.
     await this.#mark('keep');

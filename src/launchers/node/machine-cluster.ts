@@ -1,15 +1,22 @@
 /**
- * The cluster of `testCluster({ stateMachine })`. A user's state machine has no operation that empties it, so each test
- * gets a new cluster, behind a handle that stays the same.
+ * The cluster of `testStore()` and of `testCluster({ stateMachine })`. No operation can undo all that a test does to a
+ * state machine, so each test gets a new cluster, behind a handle that stays the same.
  */
+import { errorAdvice } from '../../cluster/error-advice.js';
 import type { CheckedCluster } from '../../cluster/start-cluster.js';
 import { invalid, messageOf } from '../../errors/errors.js';
 import { warnWithFrames } from '../../errors/user-frames.js';
-import type { Cluster, ClusterOptions, ClusterStatus } from '../../index.js';
+import { warn } from '../../errors/warn.js';
+import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore } from '../../index.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import type { Format } from '../../typed/format.js';
 import { createMethods, FORMAT, handlersOf } from '../../typed/methods.js';
+import { createFollowingStore } from './following-store.js';
+import type { Hooks } from './isolation.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
+import { methodNamesOf, pointElsewhere } from './misplaced-methods.js';
+import { STORE_METHODS } from './store-methods.js';
+import { TestCluster } from './test-cluster.js';
 import { UnseenFailures } from './unseen-failures.js';
 
 export interface MachineTestClusterOptions extends Omit<
@@ -23,6 +30,17 @@ export interface MachineTestClusterOptions extends Omit<
   /** With clear or reset, each test gets a new cluster. With keep, all tests share one. Default: clear. */
   betweenTests?: 'clear' | 'reset' | 'keep';
 }
+
+export interface TestStoreOptions extends Omit<
+  ClusterOptions,
+  'dataDir' | 'durability' | 'stateMachine' | 'compareResults'
+> {
+  /** With clear or reset, each test gets a new cluster. With keep, all tests share one. Default: clear. */
+  betweenTests?: 'clear' | 'reset' | 'keep';
+}
+
+/** The function that a test file has called. */
+export type FixtureName = 'testCluster' | 'testStore';
 
 /** The cluster of whichever test is running. Its nodes, links and event streams last for one test. */
 export interface MachineTestCluster extends Cluster {
@@ -49,55 +67,75 @@ const ASYNC_METHODS = new Set<PropertyKey>([
 ] satisfies (keyof Cluster)[]);
 /** Limited, so that a test that waits for nothing at all still ends its process. */
 const KEEP_ALIVE_MS = 120_000;
-const NOT_STARTED =
-  'The cluster has not started yet. Use it in a test or a hook, or write: const cluster = await testCluster(options)';
+const DISCARDED_SET_UP =
+  'A write from before the tests is discarded, since each test gets a new cluster. Move shared set-up into the hook before each test (beforeEach, or before.each in uvu).';
+const ENDED_WITH_TEST = 'Each test gets a new cluster, and this call belongs to an earlier test.';
 
 interface Started extends CheckedCluster {
   readonly unseen: UnseenFailures;
 }
 
 export class MachineCluster implements ManagedCluster {
-  readonly #options: MachineTestClusterOptions;
+  readonly #options: MachineTestClusterOptions | TestStoreOptions;
   readonly #owner: ClusterOwner;
+  readonly #name: FixtureName;
   #starting: Promise<void> | null = null;
   /** Never rejects. */
   #replacing: Promise<unknown> = Promise.resolve();
   /** During a replacement this is still the old cluster, so that late calls of a test do not reach the next one. */
   #started: Started | null = null;
   #wasUsed = false;
+  /** Whether a set-up has written to a cluster, and whether the warning of that is out. */
+  #setUp: 'none' | 'written' | 'warned' = 'none';
   /** Known once a test has created a client of a definition. */
   #format: Format | undefined;
   readonly #keepAliveTimers = new Map<object, NodeJS.Timeout>();
 
-  constructor(options: MachineTestClusterOptions, owner: ClusterOwner) {
+  constructor(options: MachineTestClusterOptions | TestStoreOptions, owner: ClusterOwner, name: FixtureName) {
+    this.#name = name;
     this.#options = options;
     this.#owner = owner;
   }
 
   createHandle(): object {
+    const misplaced = this.#createMisplacedMethods();
     const get = (own: object, name: PropertyKey): unknown => {
       if (name in own || name === 'then') return Reflect.get(own, name);
       if (name === 'inProcess') return this.createHandle();
       if (name === 'client') return (...given: unknown[]) => this.#createClient(given);
+      if (name === 'store' && this.#name === 'testStore') return (...given: unknown[]) => this.#createStore(given);
       if (ASYNC_METHODS.has(name)) return (...given: unknown[]) => this.#whenStarted(() => this.#call(name, given));
       const value: unknown = Reflect.get(this.#current().cluster, name);
-      return typeof value === 'function' ? (...given: unknown[]) => this.#call(name, given) : value;
+      return typeof value === 'function'
+        ? (...given: unknown[]) => this.#call(name, given)
+        : (value ?? Reflect.get(misplaced, name));
     };
     return new Proxy({}, { get });
   }
 
   start(): Promise<void> {
-    this.#starting ??= this.#replace();
+    this.#starting ??= this.#replace().then(async () => this.#owner.noteStart(await this.watchChanges('set-up')));
     return this.#starting;
   }
 
   async empty(): Promise<void> {
-    if (this.#wasUsed && this.#options.betweenTests !== 'keep') await this.#replace();
+    if (!this.#wasUsed || this.#options.betweenTests === 'keep') return;
+    if (this.#setUp === 'written') {
+      this.#setUp = 'warned';
+      warn(DISCARDED_SET_UP);
+    }
+    errorAdvice.get(this.#current().cluster)?.set('Stopped', ENDED_WITH_TEST);
+    await this.#replace();
   }
 
-  /** There is no baseline: what a set-up proposes is gone before the first test. */
-  watchChanges(): Promise<() => Promise<void>> {
-    return Promise.resolve(() => Promise.resolve());
+  /** There is no baseline, so this only notes whether a set-up writes. */
+  watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
+    const { countWrites } = this.#current();
+    const before = countWrites();
+    return Promise.resolve(() => {
+      if (hooks === 'set-up' && this.#setUp === 'none' && countWrites() > before) this.#setUp = 'written';
+      return Promise.resolve();
+    });
   }
 
   /** The cluster does not keep the process alive, but a test may wait for nothing but its events. */
@@ -144,9 +182,33 @@ export class MachineCluster implements ManagedCluster {
     return createMethods(handlers, (name, args) => this.#whenStarted(() => call(name, args)));
   }
 
+  /** The store of a test ends with it, so that a loop which the test has left running cannot write into the next. */
+  #createStore(given: unknown[]): MetadataStore {
+    const create = (): MetadataStore => this.#call('store', given) as MetadataStore;
+    if (this.#keepAliveTimers.size > 0) return create();
+    const stores = new WeakMap<Started, MetadataStore>();
+    const current = (): MetadataStore => {
+      const store = stores.get(this.#current()) ?? create();
+      stores.set(this.#current(), store);
+      return store;
+    };
+    return createFollowingStore(current, (call) => this.#whenStarted(call));
+  }
+
+  #createMisplacedMethods(): object {
+    const methods = {};
+    if (this.#name === 'testStore') pointElsewhere(methods, STORE_METHODS, (name) => `Use cluster.store().${name}().`);
+    const ofKafka = (): string => 'It belongs to testCluster() without a stateMachine, which starts Kafka brokers.';
+    pointElsewhere(methods, methodNamesOf(TestCluster), ofKafka);
+    pointElsewhere(methods, STORE_METHODS, () => 'It belongs to the store of testStore().');
+    return methods;
+  }
+
   #current(): Started {
-    if (this.#started === null) throw invalid(NOT_STARTED);
-    return this.#started;
+    if (this.#started !== null) return this.#started;
+    throw invalid(
+      `The cluster has not started yet. Use it in a test or a hook, or write: const cluster = await ${this.#name}(options)`,
+    );
   }
 
   #call(name: PropertyKey, given: unknown[]): unknown {
@@ -178,8 +240,11 @@ export class MachineCluster implements ManagedCluster {
   async #startNext(): Promise<void> {
     const { betweenTests = 'clear', ...options } = this.#options;
     checkBetweenTests(betweenTests);
-    if ((options as ClusterOptions).dataDir !== undefined)
-      throw invalid('testCluster() takes no dataDir, since each test starts empty. Use startCluster() to keep data.');
+    const { dataDir, stateMachine } = options as ClusterOptions;
+    if (dataDir !== undefined)
+      throw invalid(`${this.#name}() takes no dataDir, since each test starts empty. Use startCluster() to keep data.`);
+    if (stateMachine !== undefined && this.#name === 'testStore')
+      throw invalid('testStore() runs the metadata, and takes no stateMachine. Use testCluster({ stateMachine }).');
     const { startCheckedCluster } = await import('../../cluster/start-cluster.js');
     // The old machines end first, since they may hold files or ports.
     await this.#stopCurrent();

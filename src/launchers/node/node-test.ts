@@ -4,7 +4,13 @@ import { relative } from 'node:path';
 import { after, afterEach, before, beforeEach, type TestContext } from 'node:test';
 import { setImmediate } from '../../time/real-time.js';
 import { Fixture } from './fixture.js';
-import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
+import type {
+  FixtureName,
+  MachineTestCluster,
+  MachineTestClusterOptions,
+  StartingMachineCluster,
+  TestStoreOptions,
+} from './machine-cluster.js';
 import {
   check,
   delayLaterSetUps,
@@ -18,7 +24,7 @@ import { warnOfOtherRunner } from './other-runner.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
 
-export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
+export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 
 type Test = TestContext & { readonly passed: boolean };
 
@@ -37,7 +43,16 @@ export function testCluster(options: MachineTestClusterOptions): StartingMachine
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options?: TestClusterOptions): StartingCluster;
 export function testCluster(options: object = {}): PromiseLike<object> {
-  const fixture = new Fixture(options, testCluster);
+  return attachFixture(options, 'testCluster');
+}
+
+/** Gives each test three new Raft nodes with an empty metadata store, and no brokers. */
+export function testStore(options: TestStoreOptions = {}): StartingMachineCluster {
+  return attachFixture(options, 'testStore') as StartingMachineCluster;
+}
+
+function attachFixture(options: object, name: FixtureName): PromiseLike<object> {
+  const fixture = new Fixture(options, { testCluster, testStore }[name], name);
   let own: Group | null = null;
   // Hooks run in their order, and the file's own `after` still needs the cluster. So the first test adds ours.
   let addStop: (() => void) | null = AsyncResource.bind(() => after(() => fixture.stop()));

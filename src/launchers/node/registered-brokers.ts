@@ -55,7 +55,7 @@ export class RegisteredBrokers {
     if (left === undefined) return;
     this.#hasWarned = true;
     warn(
-      `A test has registered broker ${left}, and later tests will see it. Pass keepRegisteredBrokers: false to testCluster() to remove such brokers, or true to keep them without this warning.`,
+      `A test has registered broker ${left}, and later tests will see it. Pass keepRegisteredBrokers: false to testCluster() to remove such brokers, or true to keep them without this warning. With testStore(), nothing reaches the next test.`,
     );
   }
 

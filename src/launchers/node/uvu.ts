@@ -2,13 +2,19 @@
 import { relative } from 'node:path';
 import { invalid } from '../../errors/errors.js';
 import { Fixture } from './fixture.js';
-import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
+import type {
+  FixtureName,
+  MachineTestCluster,
+  MachineTestClusterOptions,
+  StartingMachineCluster,
+  TestStoreOptions,
+} from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 import { printableError } from './uvu-errors.js';
 import { runGuarded } from './uvu-failures.js';
 import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
 
-export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
+export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 
 /** What uvu passes to each hook and test of a suite. */
 export interface UvuContext {
@@ -42,10 +48,26 @@ export function testCluster(
  */
 export function testCluster(suites: UvuSuite | readonly UvuSuite[], options?: TestClusterOptions): StartingCluster;
 export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: object = {}): PromiseLike<object> {
+  return attachFixture(suites, options, 'testCluster');
+}
+
+/** Gives each test three new Raft nodes with an empty metadata store, and no brokers. */
+export function testStore(
+  suites: UvuSuite | readonly UvuSuite[],
+  options: TestStoreOptions = {},
+): StartingMachineCluster {
+  return attachFixture(suites, options, 'testStore') as StartingMachineCluster;
+}
+
+function attachFixture(
+  suites: UvuSuite | readonly UvuSuite[],
+  options: object,
+  name: FixtureName,
+): PromiseLike<object> {
   const all: readonly unknown[] = [suites].flat();
   if (all.length === 0 || !all.every(isSuite))
-    throw invalid("Pass uvu's test, or a suite, as the first argument: testCluster(test, options).");
-  const fixture = new Fixture(options, testCluster as () => unknown);
+    throw invalid(`Pass uvu's test, or a suite, as the first argument: ${name}(test, options).`);
+  const fixture = new Fixture(options, { testCluster, testStore }[name] as () => unknown, name);
   const unfinished = new Set(all);
   for (const suite of all) {
     addHooks(suite, fixture, async () => {

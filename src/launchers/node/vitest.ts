@@ -4,13 +4,19 @@
  */
 import * as vitest from 'vitest';
 import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
-import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
+import type {
+  FixtureName,
+  MachineTestCluster,
+  MachineTestClusterOptions,
+  StartingMachineCluster,
+  TestStoreOptions,
+} from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 import { check, checkEndedTasks, expectEnd, expectEvent, hasCustomRunner, noteEvent } from './vitest-events.js';
 import { checkScopedFixtures, watchScopedFixtures, type Collector } from './vitest-fixtures.js';
 import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
 
-export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
+export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 
 type Suite = vitest.RunnerTestSuite;
 type Test = vitest.RunnerTestCase & { onFinished?: Hook[]; result?: { pending?: boolean } };
@@ -47,9 +53,18 @@ export function testCluster(options: MachineTestClusterOptions): StartingMachine
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options?: TestClusterOptions): StartingCluster;
 export function testCluster(options: object = {}): PromiseLike<object> {
+  return attachFixture(options, 'testCluster');
+}
+
+/** Gives each test three new Raft nodes with an empty metadata store, and no brokers. */
+export function testStore(options: TestStoreOptions = {}): StartingMachineCluster {
+  return attachFixture(options, 'testStore') as StartingMachineCluster;
+}
+
+function attachFixture(options: object, name: FixtureName): PromiseLike<object> {
   check.expectShape('suite', getCurrentSuite(), { on: 'function' });
   checkScopedFixtures(getCurrentSuite(), vitest.test);
-  const fixture = new Fixture(options, testCluster);
+  const fixture = new Fixture(options, { testCluster, testStore }[name], name);
   // A custom runner may not extend Vitest's, and then only these hooks are available.
   const isHeard = (): boolean => allRunning().includes(fixture);
   const marker: Hook = () => undefined;

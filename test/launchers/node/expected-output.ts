@@ -41,4 +41,6 @@ export async function checkRaftScenarios(words: readonly string[], summary: RegE
     /ClusterError.*diverged|^ +The state machine's replicas have diverged/m,
   ];
   for (const pattern of [summary, /on purpose/, /Node 2 +stopped/, ...unseen]) assert.match(output, pattern, output);
+  // One for the store and one for the state machine, whose set-ups both write.
+  assert.is(output.match(/A write from before the tests is discarded/g)?.length, 2, output);
 }

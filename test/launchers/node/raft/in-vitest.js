@@ -1,6 +1,6 @@
 /** The Raft scenarios in Vitest. */
-import { testCluster } from 'conclave/vitest';
+import { testCluster, testStore } from 'conclave/vitest';
 import { beforeAll, beforeEach, test } from 'vitest';
 import declare from './scenarios.cjs';
 
-declare({ testCluster, test, beforeAll, beforeEach });
+declare({ testCluster, testStore, test, beforeAll, beforeEach });

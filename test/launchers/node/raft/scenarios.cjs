@@ -11,17 +11,22 @@ const { default: definition } = require('./diary.cjs');
 const stateMachine = pathToFileURL(join(__dirname, 'sum.cjs'));
 const diaryModule = pathToFileURL(join(__dirname, 'diary.cjs'));
 
-module.exports = function declare({ testCluster, test, beforeAll, beforeEach }) {
+module.exports = function declare({ testCluster, testStore, test, beforeAll, beforeEach }) {
   const machine = testCluster({ stateMachine, proposalTimeoutMs: 60_000 });
   const metadata = testCluster({ brokers: 0, nodes: 3 });
   const diary = testCluster({ stateMachine: diaryModule, nodes: 1, proposalTimeoutMs: 60_000 }).client(definition);
+  const fresh = testStore({ nodes: 1, proposalTimeoutMs: 60_000 });
+  const store = fresh.store();
   const { propose } = machine;
   beforeAll(async () => void (await propose(Uint8Array.of(100))));
+  beforeAll(async () => void (await store.registerBroker({ id: 9, addr: 'nine:9092' })));
+  beforeEach(async () => void (await store.registerBroker({ id: 1, addr: 'one:9092' })));
   beforeEach(async () => void (await propose(Uint8Array.of(1))));
 
   for (const name of ['first', 'second']) {
     test(`the ${name} test has an empty machine and the original members`, async () => {
       assert.equal((await propose(Uint8Array.of(2))).result, 3);
+      assert.equal((await fresh.store().listBrokers()).map(({ id }) => id).join(), '1');
       const entry = new Map([[name, { at: new Date(1), bytes: [Buffer.of(1), Uint8Array.of(2)] }]]);
       // In Jest, the clone belongs to another realm.
       assert.deepEqual(await diary.add([entry, structuredClone(new Set([{}]))]), [[entry, new Set([{}])]]);

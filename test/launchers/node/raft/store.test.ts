@@ -1,0 +1,88 @@
+/** The handles and warnings of `testStore()`, and the errors that lead to it. */
+import { rejects, throws } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { MetadataStore } from '../../../../src/index.js';
+import { Fixture } from '../../../../src/launchers/node/fixture.js';
+import { methodNamesOf } from '../../../../src/launchers/node/misplaced-methods.js';
+import { GroupCalls } from '../../../../src/store/group-calls.js';
+import { RoutedStore } from '../../../../src/store/routed-store.js';
+import { runAsTest, withTestStore } from '../../../support/fixtures.js';
+import { warningsOf } from '../../../support/warnings.js';
+
+const test = suite('testStore()');
+const BROKER = { id: 1, addr: 'one:9092' };
+const callOf = (handle: object, name: string) => () => (Reflect.get(handle, name) as () => unknown)();
+
+test("a test's store ends with it, and that of a file follows the tests", () =>
+  withTestStore({ nodes: 1 }, async (fixture) => {
+    const shared = fixture.cluster.store();
+    const own = await runAsTest(fixture, async (): Promise<MetadataStore> => {
+      await shared.registerBroker(BROKER);
+      return fixture.cluster.store();
+    });
+    await runAsTest(fixture, async () => {
+      await rejects(own.registerBroker(BROKER), { code: 'Stopped', message: /belongs to an earlier test/ });
+      assert.equal([await shared.listBrokers(), await shared.groups.list()], [[], []]);
+    });
+  }));
+
+test('only a write of a set-up that is discarded gets a warning, once', async () => {
+  const countWarnings = async (hooks: 'set-up' | 'teardown', use: (store: MetadataStore) => unknown, options = {}) => {
+    const warnings = await warningsOf(() =>
+      withTestStore({ nodes: 1, ...options }, async (fixture) => {
+        for (const group of [{}, {}]) {
+          await runAsTest(fixture, () => fixture.cluster.store().electLeaders('preferred'));
+          await fixture.beginHooks(group, hooks);
+          await use(fixture.cluster.store());
+          await fixture.endHooks(group);
+        }
+        await runAsTest(fixture, () => Promise.resolve());
+      }),
+    );
+    return warnings.length;
+  };
+  const write = (store: MetadataStore) => store.electLeaders('preferred');
+  assert.is(await countWarnings('set-up', write), 1);
+  assert.is(await countWarnings('set-up', (store) => store.listTopics()), 0);
+  assert.is(await countWarnings('teardown', write), 0);
+  assert.is(await countWarnings('set-up', write, { betweenTests: 'keep' }), 0);
+});
+
+test('options that do not fit are refused', async () => {
+  const start = (options: object) => withTestStore(options, (fixture) => fixture.start());
+  await rejects(start({ dataDir: 'data' }), /testStore\(\) takes no dataDir/);
+  await rejects(start({ stateMachine: new URL('file:///a') }), /Use testCluster\(\{ stateMachine/);
+});
+
+test('a method of another handle says where it is', () =>
+  withTestStore({ nodes: 1 }, async (fixture) => {
+    const cluster = await fixture.cluster;
+    throws(callOf(cluster, 'createTopic'), /Use cluster\.store\(\)\.createTopic\(\)/);
+    throws(callOf(cluster, 'registerSchema'), /belongs to testCluster\(\)/);
+  }));
+
+test('the store of a file has every method', () =>
+  withTestStore({ nodes: 1 }, ({ cluster }) => {
+    const { groups, ...methods } = cluster.store();
+    assert.equal(Object.keys(methods).sort(), methodNamesOf(RoutedStore).sort());
+    assert.equal(Object.keys(groups).sort(), methodNamesOf(GroupCalls).sort());
+  }));
+
+test('the errors of a Kafka fixture lead to testStore()', async () => {
+  const fixture = new Fixture({ brokers: 0 }, () => undefined);
+  const { cluster } = fixture;
+  try {
+    throws(callOf(cluster, 'store'), { message: /inProcess\.store\(\), or testStore/, stack: /^.*\n.*store\.test/ });
+    throws(callOf(cluster, 'updateIsr'), /inProcess\.store\(\)\.updateIsr\(\)/);
+    throws(callOf(cluster.node(1), 'dump'), /inProcess\.node\(id\)\.dump\(\)/);
+    assert.is(Object.assign(cluster, { events: 1 }).events, 1);
+    const store = (await cluster).inProcess.store();
+    await store.registerBroker(BROKER);
+    await rejects(store.registerBroker(BROKER), { message: /^Broker 1 is already registered\. .*testStore\(\)/ });
+  } finally {
+    await fixture.stop();
+  }
+});
+
+test.run();
