@@ -6,6 +6,7 @@ import { warn } from '../../src/errors/warn.js';
 import type { Cluster, MetadataStore } from '../../src/index.js';
 import { runArrivals } from '../load/arrivals.js';
 import { realClock } from '../load/clock.js';
+import { readStateBytes } from '../load/growth.js';
 import { runClosedLoop, type LoopResult } from '../load/closed-loop.js';
 import type { BenchmarkOptions, Load, LoadContext } from './types.js';
 
@@ -26,6 +27,8 @@ interface Run {
 export interface PreparedLoad {
   /** Set unless the load is repeatable. Its `setup` may then have prepared the data for only a few runs. */
   readonly maxOperations: number | undefined;
+  /** Null if the load is repeatable, and so keeps its state small. */
+  readonly readStateBytes: (() => Promise<number>) | null;
   run(run: Run): Promise<LoopResult>;
   teardown(): Promise<unknown>;
 }
@@ -60,6 +63,7 @@ export async function prepareLoad(
   };
   return {
     maxOperations: load.isRepeatable === true ? undefined : load.maxOperations,
+    readStateBytes: load.isRepeatable === true ? null : () => readStateBytes(cluster).catch(() => Number.NaN),
     async run(run) {
       await clock.waitUntil(0); // lets a signal in between short runs
       await step('beforeRun', () => load.beforeRun?.(context));

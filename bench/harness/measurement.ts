@@ -3,6 +3,7 @@ import { must } from '../../src/errors/assert.js';
 import { messageOf } from '../../src/errors/errors.js';
 import type { Clock } from '../load/clock.js';
 import type { LoopResult } from '../load/closed-loop.js';
+import { GrowthWatch } from '../load/growth.js';
 import { countText, rateOf } from '../load/in-turns.js';
 import { percentilesOf } from '../load/latency.js';
 import type { WarmUp } from '../load/warm-up.js';
@@ -36,16 +37,18 @@ export async function measure(
   { warmUpMs, runMs, repeats, onWarmUp }: ResolvedOptions,
   { warmUp, clock }: { readonly warmUp: WarmUp; readonly clock: Clock },
 ): Promise<Measurement> {
-  const { maxOperations } = must(sides[0], 'this build has a load');
+  const { maxOperations, readStateBytes } = must(sides[0], 'this build has a load');
   const builds = sides.map((side) => ({ side, runs: [] as LoopResult[], warmUpFailures: [] as Failures[] }));
   const unmeasured = builds.map(({ side, warmUpFailures }) => async (durationMs: number) => {
     const run = await side.run({ ...combination, durationMs, isWarmUp: true });
     if (run.failed > 0) warmUpFailures.push({ failed: run.failed, firstError: run.firstError });
     return run;
   });
+  // Both builds run the same load, so this build's state stands for both.
+  const growth = readStateBytes === null ? undefined : new GrowthWatch(readStateBytes);
   let areLevel: boolean[] = [];
   if (warmUpMs !== undefined) for (const run of unmeasured) await repeatFor(warmUpMs, run, clock);
-  else if (maxOperations === undefined) areLevel = await warmUp.untilLevel(unmeasured, onWarmUp);
+  else if (maxOperations === undefined) areLevel = await warmUp.untilLevel(unmeasured, onWarmUp, growth);
   else for (const run of unmeasured) await run(SINGLE_WARM_UP_MS);
   // Neither build always runs first. No call between the runs goes unmeasured, since it could hide a stall.
   for (let round = 0; round < repeats; round += 1)
@@ -57,6 +60,7 @@ export async function measure(
       ...throughputOf(runs, combination.rate),
       ...(failures.failed > 0 && { warmUp: failures }),
       ...(warmUpMs === undefined && { isLevel: areLevel[position] ?? false }),
+      ...(growth?.isGrowing === true && { isGrowing: true }),
       ...(maxOperations !== undefined && { maxOperations }),
     };
   });

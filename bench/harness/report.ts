@@ -86,14 +86,19 @@ function notesOn(name: string, side: Throughput): string[] {
   return [...notes, ...notesOnWarmUp(name, side)];
 }
 
-function notesOnWarmUp(name: string, { warmUp, isLevel, maxOperations, failed }: Throughput): string[] {
+function notesOnWarmUp(name: string, { warmUp, isLevel, isGrowing, maxOperations, failed }: Throughput): string[] {
   const notes: string[] = [];
   if (warmUp)
     notes.push(`${name}: ${countText(warmUp.failed)} failed in the warm-up. ${firstErrorText(warmUp.firstError)}`);
+  if (isGrowing === true) {
+    const advice = 'The figures depend on its size. Remove what a run has added in afterRun(), or set --warm-up-ms.';
+    return [...notes, `~ ${name}: the warm-up ended early, since the state keeps growing.\n  ${advice}`];
+  }
   if (isLevel === false) {
+    // After failures, the last note suggests a shorter warm-up.
     const advice =
       maxOperations === undefined
-        ? 'The cost of an operation may still change. Set a longer --warm-up-ms.'
+        ? `The cost of an operation may still change.${failed > 0 ? '' : ' Set a longer --warm-up-ms.'}`
         : 'With maxOperations, the warm-up is one run. If the load allows more, set isRepeatable.';
     notes.push(`~ ${name}: not yet level after the warm-up.\n  ${advice}`);
   }

@@ -95,6 +95,8 @@ export interface Throughput {
   readonly warmUp?: Pick<Throughput, 'failed' | 'firstError'>;
   /** Whether the default warm-up has reached a level cost per operation. Absent with `warmUpMs`. */
   readonly isLevel?: boolean;
+  /** Set if the default warm-up has ended early, because the replicated state kept growing. */
+  readonly isGrowing?: boolean;
   /** The load's `maxOperations`, unless it is repeatable. */
   readonly maxOperations?: number;
   /** With `rate`: how well the schedule was kept. */

@@ -1,6 +1,7 @@
-/** The default warm-up: short unmeasured runs until the cost of an operation is level, or a time limit is reached. */
+/** The default warm-up: short unmeasured runs until the cost is level, the state keeps growing, or time is up. */
 import { realClock, type Clock } from './clock.js';
 import type { LoopResult } from './closed-loop.js';
+import type { GrowthWatch } from './growth.js';
 import { isLevel, maySpeedUp, type Sample } from './level.js';
 
 const RUN_MS = 250;
@@ -33,6 +34,7 @@ export class WarmUp {
   async untilLevel(
     runs: readonly ((durationMs: number) => Promise<LoopResult>)[],
     onProgress?: (progress: WarmUpProgress) => void,
+    growth?: GrowthWatch,
   ): Promise<boolean[]> {
     const limitMs = Math.min(MAX_WARM_UP_MS, BUDGET.reservedMs + Math.max(0, this.#spareMs));
     const builds = runs.map((run, position) => {
@@ -40,13 +42,11 @@ export class WarmUp {
     });
     const startedAt = this.#clock.now();
     let elapsedMs = 0;
-    while (elapsedMs < limitMs) {
+    while (elapsedMs < limitMs && (await growth?.check(elapsedMs)) !== true) {
       onProgress?.({ elapsedMs, limitMs, isDone: false });
       for (const { run, samples } of builds) samples.push(...sampleOf(await run(RUN_MS)));
       elapsedMs = (this.#clock.now() - startedAt) / builds.length;
-      if (elapsedMs < MIN_WARM_UP_MS) continue;
-      const isCold = builds.some(({ samples, earlier }) => earlier.length === 0 && maySpeedUp(samples));
-      if (isCold && elapsedMs < FIRST_WARM_UP_MS) continue;
+      if (!mayEnd(builds, elapsedMs)) continue;
       for (const build of builds) build.isLevel ||= isLevel(build.samples, build.earlier);
       // A load whose operations all fail has nothing to wait for.
       if (builds.every((build) => build.isLevel || build.samples.length === 0)) break;
@@ -56,6 +56,11 @@ export class WarmUp {
     for (const [position, { earlier, samples }] of builds.entries()) this.#earlier[position] = earlier.concat(samples);
     return builds.map((build) => build.isLevel);
   }
+}
+
+function mayEnd(builds: readonly Record<'samples' | 'earlier', Sample[]>[], elapsedMs: number): boolean {
+  const isCold = builds.some(({ samples, earlier }) => earlier.length === 0 && maySpeedUp(samples));
+  return elapsedMs >= (isCold ? FIRST_WARM_UP_MS : MIN_WARM_UP_MS);
 }
 
 /** Empty if no operation has succeeded. */

@@ -15,6 +15,8 @@ export interface Scenario extends Pick<BenchmarkOptions, 'warmUpMs' | 'runMs' | 
   readonly clients: number;
   readonly rate?: number;
   readonly load?: Pick<Load, 'maxOperations' | 'isRepeatable'>;
+  /** The memory of the replica's thread. */
+  readonly bytesAt?: (nowMs: number) => number;
   readonly fails?: (sequence: number) => boolean;
 }
 
@@ -36,7 +38,7 @@ export async function simulate<Result>(work: (clock: Clock) => Promise<Result>):
 /** `services`: this build's, and then the checkout's. */
 export function measureServices(
   services: readonly Service[],
-  { clients, rate, load, fails, ...given }: Scenario,
+  { clients, rate, load, fails, bytesAt = () => 0, ...given }: Scenario,
 ): Promise<Measurement> {
   const options = resolveOptions({
     ...given,
@@ -45,12 +47,16 @@ export function measureServices(
   });
   return simulate(async (clock) => {
     const sides: PreparedLoad[] = [];
+    const metrics = () =>
+      Promise.resolve({ nodes: [{ store: { thread: { heapUsedBytes: bytesAt(clock.now()), externalBytes: 0 } } }] });
     for (const service of services) {
       const operation = async (_: unknown, sequence: number): Promise<void> => {
         await clock.waitUntil(clock.now() + service(clock.now(), sequence));
         if (fails?.(sequence) === true) throw new Error('refused');
       };
-      sides.push(await prepareLoad({ name: 'service', ...load, operation }, {} as Cluster, {}, clock));
+      sides.push(
+        await prepareLoad({ name: 'service', ...load, operation }, { metrics } as unknown as Cluster, {}, clock),
+      );
     }
     const row = { load: 'service', nodes: 1, clients, durability: 'memory' } as const;
     return measure(sides, rate === undefined ? row : { ...row, rate }, options, {

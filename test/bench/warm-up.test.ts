@@ -64,6 +64,23 @@ test('a level load ends early, and one that is not is marked at the limit', asyn
   assert.match(shown, /5 s of at most 30 s.*warmed up for 30 s/s);
 });
 
+test('the warm-up ends early if the state keeps growing, but not for garbage', async () => {
+  let shown = '';
+  const { showWarmUp: onWarmUp } = createStepProgress({ write: (text) => (shown += text) });
+  const fails = (sequence: number) => sequence % 2 === 0;
+  const row = await measureServices([everSlower], { clients: 1, onWarmUp, fails, bytesAt: (nowMs) => nowMs * 60_000 });
+  assert.is(shown, '  warmed up for 3 s\n');
+  assert.match(tableOf(row), /ended early, since the state keeps growing/);
+  assert.not.match(tableOf(row), /longer|shorten/);
+  const collected = await measureServices([everSlower], {
+    clients: 1,
+    fails,
+    bytesAt: (nowMs) => (nowMs % 2_000) * 80_000,
+  });
+  assert.is(collected.isGrowing, undefined);
+  assert.not.match(tableOf(collected), /longer/);
+});
+
 test('an explicit warm-up is neither extended nor judged', async () => {
   const row = await measureServices([warmingForTenSeconds], { clients: 1, warmUpMs: 1000 });
   assertNear(row.latency?.longestUs, 37_000);
