@@ -4,7 +4,7 @@
  */
 import { BrokerSessions } from './broker-sessions.js';
 import type { ControllerPart } from './controller-part.js';
-import { CoordinatorStates } from './coordinator-states.js';
+import { CoordinatorStates, type StartedIds } from './coordinator-states.js';
 import { PeriodicElections, balanceLeaders, electLeaderless } from './elections.js';
 import { GroupTimers } from './group-timers.js';
 import { TransactionExpiry } from './transaction-expiry.js';
@@ -26,11 +26,10 @@ import { operationToText } from '../operation-codec.js';
 import type { ControllerRequestFields, ControllerRequestType } from '../queries/queries.js';
 import type { HostedController, Moment } from '../../consensus/state-machine/hosted-controller.js';
 import type { NotYet } from '../../consensus/state-machine/state-machine.js';
-import type { InitialIds } from '../coordinator-choice.js';
 
 export interface ControllerOptions {
   readonly brokerSessionTimeoutMs: number;
-  readonly initialBrokerIds?: InitialIds;
+  readonly initialBrokerIds?: StartedIds;
 }
 
 type ControlledMachine = Pick<MetadataMachine, 'image' | 'membershipImage' | 'takeCommitters' | 'showThrough'>;

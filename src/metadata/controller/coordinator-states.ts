@@ -1,18 +1,21 @@
 /** What the controller knows of the brokers that coordinate Kafka's clients. */
-import { chooseCoordinator, chosenCoordinatorId, isServing, type InitialIds } from '../coordinator-choice.js';
+import { chooseCoordinator, chosenCoordinatorId, isServing } from '../coordinator-choice.js';
 import { listBrokers, type Image } from '../image.js';
 import type { BrokerInfo } from '../model.js';
 import type { BrokerSessions } from './broker-sessions.js';
 
+/** The ids of the first brokers that the cluster has started. They may be added later, and an unused element is 0. */
+export type StartedIds = readonly number[] | Uint32Array;
+
 export class CoordinatorStates {
-  readonly #initialIds: InitialIds;
+  readonly #initialIds: StartedIds;
   readonly #sessions: Pick<BrokerSessions, 'isSilent'>;
   #seen: Image['brokers'] | null = null;
   #serving: readonly Readonly<BrokerInfo>[] = [];
   /** Without a broker that has logs, no timer depends on a coordinator. */
   #hasBrokers = false;
 
-  constructor(initialIds: InitialIds, sessions: Pick<BrokerSessions, 'isSilent'>) {
+  constructor(initialIds: StartedIds, sessions: Pick<BrokerSessions, 'isSilent'>) {
     this.#initialIds = initialIds;
     this.#sessions = sessions;
   }
@@ -38,11 +41,12 @@ export class CoordinatorStates {
     return serving.find(({ id }) => id === chosenId) ?? chooseCoordinator(groupId, serving, this.#initialIds);
   }
 
-  /** A broker without logs exists only in the metadata. */
+  /** A broker without logs exists only in the metadata. So do all stored brokers of a cluster that starts none. */
   #servingIn(image: Image): readonly Readonly<BrokerInfo>[] {
     if (image.brokers !== this.#seen) {
       this.#seen = image.brokers;
-      const brokers = listBrokers(image).filter(({ logs }) => logs !== undefined);
+      const runsBrokers = this.#initialIds.some((id) => id > 0);
+      const brokers = runsBrokers ? listBrokers(image).filter(({ logs }) => logs !== undefined) : [];
       this.#hasBrokers = brokers.length > 0;
       this.#serving = brokers.filter(isServing);
     }

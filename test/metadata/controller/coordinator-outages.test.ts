@@ -10,7 +10,7 @@ const MEMBER = { groupId: 'g', sessionTimeoutMs: 6_000, rebalanceTimeoutMs: 6_00
 const CLIENT = { client: { id: 'biller', host: '/127.0.0.1' } };
 
 function start(ids: readonly number[], origin: string): ControllerTester {
-  const tester = new ControllerTester(0, origin === 'initial' ? ids : []);
+  const tester = new ControllerTester(0, { initial: ids, added: [9] }[origin] ?? [0]);
   for (const id of ids) tester.write('register_broker', { id, addr: `localhost:${id}`, logsId: 'logs' });
   tester.beatFor(1, ids);
   return tester;
@@ -29,6 +29,16 @@ function joinConsumer(tester: ControllerTester): void {
 function countMembers({ metadata }: ControllerTester): number | undefined {
   return metadata.ask('describe_group', { groupId: 'g' })?.members.length;
 }
+
+for (const [type, join] of Object.entries({ classic: joinClassic, consumer: joinConsumer }))
+  test(`where no broker can run, a member of a ${type} group expires despite stored brokers`, () => {
+    const tester = start([1, 2], 'stored');
+    join(tester);
+    tester.pass(5_900);
+    assert.is(countMembers(tester), 1);
+    tester.pass(200);
+    assert.is(countMembers(tester), 0);
+  });
 
 for (const origin of ['initial', 'added']) {
   for (const [type, join] of Object.entries({ classic: joinClassic, consumer: joinConsumer })) {

@@ -14,7 +14,10 @@ type Form = (index: number, answer: unknown, call: unknown) => unknown;
 
 export class ControlledMetadata extends SimulatedMetadata {
   readonly #time: VirtualTime;
-  readonly #controller = createController(this.machine, { brokerSessionTimeoutMs: BROKER_SESSION_MS });
+  readonly #controller = createController(this.machine, {
+    brokerSessionTimeoutMs: BROKER_SESSION_MS,
+    initialBrokerIds: [1, 2, 3],
+  });
   /** The reads that have no answer yet. */
   readonly #parked: (() => void)[] = [];
   /** It keeps the changes for the queries that look back. */
