@@ -3,7 +3,7 @@
  * that takes a quarter of a cluster's start. It checks the structure and the settings. The store checks names and
  * counts.
  */
-import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
+import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments, visit } from 'yaml';
 import type { Document, YAMLMap } from 'yaml';
 import { invalid, messageOf, type ClusterError } from '../../errors/errors.js';
 import { editDistance, unknownName } from '../../input/known-names.js';
@@ -35,6 +35,10 @@ type Parameters = ReadonlyMap<string, string> | null;
 const NOT_TEXT: ReadonlySet<string> = new Set(
   ['int', 'float', 'bool', 'timestamp'].map((name) => `tag:yaml.org,2002:${name}`),
 );
+
+const FLOAT = /^[-+]?(\d+(\.\d*)?[eE][-+]?\d+|\d+\.0*)$/;
+/** `value` is that of a Template's parameter, which may become a name. */
+const NAME_FIELDS = ['name', 'topicName', 'value'];
 
 const KIND = 'KafkaTopic';
 const API_GROUP = 'kafka.strimzi.io';
@@ -135,6 +139,7 @@ function resourcesIn(document: Document): Resource[] {
   // Throws if an alias has no anchor, or if a few lines expand to millions. Keys must not be converted to text, because
   // the time for that doubles with each level of nested keys.
   document.toJS({ mapAsMap: true });
+  spellOutIntegers(document);
   const plain = (node: YAMLMap, key?: string): unknown => {
     const value: unknown = node.toJS(document, { mapAsMap: true });
     return key === undefined ? value : fieldOf(value, key);
@@ -155,6 +160,20 @@ function resourcesIn(document: Document): Resource[] {
   // `jq .items` prints a list without a resource around it.
   const { contents } = document;
   return (isSeq(contents) ? contents.items : [contents]).flatMap((node) => collect(node, null));
+}
+
+/** Helm prints a large number with an exponent, such as 6.048e+08. A name that looks like that stays as it is. */
+function spellOutIntegers(document: Document): void {
+  visit(document, {
+    Pair(_, { key, value }) {
+      if (!isScalar(value) || value.type !== 'PLAIN' || value.tag !== undefined || !FLOAT.test(String(value.value)))
+        return;
+      const isName = isScalar(key) && NAME_FIELDS.includes(String(key.value));
+      const number = Number(value.value);
+      // The largest long, which Kafka has as a default, is rounded up in a double.
+      if (!isName && Number.isInteger(number)) value.value = String(BigInt(number) - BigInt(number === 2 ** 63));
+    },
+  });
 }
 
 /** The parameters of a Template that have a default value. */

@@ -274,4 +274,22 @@ test('numbers and flags keep their text, and what is not a KafkaTopic of Strimzi
   }
 });
 
+test('an unquoted number with an exponent is an integer, except in a name', () => {
+  const config = [
+    'config:',
+    '  retention.ms: 6.048e+08',
+    '  min.cleanable.dirty.ratio: 5e-01',
+    '  flush.ms: 9.223372036854776e+18',
+  ];
+  const plain = [
+    'config:',
+    '  retention.ms: 604800000',
+    '  min.cleanable.dirty.ratio: 5e-01',
+    '  flush.ms: 9223372036854775807',
+  ];
+  const topics = parseKafkaTopics(kafkaTopic('1e3', ['partitions: 1e1', ...config]));
+  assert.equal(topics, parseKafkaTopics(kafkaTopic('"1e3"', ['partitions: 10', ...plain])));
+  assert.match(refusal(kafkaTopic('a', ['config:', '  retention.ms: "6.048e+08"'])), 'retention.ms');
+});
+
 test.run();
