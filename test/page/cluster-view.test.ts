@@ -194,6 +194,19 @@ inBrowser('pauses, resumes, and hands leadership over', async () => {
   });
 });
 
+inBrowser('the banner of a killed node moves no button under the pointer', async () => {
+  await onCluster(async (page) => {
+    const topOfRow = async () => (await page.getByRole('listitem', { name: 'Node 1', exact: true }).boundingBox())?.y;
+    await page.getByRole('button', { name: 'Kill node 1' }).hover();
+    const before = await topOfRow();
+    await press(page, 'Kill node 1');
+    await faultNamed(page, 'node 1');
+    const after = await topOfRow();
+    await cluster.node(1).restart();
+    assert.is(after, before);
+  });
+});
+
 inBrowser('kills, restarts, pauses, resumes and stops a broker that runs; the others are records', async () => {
   const { id } = await cluster.addBroker();
   await onCluster(async (page) => {

@@ -28,7 +28,6 @@ export function App({ onToken }: { readonly onToken: (token: string | null) => v
         <TokenForm refused={connection.refused} onToken={onToken} />
       ) : (
         <main>
-          <Banner state={state} />
           <div class={connection.kind === 'lost' ? 'view stale' : 'view'}>
             {dashboard === null ? (
               <p class="none loading">Waiting for the cluster…</p>
@@ -36,6 +35,7 @@ export function App({ onToken }: { readonly onToken: (token: string | null) => v
               <Connected dashboard={dashboard} />
             )}
           </div>
+          <Banner state={state} />
         </main>
       )}
     </>
