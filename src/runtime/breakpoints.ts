@@ -7,6 +7,8 @@ const CHECK_INTERVAL_MS = 100;
 
 /** `name`: the name of the worker's thread. */
 export function watchForBreakpoints(worker: Worker, name: string): void {
+  // Bun prints an error when it is asked for a worker's utilization.
+  if ('Bun' in globalThis) return;
   let lastIdleMs = 0;
   let releaseClock: (() => void) | undefined;
   const check = async (): Promise<void> => {

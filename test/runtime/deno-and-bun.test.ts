@@ -24,7 +24,11 @@ const PROGRAM = `
   await topic.send({ value: 'sent' });
   console.log((await topic.messages()).map(({ value }) => value).sort().join());
   await cluster.stop();
+  const own = await startCluster({ nodes: 1, stateMachine: new URL('./machine.mjs', import.meta.url) });
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  await own.stop();
 `;
+const MACHINE = 'export default () => ({ apply() {}, snapshot: () => new Uint8Array(), restore() {} });';
 /** Neither may look for a newer version of itself, or send a report of a crash. */
 Object.assign(process.env, { DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1' });
 
@@ -39,8 +43,10 @@ for (const [runtime, ...words] of [
     const { folder } = installed;
     try {
       writeFileSync(join(folder, 'program.mjs'), PROGRAM);
-      const { stdout } = await runProgram(folder, await installRuntime(runtime), [...words, 'program.mjs']);
+      writeFileSync(join(folder, 'machine.mjs'), MACHINE);
+      const { stdout, stderr } = await runProgram(folder, await installRuntime(runtime), [...words, 'program.mjs']);
       assert.is(stdout, 'paid,sent\n');
+      assert.not.match(stderr, /NotImplemented/);
     } finally {
       installed.remove();
     }
