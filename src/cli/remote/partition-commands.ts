@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { Argument, Option, type Command } from 'commander';
+import { isReassigning } from '../../metadata/partitions/reassignment.js';
 import { ClusterError } from '../../errors/errors.js';
 import { readReassignment } from '../../metadata/formats/reassignment.js';
 import { partitionId } from '../../metadata/model.js';
@@ -72,10 +73,10 @@ export function partitionCommands(ask: AskRemote): Command {
       .option('--cancel', 'cancel a reassignment that is in progress')
       .action((name: PartitionName | undefined, replicas: number[] | undefined, options: ReassignOptions) => {
         const changes = movesOf(name, replicas, options);
-        const what = options.cancel === true ? 'back to where they were' : 'reassigned';
-        ask(options, async (remote) =>
-          changed((await remote.send('POST', '/reassignments', { changes })) as PartitionInfo[], what),
-        );
+        ask(options, async (remote) => {
+          const partitions = (await remote.send('POST', '/reassignments', { changes })) as PartitionInfo[];
+          return changed(partitions, options.cancel === true ? 'back to where they were' : progressOf(partitions));
+        });
       }),
   );
   partition.addCommand(
@@ -149,6 +150,13 @@ function readMoves(file: string): Move[] {
     if (error instanceof ClusterError) throw usageError(`${file}: ${error.message}`);
     throw usageError(`Cannot read ${file}: ${causeOf(error)}.`);
   }
+}
+
+function progressOf(partitions: readonly PartitionInfo[]): string {
+  const pending = partitions.filter(isReassigning).length;
+  if (pending === 0) return 'reassigned';
+  const state = pending === partitions.length ? 'pending' : `changed, ${pending} of them pending`;
+  return `${state} until the new replicas are in sync. To follow the move, run: conclave partition list --reassigning`;
 }
 
 function changed(partitions: PartitionInfo[], what: string): VerbResult {

@@ -241,7 +241,7 @@ const ADVICE: readonly (readonly [RegExp, string | null])[] = [
   [/^NotFound: Version /, 'To see the versions, run: conclave schema show SUBJECT'],
   [/^NotFound: Subject .* soft deleted/, 'Here, that is --permanent.'],
   [/^NotFound:/, 'The cluster may run another version of Conclave.'],
-  [/^BrokerNotFound: This cluster has no brokers\.$/, 'Start one with: conclave broker add'],
+  [/^BrokerNotFound: This cluster has no brokers\.($| Those)/, 'Start one with: conclave broker add'],
   [
     /^NotEnoughBrokers: .*, which is 0\.$/,
     'Start a broker with conclave broker add, or only register one with conclave broker register.',

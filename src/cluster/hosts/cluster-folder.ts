@@ -90,10 +90,11 @@ export async function openClusterFolder(
 }
 
 function checkWanted(stored: ClusterFile, wanted: WantedCluster): void {
-  const differs = (what: string, here: unknown, given: unknown): ClusterError =>
-    invalid(`${what} is ${String(given)}, but the data folder holds ${String(here)}.`);
+  const differs = (what: string, here: unknown, given: unknown, remedy = ''): ClusterError =>
+    invalid(`${what} is ${String(given)}, but the data folder holds ${String(here)}.${remedy}`);
   if (wanted.nodes !== null && wanted.nodes !== stored.nodes.length) {
-    throw differs('nodes', stored.nodes.length, wanted.nodes);
+    const remedy = ' Leave out nodes (--nodes) to start the stored ones, and add or remove nodes while they run.';
+    throw differs('nodes', stored.nodes.length, wanted.nodes, remedy);
   }
   if (wanted.stateMachine !== stored.stateMachine) {
     throw differs(

@@ -25,6 +25,10 @@ export function ownCluster(cluster: Cluster | null): Cluster {
 
 export function withBrokers(given: Cluster | null): Cluster {
   const cluster = ownCluster(given);
-  if (cluster.brokerIds.length === 0) throw new ClusterError('BrokerNotFound', 'This cluster has no brokers.');
+  if (cluster.brokerIds.length === 0)
+    throw new ClusterError(
+      'BrokerNotFound',
+      'This cluster has no brokers. Those that are only registered are records, and do not run.',
+    );
   return cluster;
 }

@@ -38,7 +38,7 @@ test('--data: the next start finds what a killed one created, and creates nothin
   assertFailure(
     await runCommand(['up', '--data', data, '--nodes', '5']),
     1,
-    /^conclave: InvalidArgument: nodes is 5, but the data folder holds 3\.$/m,
+    /^conclave: InvalidArgument: nodes is 5, but the data folder holds 3\. Leave out nodes /m,
   );
 });
 

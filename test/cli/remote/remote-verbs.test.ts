@@ -59,6 +59,13 @@ test('a partition is under-replicated if replicas from before its reassignment a
   assert.is(isUnderReplicated({ ...moving, isr: [1, 2] }), true);
 });
 
+test('a reassignment that is still pending is not called done', async () => {
+  assert.match(
+    (await lines('partition reassign orders:0 4,1,3'))[0] ?? '',
+    /^1 partition pending until the new replicas/,
+  );
+});
+
 test('nodes, with the columns of etcdctl endpoint status', async () => {
   assert.equal(await lines('node list'), [
     'NODE   ROLE       IS LEADER   IS LEARNER   RAFT TERM   RAFT INDEX   RAFT APPLIED INDEX',
