@@ -8,7 +8,7 @@ export const STREAMS_LINGER_MS = 100;
 export const PROMPT_MS = 75;
 /** Some programs skip the commit after a failure. A wait gives up after this long without a delivery or a commit. */
 export const LONGEST_WORK_MS = 10_000;
-/** A delay that a test's author notices. After it, a wait warns of a guess, or of replication that a fault blocks. */
+/** A delay that a test's author notices. After it, a wait warns of a guess. Blocked replication gets no less. */
 export const NOTICEABLE_MS = 1_000;
 
 /** A consumer that has not fetched for this long is no longer being polled. A reset does not wait for it. */

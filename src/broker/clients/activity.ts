@@ -29,6 +29,8 @@ export interface ConnectionRecord {
   /** The last transactional id that the connection has used. */
   readonly transactionalId: string | null;
   readonly memberships: readonly Membership[];
+  /** The last request as a member of a group. It stays after the member has left or disconnected. */
+  readonly lastMembership: Pick<Membership, 'groupId' | 'at'> | null;
   readonly lastSync: Sync | null;
   readonly lastFetch: LastFetch | null;
   readonly lastWrite: LastWrite | null;

@@ -98,6 +98,7 @@ export class ConnectionState {
   /** Null: no request has been read. */
   lastApi: string | null = null;
   lastAt = 0;
+  lastMembership: Pick<Membership, 'groupId' | 'at'> | null = null;
   lastSync: Sync | null = null;
   lastFetch: ReceivedFetch | null = null;
   lastWrite: LastWrite | null = null;
@@ -365,6 +366,7 @@ export class ConnectionState {
     const { memberId: givenId = null, errorCode = ErrorCode.NONE } = response as Outcome & { memberId?: string | null };
     this.seeksCoordinator = errorName(errorCode).includes('COORDINATOR');
     if (JOINING_APIS.has(name)) addName(this.names.groups, groupId);
+    this.lastMembership = { groupId, at };
     if (name === 'LeaveGroup' || memberEpoch < 0) this.memberships.delete(groupId);
     else if (name === 'JoinGroup') this.#noteMembership(request, 'joining', givenId);
     else this.#noteMembership(request, this.#stateAfter(groupId, errorCode), givenId);

@@ -192,13 +192,14 @@ export class Connections implements ConnectionObserver {
 
   /** The connection's record without any topic data. */
   #bareRecordOf(state: ConnectionState): ConnectionRecord {
-    const { origin, clientId, closedAt, transactionalId, lastSync, lastWrite, lastLookUp } = state;
+    const { origin, clientId, closedAt, transactionalId, lastMembership, lastSync, lastWrite, lastLookUp } = state;
     return {
       id: origin.id,
       clientId: clientId ?? '',
       closedAt,
       transactionalId,
       memberships: this.#membershipsOf(state),
+      lastMembership,
       lastSync,
       lastFetch: null,
       lastWrite,

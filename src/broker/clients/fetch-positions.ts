@@ -6,9 +6,10 @@ import type { RequestOf } from '../../kafka/protocol/api.js';
 import type { fetch } from '../../kafka/protocol/schemas/records.js';
 import { partitionId } from '../../metadata/model.js';
 import { NAMES_RACK } from '../apis/shared/follower-reads.js';
-import { findLeaderReplica, findTopic } from '../apis/shared/topics.js';
+import { findTopic } from '../apis/shared/topics.js';
 import type { Broker } from '../broker.js';
 import { isIncremental, wantedIn, type WantedPartition } from '../fetch-sessions.js';
+import type { Replica } from '../replication/replica.js';
 import { skipCleared } from '../shortcuts/cleared-offsets.js';
 import type { LastFetch } from './activity.js';
 import type { PartitionEntry } from './partition-records.js';
@@ -48,19 +49,30 @@ export function describeFetch(broker: Broker, last: ReceivedFetch, entries: read
   // A sessionless fetch may have been waiting since before its topic was deleted and recreated.
   const askedIds = new Set(entries.filter(({ asked }) => asked !== null).map(({ topicId }) => topicId));
   const isMeant = (topicId: string): boolean => isIncremental(request) || askedIds.has(topicId);
-  const partitions = wanted.flatMap((each) => idIfValid(broker, each, isMeant));
+  const partitions = wanted.flatMap((each) => idIfValid(broker, each, version, isMeant));
   return { at: last.at, positions, partitions, readsCommitted: request.isolationLevel === READ_COMMITTED };
 }
 
 /** A consumer whose offset is out of range will take another position. */
-function idIfValid(broker: Broker, { topic, request }: WantedPartition, isMeant: (id: string) => boolean): string[] {
+function idIfValid(
+  broker: Broker,
+  { topic, request }: WantedPartition,
+  version: number,
+  isMeant: (id: string) => boolean,
+): string[] {
   const { partition, currentLeaderEpoch, fetchOffset } = request;
-  const led = findLeaderReplica(broker, topic, partition, currentLeaderEpoch);
-  if (typeof led === 'number') return [];
-  const { log, state } = led.replica;
-  const offset = skipCleared(broker.cleared.offsets, led.replica, fetchOffset);
+  const info = findTopic(broker, topic)?.info;
+  const replica = info && broker.replicaOf(info, partition);
+  if (replica === undefined || !accepts(replica, currentLeaderEpoch, version)) return [];
+  const { log, state } = replica;
+  const offset = skipCleared(broker.cleared.offsets, replica, fetchOffset);
   const isValid = offset >= log.startOffset && offset <= log.endOffset;
   return isValid && isMeant(state.topicId) ? [partitionId(state.topic, partition)] : [];
+}
+
+/** As in Kafka, a follower serves a newer consumer unless its leader epoch is stale, and the consumer stays there. */
+function accepts({ leadership, state, isWhole }: Replica, epoch: number, version: number): boolean {
+  return (epoch === -1 || epoch === state.leaderEpoch) && (leadership !== null || (version >= NAMES_RACK && isWhole));
 }
 
 interface Asked extends Pick<PartitionEntry, 'topic' | 'partition'> {
@@ -70,15 +82,10 @@ interface Asked extends Pick<PartitionEntry, 'topic' | 'partition'> {
   readonly epoch: number | undefined;
 }
 
-/**
- * Whether this broker serves the fetch. As in Kafka, a follower serves a newer consumer unless its leader epoch is
- * stale, and the consumer then stays with that follower.
- */
+/** Whether this broker serves the fetch. */
 function serves(broker: Broker, { topic, partition, epoch, version, offset }: Asked): boolean {
   const info = broker.image.findTopic(topic)?.info;
   const replica = info && broker.replicaOf(info, partition);
   if (replica === undefined || offset > replica.log.endOffset) return false;
-  const isLeader = replica.leadership !== null;
-  if (epoch === undefined) return isLeader;
-  return (epoch === -1 || epoch === replica.state.leaderEpoch) && (isLeader || version >= NAMES_RACK);
+  return epoch === undefined ? replica.leadership !== null : accepts(replica, epoch, version);
 }

@@ -173,8 +173,10 @@ export class BrokerHost {
   /** Like kill -9. */
   async kill(): Promise<void> {
     await this.#options.disturbances.collect(this, true);
+    // A restart may replace the incarnation during the next await.
+    const fenced = this.#latest?.fenced;
     await this.#live?.actor.kill();
-    await this.#latest?.fenced;
+    await fenced;
   }
 
   async stop(): Promise<void> {

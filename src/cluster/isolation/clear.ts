@@ -2,6 +2,7 @@
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { remainingMs, type Deadline } from '../../store/waiting.js';
 import { warnOfUnmatchedGroups } from '../waits/committed.js';
+import { warnOfDepartedGroups } from '../waits/departed-groups.js';
 import { findBusyAt } from '../waits/idle.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 import { getConsumers, repeatUntil, watch } from '../waits/cluster-snapshot.js';
@@ -13,6 +14,7 @@ import { inParts, isAsLeft, isTouched, late, shapeOf, within, type Clearing, typ
 import { planPlacement } from './placement.js';
 import { findCutOffGroups, findReadingGroups, waitForRejoin } from './rejoin.js';
 import { createMemberSweep } from './vanished-members.js';
+import { printableJson } from '../../text/printable.js';
 import { ABSENCE_MS, REJOIN_MS } from '../../time/wait-durations.js';
 
 /**
@@ -30,10 +32,18 @@ export async function clearCluster(request: ClearRequest): Promise<string[]> {
   const { known: former } = snapshot;
   // Without any group, the service's consumers may still be starting.
   if (former.groups.size > 0) warnOfUnmatchedGroups(clearing, snapshot);
+  if (clearing.waitForCommits !== undefined) await warnOfDepartedGroups(clearing, snapshot);
   const restored = await clearMetadata(clearing);
   const hasMoved = (await restorePlacement(clearing)) || hasRestarted;
   // A consumer that was cut off has only now received what it had missed.
-  if ((await awaitMembers(clearing, former, hasMoved)) || hasMoved) busy = await awaitWork(clearing, activeSince);
+  if ((await awaitMembers(clearing, former, hasMoved)) || hasMoved) {
+    const earlier = busy;
+    busy = await awaitWork(clearing, activeSince);
+    if (busy.length === 0 && earlier.length > 0)
+      clearing.warn?.(
+        `clear() reached its limit of ${clearing.idleTimeoutMs} ms for work in flight, which ended only after it had restored the cluster: ${earlier.join('; ')}.`,
+      );
+  }
   await deleteMessages(clearing, restored);
   return busy;
 }
@@ -87,14 +97,17 @@ async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeade
   const hasAnyLeaderEpochChanged = haveLeadersMoved || shaken.size > 0;
   const hasLeaderEpochChanged = (topic: string): boolean => haveLeadersMoved || shaken.has(topic);
   let hasWaited = await awaitAssignments(clearing, reshaped, settled);
+  const hasTimeLeft = !hasWaited || remainingMs(settled) > 0;
   const since = clearing.clock.unixMs();
   const sweep = createMemberSweep(clearing);
   let unsettled: string[] = [];
-  await repeatUntil(clearing, settled, async () => {
+  let doubtful: readonly GroupDescription[] = [];
+  const isInTime = await repeatUntil(clearing, settled, async () => {
     const consumers = hasAnyLeaderEpochChanged
       ? await getConsumers(clearing)
       : (await clearing.snapshots.get()).consumers;
     await sweep(consumers);
+    ({ doubtful } = consumers);
     if (consumers.doubtful.some((group) => consumers.goneFrom(group).length > 0)) return false;
     unsettled = [
       ...consumers.findUnsettled().keys(),
@@ -106,9 +119,21 @@ async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeade
     hasWaited ||= !isSettled;
     return isSettled;
   });
+  if (!isInTime && hasTimeLeft)
+    warnOfLateGroups(clearing, settled, unsettled.length > 0 ? unsettled : doubtful.map(({ groupId }) => groupId));
   stuckGroups.clear();
   for (const groupId of unsettled) stuckGroups.add(groupId);
   return hasWaited;
+}
+
+function warnOfLateGroups({ warn }: Clearing, { limit }: Deadline, groupIds: readonly string[]): void {
+  const groups =
+    groupIds.length === 0
+      ? 'consumers'
+      : `the consumers of ${[...new Set(groupIds)].map((id) => `group ${printableJson(id)}`).join(', ')}`;
+  warn?.(
+    `clear() gave up after waiting ${limit} for ${groups} to rejoin and fetch their partitions. They can miss or repeat messages of the next test. Call waitForConsumers() there, or restart them.`,
+  );
 }
 
 /** The topics whose id or partitions changed since the last clear, and those whose leader epochs changed. */
@@ -146,7 +171,8 @@ async function awaitAssignments(
   const isAffected = (group: GroupDescription): boolean => [...topicsOf(group)].some((name) => repartitioned.has(name));
   // A consumer keeps its position in a replaced topic until its handler returns.
   const reading = await findReadingGroups(clearing, deadline, isAffected, clearing.waitForCommits);
-  await waitForRejoin(clearing, reading, deadline);
+  const lateGroup = await waitForRejoin(clearing, reading, deadline);
+  if (lateGroup !== null) warnOfLateGroups(clearing, deadline, [lateGroup]);
   clearing.snapshots.invalidate();
   return reading.length > 0;
 }

@@ -38,6 +38,8 @@ export class IsolationState {
   readonly stuckGroups = new Set<string>();
   /** The groups that a warning has named for delaying a wait. */
   readonly slowGroups = new Set<string>();
+  /** The groups that a warning has named in this test, for leaving with unhandled messages. */
+  readonly departedGroups = new Set<string>();
   #lastClear = NO_CLEAR;
   #known = NOTHING_KNOWN;
   readonly #store: MetadataStore;
@@ -68,6 +70,7 @@ export class IsolationState {
   /** Call this after each clear, and without `lastClear` after each reset. */
   noteEmptied(uses: ClientUses, lastClear = NO_CLEAR): void {
     this.#lastClear = lastClear;
+    this.departedGroups.clear();
     // Another service may take the id of a group that is gone.
     this.commitModes.keepOnly((groupId) => lastClear.known.groups.has(groupId) || uses.hasMemberOf(groupId));
   }

@@ -90,28 +90,30 @@ export function findCutOffGroups({ brokers }: WatchedCluster, consumers: Consume
 
 /**
  * Waits until the consumers have their positions again. Creates no topics, and does not wait for a client that
- * disconnects or does not react.
+ * disconnects or does not react. Resolves with null, or at the deadline with the id of a group that is not ready.
  */
 export async function waitForRejoin(
   cluster: WatchedCluster,
   reading: readonly ReadingGroup[],
   deadline: Deadline,
-): Promise<void> {
+): Promise<string | null> {
   const { store, brokers, state, clock } = cluster;
   const watches = reading.map((each) => ({
     ...each,
     findMissing: watchFetches({ brokers, state, groups: store.groups, clock }, each.groupId),
   }));
-  if (watches.length === 0) return;
+  let awaited = watches[0]?.groupId;
+  if (awaited === undefined) return null;
   const reconnectedAt = clock.now() + ABSENCE_MS;
   const mayReturn = (consumers: Consumers, groupId: string, hasUnheard: boolean): boolean =>
     clock.now() < reconnectedAt && (hasUnheard || seeksCoordinator(cluster, consumers, groupId));
   const sweep = createMemberSweep(cluster);
-  await repeatUntil(cluster, deadline, async () => {
+  const isInTime = await repeatUntil(cluster, deadline, async () => {
     const consumers = await getConsumers(cluster);
     await sweep(consumers);
     const unsettled = consumers.findUnsettled();
     for (const { groupId, hasUnheard, findMissing } of watches) {
+      awaited = groupId;
       if (unsettled.has(groupId)) return false;
       const group = consumers.facts.groups.find((each) => each.groupId === groupId);
       const isAbsent = group === undefined || consumers.presentIn(group).length === 0;
@@ -124,6 +126,7 @@ export async function waitForRejoin(
     }
     return true;
   });
+  return isInTime ? null : awaited;
 }
 
 /**

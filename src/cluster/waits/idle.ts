@@ -15,6 +15,7 @@ import {
   type WatchedCluster,
 } from './cluster-snapshot.js';
 import { findUncommittedGroups, warnOfUnmatchedGroups } from './committed.js';
+import { warnOfDepartedGroups } from './departed-groups.js';
 import { waitForReplication } from './replication.js';
 import { describeUncommitted, findUncommitted, type Uncommitted } from './uncommitted.js';
 import { printable, printableJson } from '../../text/printable.js';
@@ -45,6 +46,7 @@ export async function waitForIdle(cluster: ClusterParts, quietMs: number, deadli
   const busy = await findBusyAt(watched, idleness, deadline);
   if (busy.length > 0) throw new ClusterError('Timeout', timeoutMessage(deadline, busy));
   warnOfUnmatchedGroups(cluster, await watched.snapshots.get());
+  await warnOfDepartedGroups(cluster, await watched.snapshots.get());
   const behind = await waitForReplication(watched, deadline);
   if (behind.length > 0) throw new ClusterError('Timeout', timeoutMessage(deadline, firstOf(behind)));
 }

@@ -1,8 +1,11 @@
 /** Waits until written messages are readable. With `acks=1`, a service commits its input before its output is. */
-import type { Deadline } from '../../store/waiting.js';
+import { remainingMs, type Deadline } from '../../store/waiting.js';
 import { isClearable, repeatUntil, type ClusterSnapshot, type WatchedCluster } from './cluster-snapshot.js';
 import { NOTICEABLE_MS } from '../../time/wait-durations.js';
 import type { KnownPartition } from './known-metadata.js';
+
+/** A test may heal a fault while it waits. If not, the rest of the time is for the test to go on after the warning. */
+const BLOCKED_SHARE = 0.8;
 
 /** A partition whose high watermark is below its log end offset. */
 interface Unreplicated extends KnownPartition {
@@ -20,18 +23,20 @@ export async function waitForReplication(cluster: WatchedCluster, deadline: Dead
   let behind = findUnreplicated(cluster, await cluster.snapshots.get());
   if (behind.length === 0) return [];
   const ends = new Map(behind.map(({ key, end }) => [key, end]));
-  const givesUpMs = cluster.clock.now() + NOTICEABLE_MS;
-  const isOver = await repeatUntil(cluster, deadline, async () => {
+  const givesUpMs = cluster.clock.now() + Math.max(NOTICEABLE_MS, BLOCKED_SHARE * remainingMs(deadline));
+  const isOver = (): boolean => behind.every(({ isBlocked }) => isBlocked && cluster.clock.now() > givesUpMs);
+  await repeatUntil(cluster, deadline, async () => {
     const all = findUnreplicated(cluster, await cluster.snapshots.get());
     behind = all.filter(({ key, highWatermark }) => highWatermark < (ends.get(key) ?? 0));
-    return behind.every(({ isBlocked }) => isBlocked && cluster.clock.now() > givesUpMs);
+    return isOver();
   });
   const descriptions = behind.map(
     ({ topic, partition, highWatermark }) =>
       `partition ${partition} of topic ${topic} is not replicated from offset ${highWatermark}, so consumers cannot read those messages`,
   );
-  if (isOver && behind.length > 0) cluster.warn?.(`waitForIdle() has ended during a fault: ${descriptions[0]}.`);
-  return isOver ? [] : descriptions;
+  if (!isOver()) return descriptions;
+  if (behind.length > 0) cluster.warn?.(`waitForIdle() has ended during a fault: ${descriptions[0]}.`);
+  return [];
 }
 
 function findUnreplicated(cluster: WatchedCluster, { known, rangeOf, touchedTopics }: ClusterSnapshot): Unreplicated[] {

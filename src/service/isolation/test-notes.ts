@@ -49,9 +49,10 @@ export class TestNotes {
   }
 
   afterClear(busy: readonly string[], waitedMs: number, clearOption: string): string[] {
-    if (this.#hasNamedBusy || busy.length === 0) return [];
-    this.#hasNamedBusy = true;
+    if (busy.length === 0) return [];
     const problem = `Conclave cleared the cluster after waiting ${waitedMs} ms for work in flight: ${printable(busy.join('; '))}.`;
+    if (this.#hasNamedBusy) return [problem];
+    this.#hasNamedBusy = true;
     const advice = 'Results of that work may reach the next test, so let each test wait until its service is idle.';
     const [kept, quiet] = optionNames(clearOption);
     return [

@@ -8,11 +8,13 @@ import * as assert from 'uvu/assert';
 import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { recordWaits } from '../../support/recorded-waits.js';
+import { NOTICEABLE_MS } from '../../../src/time/wait-durations.js';
 import { withCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
 import { PartitionClient } from '../../support/partition-client.js';
+import { pause } from '../../support/pause.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('cluster: outages');
@@ -66,9 +68,16 @@ test('a wait warns of a write that a fault keeps from being replicated, and ends
     await cluster.brokerLink(1, 2).cut();
     await producer.send({ topic: 'bills', acks: 1, messages: [{ value: 'milk' }] });
     await producer.disconnect();
-    assert.match((await warningsOf(() => cluster.waitForIdle())).join(), 'is not replicated');
+    const warningsOfWait = async (timeoutMs: number) =>
+      (await warningsOf(() => cluster.waitForIdle({ timeoutMs }))).join();
+    assert.match(await warningsOfWait(4_000), 'is not replicated');
     await cluster.broker(2).kill();
-    assert.match((await warningsOf(() => cluster.waitForIdle())).join(), 'is not replicated');
+    assert.match(await warningsOfWait(4_000), 'is not replicated');
+    const waiting = warningsOfWait(120_000);
+    await pause(2 * NOTICEABLE_MS);
+    await cluster.heal();
+    await cluster.broker(2).restart();
+    assert.is(await waiting, '');
   }));
 
 test("Kafka's interval delays the abort of a transaction after a restart, but not in a reopened folder", () =>
@@ -91,6 +100,17 @@ test("Kafka's interval delays the abort of a transaction after a restart, but no
       assert.ok(await isOpen(cluster));
     });
     await withCluster('reopened', options, (cluster) => eventually(async () => !(await isOpen(cluster)), 'the abort'));
+  }));
+
+test('kill() of a dead broker ends beside a simultaneous restart()', () =>
+  withCluster('kill', OPTIONS, async (cluster) => {
+    const broker = cluster.broker(2);
+    for (const ticks of [0, 1, 2]) {
+      await broker.kill();
+      const killed = broker.kill();
+      for (let tick = 0; tick < ticks; tick += 1) await Promise.resolve();
+      await Promise.all([killed, broker.restart()]);
+    }
   }));
 
 test.run();
