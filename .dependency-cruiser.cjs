@@ -107,7 +107,15 @@ const parts = {
   },
   'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },
   'launchers/node': {
-    may: ['cli', 'index', 'cluster/helpers', 'cluster/start-cluster', 'typed/methods'],
+    may: [
+      'cli',
+      'index',
+      'cluster/error-advice',
+      'cluster/helpers',
+      'cluster/start-cluster',
+      'store/method-forms',
+      'typed/methods',
+    ],
     types: ['cluster/cluster', 'cluster/replicas/machine-failures', 'service', 'typed/format'],
   },
   build: {},

@@ -22,7 +22,10 @@ export async function asOneTest(
 
 export type StoreFixture = Fixture<StartingMachineCluster>;
 
-export async function withTestStore<Result>(options: TestStoreOptions, use: (fixture: StoreFixture) => Result) {
+export async function withTestStore<Result>(
+  options: TestStoreOptions,
+  use: (fixture: StoreFixture) => Result | Promise<Result>,
+) {
   const fixture: StoreFixture = new Fixture({ proposalTimeoutMs: 60_000, ...options }, () => undefined, 'testStore');
   try {
     return await use(fixture);

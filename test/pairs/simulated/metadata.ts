@@ -45,6 +45,7 @@ export class ControlledMetadata extends SimulatedMetadata {
       });
     const router = {
       options: { proposalTimeoutMs: 5_000, random: this.#time.random, refuseMalformed: null },
+      withAdvice: (error: Error) => error,
       propose: (_writer: unknown, { bytes }: { bytes: Uint8Array }, _call: unknown, form: Form) =>
         call(form, (answer) => {
           answer(this.propose(decodeOperation(bytes) as Proposed));
