@@ -73,7 +73,7 @@ export const questions: readonly Question[] = [
   { name: 'watch', measure: measureWatch, seconds: 27, quickSeconds: null },
   { name: 'view', measure: measureView, seconds: 28, quickSeconds: 16 },
   { name: 'page', measure: measurePage, seconds: 42, quickSeconds: null },
-  { name: 'etcd', measure: measureEtcd, seconds: 170, quickSeconds: 50, uses: ['charts'] },
+  { name: 'etcd', measure: measureEtcd, seconds: 260, quickSeconds: 60, uses: ['charts'] },
   { name: 'store-in-etcd', measure: measureStoreInEtcd, seconds: 65, quickSeconds: 40 },
   { name: 'nats', measure: measureNats, seconds: 55, quickSeconds: 10, uses: ['charts'] },
   {
@@ -109,7 +109,7 @@ export const questions: readonly Question[] = [
     quickSeconds: null,
     uses: ['charts', 'kafkaJars'],
   },
-  { name: 'raft-libraries', measure: measureRaftLibraries, seconds: 95, quickSeconds: null },
+  { name: 'raft-libraries', measure: measureRaftLibraries, seconds: 260, quickSeconds: null },
   { name: 'liferaft', measure: measureLiferaft, seconds: 50, quickSeconds: null },
 ];
 

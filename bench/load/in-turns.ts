@@ -12,6 +12,11 @@ export interface Turns {
   readonly runMs: number;
 }
 
+/** For a ratio to a peer. Shorter turns would miss its garbage collections and snapshots, and fewer its spread. */
+export function turnsBesidePeer(quick: boolean): Turns {
+  return quick ? { rounds: 3, runMs: 300 } : { rounds: 7, runMs: 2_000 };
+}
+
 /** Runs a contender with this many clients for this long. */
 export type Contender = (clients: number, durationMs: number) => Promise<LoopResult>;
 

@@ -4,7 +4,16 @@
  */
 import { startCluster } from '../../src/index.js';
 import { withDataDir } from '../load/data-dir.js';
-import { contender, countText, inTurns, rateFigure, rateOf, ratios, type Contender } from '../load/in-turns.js';
+import {
+  contender,
+  countText,
+  inTurns,
+  rateFigure,
+  rateOf,
+  ratios,
+  turnsBesidePeer,
+  type Contender,
+} from '../load/in-turns.js';
 import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import type { Figure } from '../report/figure.js';
@@ -19,7 +28,7 @@ export function measureRaftLibraries({ quick }: { readonly quick: boolean }): Pr
   return withDataDir(async (folder) => {
     const program = await buildGoProgram(folder);
     if ('advice' in program) return [notInstalled(LIBRARIES.join(' and '), program.advice)];
-    const turns = { rounds: quick ? 3 : 5, runMs: quick ? 300 : 600 };
+    const turns = turnsBesidePeer(quick);
 
     const compare = async (load: string, operation: 'write' | 'updateLeader', own: Contender): Promise<Figure[]> => {
       using etcd = startGoPeer(program.path, 'etcd-io/raft');

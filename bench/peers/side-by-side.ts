@@ -15,7 +15,7 @@ export interface Run extends LoopResult {
    * CPU time of the peer's servers for each operation; null where there are no servers, or the platform does not report
    * it.
    */
-  readonly serversCpuUs: number | null;
+  readonly serversCpuUs?: number | null;
 }
 
 export interface Load {
@@ -36,11 +36,19 @@ export async function runLoads(loads: readonly Load[], run: Contender, servers?:
 
 export async function runLoad(load: Load, run: Contender, servers?: ServerProcesses): Promise<Run> {
   const isLevel = await warmUp(run, load.clients);
-  const beforeMs = servers?.cpuMs() ?? null;
-  const result = await run(load.clients, load.runMs);
-  const afterMs = servers?.cpuMs() ?? null;
-  const serversMs = beforeMs === null || afterMs === null ? null : afterMs - beforeMs;
-  return { ...result, isLevel, serversCpuUs: serversMs === null ? null : (serversMs * 1000) / result.latencyNs.count };
+  const measured = servers === undefined ? run : withServers(run, servers);
+  return { ...(await measured(load.clients, load.runMs)), isLevel };
+}
+
+/** Adds the servers' CPU time to each result. */
+export function withServers(run: Contender, servers: ServerProcesses): Contender {
+  return async (clients, durationMs): Promise<Run> => {
+    const beforeMs = servers.cpuMs();
+    const result = await run(clients, durationMs);
+    const afterMs = servers.cpuMs();
+    const serversMs = beforeMs === null || afterMs === null ? null : afterMs - beforeMs;
+    return { ...result, serversCpuUs: serversMs === null ? null : (serversMs * 1000) / result.latencyNs.count };
+  };
 }
 
 export interface Comparison {
@@ -78,7 +86,7 @@ function cpuUs(runs: readonly Run[]): number {
 
 /** The client's CPU load shows whether the client or the servers are the limit. */
 function serversNote(runs: readonly Run[]): Partial<Figure> {
-  if (runs.every(({ serversCpuUs }) => serversCpuUs === null)) return {};
+  if (runs.every(({ serversCpuUs = null }) => serversCpuUs === null)) return {};
   const busyPercent = median(runs.map((run) => (run.cpuUs * run.operationsPerSecond) / 1e4));
   const serversUs = median(runs.map(({ serversCpuUs }) => serversCpuUs ?? 0));
   const client = `that is the client, ${quantity(busyPercent, '%')} of a core`;

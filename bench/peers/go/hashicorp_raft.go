@@ -1,16 +1,18 @@
 package main
 
 import (
-	"errors"
+	"encoding/json"
 	"io"
-	"math"
+	"maps"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/hashicorp/raft"
 )
 
-var errNoSnapshots = errors.New("the benchmark takes no snapshots")
+// Snapshots trim the log. Without them, Go's garbage collector would scan every entry of the run.
+const snapshotInterval = 300 * time.Millisecond
 
 type hashicorpStateMachine struct{ table leaderTable }
 
@@ -19,9 +21,30 @@ func (machine hashicorpStateMachine) Apply(entry *raft.Log) any {
 	return nil
 }
 
-func (hashicorpStateMachine) Snapshot() (raft.FSMSnapshot, error) { return nil, errNoSnapshots }
+func (machine hashicorpStateMachine) Snapshot() (raft.FSMSnapshot, error) {
+	return hashicorpSnapshot(slices.Collect(maps.Values(machine.table))), nil
+}
 
-func (hashicorpStateMachine) Restore(io.ReadCloser) error { return errNoSnapshots }
+func (machine hashicorpStateMachine) Restore(source io.ReadCloser) error {
+	var changes hashicorpSnapshot
+	if err := json.NewDecoder(source).Decode(&changes); err != nil {
+		return err
+	}
+	clear(machine.table)
+	for _, change := range changes {
+		machine.table[change.partitionID] = change
+	}
+	return nil
+}
+
+// A hashicorpSnapshot is a copy of the table, which the library encodes beside later entries.
+type hashicorpSnapshot []leaderChange
+
+func (changes hashicorpSnapshot) Persist(sink raft.SnapshotSink) error {
+	return json.NewEncoder(sink).Encode(changes)
+}
+
+func (hashicorpSnapshot) Release() {}
 
 // startHashicorpRaft starts nodes with the library's own in-memory log and transport, and with its largest batches.
 func startHashicorpRaft() func(entry []byte) error {
@@ -52,10 +75,10 @@ func newHashicorpNode(id raft.ServerID, transport raft.Transport) *raft.Raft {
 	config.LogOutput = io.Discard
 	config.MaxAppendEntries = 1024
 	config.BatchApplyCh = true
-	config.SnapshotThreshold = math.MaxUint64
+	config.SnapshotInterval = snapshotInterval
 	config.LeaderLeaseTimeout = config.HeartbeatTimeout
 	store := raft.NewInmemStore()
-	node, err := raft.NewRaft(config, hashicorpStateMachine{leaderTable{}}, store, store, raft.NewDiscardSnapshotStore(), transport)
+	node, err := raft.NewRaft(config, hashicorpStateMachine{leaderTable{}}, store, store, raft.NewInmemSnapshotStore(), transport)
 	must(err)
 	return node
 }
