@@ -22,6 +22,7 @@ const compiledTests = new URL('./', import.meta.url);
 
 /** Ends a process that hangs. On an idle machine, each should take less than a fifth of this. */
 const timeoutMs = 900_000;
+const COSTLIEST = 20;
 const isCi = !['', '0', 'false'].includes(process.env['CI'] ?? '');
 
 const startedAt = performance.now();
@@ -82,6 +83,13 @@ await runSideBySide(queue.map((group) => () => runGroup(...group)));
 
 for (const [path, report] of reports) {
   if (report.failed > 0) console.log(`\nFAIL  test/${path}\n${summarizeFailure(report)}`);
+}
+if (options.all) {
+  console.log(`\nThe ${COSTLIEST} costliest processes, in seconds of CPU time and in all:`);
+  for (const [path, { cpuMs, elapsedMs }] of [...reports]
+    .sort(([, one], [, other]) => other.cpuMs - one.cpuMs)
+    .slice(0, COSTLIEST))
+    console.log(`${[cpuMs, elapsedMs].map((ms) => (ms / 1000).toFixed(0).padStart(5)).join('')}  test/${path}`);
 }
 const unmatched = filters.filter((filter) => !files.some((file) => matches(file, filter)));
 for (const filter of unmatched) console.log(`FAIL  no test file matches ${filter}`);

@@ -80,6 +80,31 @@ jobs:
       - run: npm ci
       # With CI set, a test fails if its program is missing. Only .ci/run installs them all, on Debian.
       - run: CI=false npm test
+  verify:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      # The launchers in the other languages are checked too.
+      - uses: actions/setup-python@v7
+        with:
+          python-version: '3.12'
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: actions/setup-go@v7
+        with:
+          go-version: '1.26'
+          cache: false
+      - run: npm ci
+      - run: npm run build
+      - run: npm run verify
   image:
     runs-on: ubuntu-24.04
     timeout-minutes: 20

@@ -16,7 +16,7 @@ import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
 
-const PREVIOUS_RELEASE = 'dc16642a';
+const PREVIOUS_RELEASE = 'f8f6ac33';
 const FOLDERS = ['test/launchers/', 'test/recipes/'];
 const TIMEOUT_MS = 20 * 60_000;
 const root = fileURLToPath(repositoryRoot);
