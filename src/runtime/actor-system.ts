@@ -40,13 +40,13 @@ export interface ActorOptions<Kind extends ActorKind> {
  */
 type Calls<Kind extends ActorKind> = Remote<Omit<Actors[Kind]['control'], 'stop'>>;
 
-/** One incarnation of an actor. `within` gives its methods with another timeout. */
+/** One run of an actor. `within` gives its methods with another timeout. */
 export type Actor<Kind extends ActorKind> = ActorLifecycle & Calls<Kind> & { within(timeoutMs: number): Calls<Kind> };
 
 export interface ActorLifecycle {
   readonly instanceId: number;
   /**
-   * Settles once the thread has released everything. Only then may another incarnation own the same files. Never
+   * Settles once the thread has released everything. Only then may another run own the same files. Never
    * rejects.
    */
   readonly ended: Promise<ActorEnd>;

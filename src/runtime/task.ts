@@ -1,5 +1,5 @@
 /**
- * What the host passes to a thread when it starts an actor. Types only. One task is one incarnation of an actor.
+ * What the host passes to a thread when it starts an actor. Types only. One task is one run of an actor.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorValue, ThrownError } from '../errors/errors.js';
