@@ -2,10 +2,10 @@
  * One Raft node without its thread: the Raft core, the policies around it, and the routing between its clients and its
  * store. After any call, the driver performs effects until `nextEffect` returns null, and calls nothing else before.
  */
-import type { HostToEngine, ReadBatch } from '../consensus/engine.js';
+import type { HostToEngine } from '../consensus/engine.js';
 import { payloadAt, type EntryRun, type PackedPayloads } from '../consensus/raft/entries.js';
 import { firstLogIndex, lastLogIndex } from '../consensus/raft/log.js';
-import type { Input, Member, RaftMessage, ReadResponse, TimerCommand, TimerName } from '../consensus/raft/messages.js';
+import type { Input, Member, RaftMessage, TimerCommand, TimerName } from '../consensus/raft/messages.js';
 import { Quiescence } from '../consensus/raft/quiescence.js';
 import { createRaft, type RaftOptions, type RaftState } from '../consensus/raft/state.js';
 import { raftStatus } from '../consensus/raft/status.js';
@@ -14,22 +14,16 @@ import { performTurn, type TurnEffect } from '../consensus/raft/turn.js';
 import { openEnvelope } from '../consensus/state-machine/envelope.js';
 import { LinkLimits } from '../consensus/transport/limits.js';
 import { SpareFollowers } from '../consensus/transport/spare-followers.js';
-import { must, unreachable } from '../errors/assert.js';
+import { assert, must, unreachable } from '../errors/assert.js';
 import type { RaftNodeMeters } from '../metrics/raft-node-meters.js';
 import type { ClientToNode, NodeToHost, StoreInput } from '../ports/messages.js';
 import type { Random } from '../random/random.js';
 import type { ClientId, Log, NodeEffect, NodeTimer, PolicyTimer } from './effects.js';
 import { stepAndLogElection } from './election-log.js';
+import { PendingReads, type ClientRead } from './pending-reads.js';
 import type { NodePolicies } from './policies.js';
 import { ReplayEnd } from './replay-end.js';
 import { WriteTracer } from './write-tracer.js';
-
-/**
- * Each instance of a node has its own range of read ids. The leader may respond to a ReadIndex request after the
- * follower has restarted, and that index would be too old for a new read with the same id.
- */
-const READ_IDS_PER_INSTANCE = 2 ** 32;
-const READ_ID_RANGES = 2 ** 20;
 
 export interface RaftNodeOptions extends RaftOptions {
   /** Grows with each start of the node. */
@@ -53,6 +47,7 @@ export class RaftNode {
   readonly #replayEnd: ReplayEnd;
   #inputs: Input[] = [];
   #needsTurn = true;
+  #isStopped = false;
   #turn: Generator<TurnEffect, void, void> | null = null;
   /** A queue that keeps its capacity. The effects from `#taken` up to `#emitted` are pending. */
   readonly #effects: (NodeEffect | null)[] = [];
@@ -64,24 +59,20 @@ export class RaftNode {
   readonly #brokers = new Map<number, string>();
   /** The latest leadership report, kept for brokers that attach later. */
   #leadership: NodeToHost | null = null;
-  /** The reads that the core is confirming, by the id that it knows. It sees a whole batch as one read. */
-  readonly #reads = new Map<number, { readonly batch: ReadBatch; readonly client: ClientId }>();
-  #lastReadId: number;
+  readonly #reads: PendingReads;
   /** The last term in which this incarnation was the leader. Its store posts the results of that term's entries. */
   #leaderTerm = 0;
   /** Committed entries, batched for the store, for which no response is needed. */
   #collected: EntryRun[] = [];
   /** The log up to this index contains all deferred proposals. Infinity until their turn has ended. */
   #deferredIndex = 0;
-  /** Confirmed reads that wait until deferred proposals are committed, in the order of their indexes. */
-  readonly #heldReads: { readonly id: number; readonly index: number }[] = [];
   /** The stored log begins at this index, or slightly before it. */
   #firstLogIndex: number;
 
   constructor(options: RaftNodeOptions) {
     const { durations, policies, random } = options;
     this.state = createRaft(options);
-    this.#lastReadId = (options.instanceId % READ_ID_RANGES) * READ_IDS_PER_INSTANCE;
+    this.#reads = new PendingReads(options.instanceId, (read, index) => this.#releaseRead(read, index));
     this.#replayEnd = new ReplayEnd(this.state.log);
     this.#policies = policies;
     this.#quiescence = new Quiescence(durations, random, policies.quiescesAfterHeartbeats);
@@ -95,43 +86,47 @@ export class RaftNode {
 
   /** Queues an input of the core for the next turn. */
   receive(input: Input): void {
+    this.#assertEffectsPerformed();
     if (input.kind === 'peerUp') this.#postClient(null, { kind: 'peer', peer: input.member, connected: true });
-    this.#inputs.push(input);
-    this.#needsTurn = true;
+    this.#queue(input);
   }
 
   receiveFromClient(message: ClientToNode, client: ClientId): void {
+    this.#assertEffectsPerformed();
     if (message.kind === 'propose') this.#propose(message, client);
     else if (message.kind === 'read') {
-      this.#lastReadId += 1;
-      this.#reads.set(this.#lastReadId, { batch: message.batch, client });
-      this.receive({ kind: 'read', id: this.#lastReadId });
+      this.#queue({ kind: 'read', id: this.#reads.add({ batch: message.batch, client }) });
     } else this.#postClient(client, { kind: 'status', status: raftStatus(this.state) });
   }
 
   attachBroker(broker: number): void {
+    this.#assertEffectsPerformed();
     this.#brokers.set(broker, '');
     if (this.#leadership !== null) this.#postClient(broker, this.#leadership);
   }
 
   detachBroker(broker: number): void {
+    this.#assertEffectsPerformed();
     this.#brokers.delete(broker);
     this.#postStore({ kind: 'detachBroker', broker });
   }
 
   /** The link to this peer is disconnected, so the next commit may need a spare follower. */
   peerLost(peer: Member): void {
+    this.#assertEffectsPerformed();
     this.#postClient(null, { kind: 'peer', peer, connected: false });
     this.#sendHeld();
   }
 
   flushCommits(): void {
+    this.#assertEffectsPerformed();
     if (this.state.role === 'leader') this.#emit({ kind: 'timer', timer: 'heartbeat', delayMs: 0 });
     this.#sendHeld();
     this.#postCollected();
   }
 
   allowQuiescence(isAllowed: boolean): void {
+    this.#assertEffectsPerformed();
     this.#spare.isAllowed = isAllowed;
     this.#sendHeld();
     for (const command of this.#quiescence.allowQuiescence(isAllowed)) this.#setTimer(command);
@@ -139,9 +134,23 @@ export class RaftNode {
 
   /** May interrupt a turn, whose remaining effects are dropped. The last effects send the held messages. */
   stop(): void {
+    this.#isStopped = true;
     this.#turn = null;
     this.#taken = this.#emitted;
     this.#sendHeld();
+  }
+
+  #queue(input: Input): void {
+    this.#inputs.push(input);
+    this.#needsTurn = true;
+  }
+
+  /** The core must not change during a turn, and a later effect must not overtake one that was not performed. */
+  #assertEffectsPerformed(): void {
+    assert(
+      (this.#turn === null && this.#taken === this.#emitted) || this.#isStopped,
+      'the driver performs all effects before its next call',
+    );
   }
 
   #propose(proposal: Extract<HostToEngine, { kind: 'propose' }>, client: ClientId): void {
@@ -151,7 +160,7 @@ export class RaftNode {
       this.#inputs.push(proposal);
       this.#deferredIndex = Number.POSITIVE_INFINITY;
       this.#startOnce('deferredProposals', this.#policies.deferMs);
-    } else this.receive(proposal);
+    } else this.#queue(proposal);
   }
 
   #reportSessions(broker: number, payloads: PackedPayloads): void {
@@ -173,6 +182,8 @@ export class RaftNode {
   }
 
   beginTurn(timer?: TimerName): void {
+    this.#assertEffectsPerformed();
+    assert(!this.#isStopped, 'a stopped node begins no turn');
     const inputs = this.#inputs;
     this.#inputs = [];
     this.#needsTurn = false;
@@ -185,6 +196,8 @@ export class RaftNode {
 
   /** Call it only while no turn is needed, since a queued input may restart the timer. */
   timerFired(timer: NodeTimer): void {
+    this.#assertEffectsPerformed();
+    assert(!this.#needsTurn, 'a timer fires only while no turn is needed');
     if (timer === 'heldMessages') this.#sendHeld();
     else if (timer === 'deferredProposals') this.beginTurn();
     else if (timer === 'collectedCommits') {
@@ -218,7 +231,7 @@ export class RaftNode {
   #endTurn(): void {
     this.#turn = null;
     this.#deferredIndex = this.#lastDeferredIndex();
-    this.#releaseReads();
+    this.#reads.releaseHeld(this.state);
     const firstIndex = firstLogIndex(this.state.log);
     if (firstIndex === this.#firstLogIndex) return;
     this.#firstLogIndex = firstIndex;
@@ -241,7 +254,7 @@ export class RaftNode {
         this.#commit(effect.runs);
         return;
       case 'reads':
-        for (const read of effect.reads) this.#answerOrHold(read);
+        for (const read of effect.reads) this.#reads.confirm(read, this.#lastDeferredIndex(), this.state);
         return;
       case 'answers':
         this.#emit(effect);
@@ -289,38 +302,13 @@ export class RaftNode {
     }
   }
 
-  /** A read at the leader also waits for the proposals that it has deferred. */
-  #answerOrHold(read: ReadResponse): void {
-    const index = this.#lastDeferredIndex();
-    if (read.index !== null && read.index < index) this.#heldReads.push({ id: read.id, index });
-    else {
-      this.#releaseReads();
-      this.#answerRead(read);
-    }
-  }
-
-  /**
-   * The store gets only committed indexes. A deposed leader's entries may be truncated, and an idle cluster would then
-   * never reach their index. So its held reads are refused, and their clients repeat them.
-   */
-  #releaseReads(): void {
-    for (let read = this.#heldReads[0]; read !== undefined; read = this.#heldReads[0]) {
-      if (this.state.role !== 'leader') this.#answerRead({ id: read.id, index: null });
-      else if (read.index <= this.state.commitIndex) this.#answerRead(read);
-      else return;
-      this.#heldReads.shift();
-    }
-  }
-
-  #answerRead({ id, index }: ReadResponse): void {
-    const { batch, client } = must(this.#reads.get(id), `read ${id}`);
-    this.#reads.delete(id);
+  #releaseRead({ batch, client }: ClientRead, index: number | null): void {
     if (index === null) this.#postClient(client, { kind: 'readsRefused', batches: [batch.id] });
     else if (client === null) this.#postStore({ kind: 'reads', index, batch });
     else this.#postStore({ kind: 'brokerReads', broker: client, index, batch });
   }
 
-  /** A later leader's read index already covers the deferred proposals that have survived. */
+  /** A read at the leader waits for this index. A later leader's read index covers the proposals that have survived. */
   #lastDeferredIndex(): number {
     return this.state.role === 'leader' ? Math.min(this.#deferredIndex, lastLogIndex(this.state.log)) : 0;
   }

@@ -6,7 +6,7 @@
  * A write that was never sent ends with `Timeout`, `NoLeader`, `NotLeader`, `Aborted` or `Stopped`, all of which
  * promise that it had no effect. A write that was sent ends with its answer or with `OutcomeUnknown`.
  */
-import { must } from '../errors/assert.js';
+import { assert, must } from '../errors/assert.js';
 import type { ClusterError } from '../errors/errors.js';
 import { packPayloads, payloadAt, type PackedPayloads } from '../consensus/raft/entries.js';
 import type { ResultRun } from '../consensus/state-machine/result-runs.js';
@@ -147,6 +147,7 @@ export class Proposals {
       const { session, sequence } = must(openEnvelope(payloadAt(payloads, position)), 'sealed here');
       const write = this.#sessions.get(session)?.pending.get(sequence);
       if (write === undefined || write.settled) continue;
+      assert(write.timesSent > 0, 'only a sent write is refused');
       write.timesSent -= 1;
       if (write.timesSent === 0 && !write.opensSession) this.#fail(write, error);
     }
@@ -176,6 +177,7 @@ export class Proposals {
       else if (write.timesSent === 0) this.#fail(write, certain());
       else this.#expire(write, 'Stopped', explain);
     });
+    assert(this.#list.cursor === null, 'no write is left to be sent');
   }
 
   #append(writer: Writer, command: EncodedCommand, options: PendingWriteOptions, settlement: Settlement): Write {
@@ -216,6 +218,7 @@ export class Proposals {
     let bytes = 0;
     let write = this.#list.cursor;
     while (write !== null && this.#window.hasRoom) {
+      assert(!write.settled, 'a settled write is never sent again');
       const length = write.payload.length;
       if (batch.length > 0 && bytes + length > clientLimits.maxBatchBytes) break;
       const nodeId = write.writer.nodeId;
@@ -246,6 +249,7 @@ export class Proposals {
   }
 
   #take(write: Write, index: number, result: unknown, refusal: ResultRun['refusal']): void {
+    assert(write.timesSent > 0, 'only a sent write gets a result');
     this.#host.trace?.({ ...traceFieldsOf(write), index }, 'result received');
     this.#window.giveBack(write.batch, write.payload.length);
     if (write.settled) {
@@ -280,6 +284,7 @@ export class Proposals {
 
   /** Replaces a write with a new one in the writer's current session, which takes over its promise. */
   #move(write: Write): void {
+    assert(write.timesSent <= 1 && !write.moved, 'only a write that has had no effect moves to another session');
     this.#detach(write);
     if (write.timesSent > 0) this.#expired.add(write);
     else this.#forget(write);
@@ -299,6 +304,10 @@ export class Proposals {
   }
 
   #fail(write: Write, error: ClusterError): void {
+    assert(
+      write.timesSent === 0 || error.code === 'OutcomeUnknown',
+      'no error promises that a sent write had no effect',
+    );
     this.#settle(write);
     write.caller.reject(this.failures.counted(error));
   }
@@ -310,6 +319,7 @@ export class Proposals {
 
   /** Stops resending the write. Only its response can still find it. */
   #detach(write: Write): void {
+    assert(!write.settled, 'a write settles once');
     write.settled = true;
     this.#list.remove(write);
     if (write.signal !== undefined) this.#host.aborts.remove(write.signal, write);

@@ -5,6 +5,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
+import { assert } from '../errors/assert.js';
 import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../errors/errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
@@ -125,6 +126,7 @@ export class Router {
   /** Attaches a node's new incarnation, which replaces the previous one. */
   attachNode(id: number, instanceId: number, nodePort: MessagePort, storePort: MessagePort): void {
     const before = this.#links.get(id);
+    assert(instanceId >= (before?.instanceId ?? 0), 'no earlier run of a node replaces a later one');
     if (before !== undefined) this.#detach(before);
     const link = new AttachedNode(id, instanceId, nodePort, storePort);
     if (this.#ended === 'stopped') {
@@ -246,6 +248,7 @@ export class Router {
     this.views.closeAll();
     this.#proposals.endAll(reason, explain);
     this.#reads.endAll(reason, true);
+    assert(this.#proposals.pending === 0 && this.#reads.pending === 0, 'a stop settles every call');
     this.#reads.close();
     this.#deadlines.close();
     for (const link of this.#links.values()) link.close();
@@ -347,6 +350,7 @@ export class Router {
   #findLeader(): AttachedNode | null {
     let leader: AttachedNode | null = null;
     for (const link of this.#links.values()) {
+      assert(!link.leads || link.term !== leader?.term, 'a term has at most one leader');
       if (link.leads && link.term > (leader?.term ?? 0)) leader = link;
     }
     return leader;

@@ -246,6 +246,7 @@ export class SendWindow {
 
   /** There is a new target, which has no load from writes to the old one. */
   reset(target: number): void {
+    assert(target > this.#target, 'no batch of an earlier target counts for a new one');
     this.#target = target;
     this.#batches = 0;
     this.#operations = 0;
@@ -271,6 +272,7 @@ export class SendWindow {
   /** A write in this batch was answered. Does nothing if the batch went to an earlier target. */
   giveBack(batch: Batch | null, bytes: number): void {
     if (batch?.target !== this.#target) return;
+    assert(batch.unanswered > 0 && this.#bytes >= bytes, 'a write gives back only the credit that it has taken');
     batch.unanswered -= 1;
     if (batch.unanswered === 0) this.#batches -= 1;
     this.#operations -= 1;
