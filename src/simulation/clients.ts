@@ -211,6 +211,12 @@ function read(world: World, clients: Clients, action: Action): void {
   const asked = world.nodes.filter(({ state }) => (atLeader ? state?.role === 'leader' : state !== null));
   const node = asked[drawInteger(random, 0, Math.max(1, asked.length))];
   if (node === undefined) return;
+  noteAction(world, action, () => `node ${node.member.id} is read`);
+  sendRead(world, clients, node, drawChance(random, FLUSH_RATE));
+}
+
+/** Returns the read's id. */
+export function sendRead(world: World, clients: Clients, node: SimulatedNode, flushes = false): number {
   clients.reads += 1;
   const id = clients.reads;
   clients.reading.set(id, {
@@ -220,10 +226,10 @@ function read(world: World, clients: Clients, action: Action): void {
     proposals: clients.proposals,
   });
   happened(world, 'read', node.position, id);
-  noteAction(world, action, () => `node ${node.member.id} is read`);
   log(world, () => `client reads ${id} at node ${node.member.id}, committed is ${world.history.committed.length}`);
-  if (drawChance(random, FLUSH_RATE)) deliver(world, node, (raft) => raft.flushCommits());
+  if (flushes) deliver(world, node, (raft) => raft.flushCommits());
   deliverRead(world, node, { id, requests: [] });
+  return id;
 }
 
 export function noteApplied(clients: Clients, node: SimulatedNode, proposal: number): void {

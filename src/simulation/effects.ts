@@ -10,6 +10,7 @@ import { clearAlarm, jumpAhead, jumpBack, setAlarm, wake } from './alarms.js';
 import { checkMessage } from './checks/message-checks.js';
 import { checkWrite, configurationsOnDisk } from './checks/log-checks.js';
 import { noteSent } from './checks/delay-checks.js';
+import { checkReadId } from './checks/read-checks.js';
 import { checkCommittedRun } from './checks/store-checks.js';
 import { compactDisk, sync, write } from './disk/disk.js';
 import { wholeTicks } from './event-queue.js';
@@ -70,8 +71,10 @@ function crashesAt(world: World, node: SimulatedNode, effect: NodeEffect): boole
 }
 
 function postStore(world: World, node: SimulatedNode, message: StoreInput): void {
-  if ('batch' in message) world.client.readAnswered(node, { id: message.batch.id, index: message.index });
-  else if (message.kind === 'committed') {
+  if ('batch' in message) {
+    node.watch.openReads -= 1;
+    world.client.readAnswered(node, { id: message.batch.id, index: message.index });
+  } else if (message.kind === 'committed') {
     for (const run of message.runs) {
       checkCommittedRun(world.history, node, run);
       node.watch.postedIndex = lastIndexOf(run);
@@ -83,6 +86,7 @@ function postStore(world: World, node: SimulatedNode, message: StoreInput): void
 function postClient(world: World, node: SimulatedNode, message: NodeToHost): void {
   if (message.kind === 'leadership') node.leadership = message.leadership;
   else if (message.kind === 'readsRefused') {
+    node.watch.openReads -= message.batches.length;
     for (const id of message.batches) world.client.readAnswered(node, { id, index: null });
   }
 }
@@ -90,6 +94,7 @@ function postClient(world: World, node: SimulatedNode, message: NodeToHost): voi
 function send(world: World, node: SimulatedNode, message: RaftMessage): void {
   checkMessage(world.history, world.nodes, node, message);
   if (message.kind === 'appendEntries') noteSent(node, message);
+  else if (message.kind === 'readIndexRequest') checkReadId(node, message.id);
   const to = world.nodes[message.to.id - 1];
   if (to === undefined) return;
   if (world.log !== null) logMessage(world, node, 'sends', message);
@@ -133,7 +138,8 @@ function persist(world: World, node: SimulatedNode, request: Persist): 'done' | 
 }
 
 /** Without faults, a sync takes a small fraction of an election time-out (paper 5.6). */
-function syncTimeMs({ plan, random, phase }: World, { slowFactor, isHealed }: SimulatedNode): number {
+function syncTimeMs({ plan, random, phase, network }: World, { slowFactor, isHealed }: SimulatedNode): number {
+  if (network.isInstant) return 0;
   const drawnMs = plan.syncMs * slowFactor * (0.5 + drawFraction(random));
   return phase === 'faults' || !isHealed ? drawnMs : Math.min(drawnMs, plan.electionTimeoutMs * CALM_SYNC);
 }

@@ -1,22 +1,38 @@
 /**
- * The last phase of a run with quiescence: the healed cluster is left idle. It must keep its leader while it is
- * quiesced, and return to its usual timeouts as soon as the host forbids quiescence.
+ * The last phase of a run: the healed cluster is left idle. With quiescence, it must keep its leader while it is
+ * quiesced, and return to its usual timeouts as soon as the host forbids quiescence. Then single writes and reads
+ * probe its progress.
  */
 import { demand } from './checks/violation.js';
+import type { Clients } from './clients.js';
 import { happenNext } from './event-queue.js';
 import { allowQuiescence } from './inputs.js';
+import { runProbes } from './probes.js';
 import type { SimulatedNode } from './simulated-node.js';
 import type { World } from './world.js';
 
 /** Longer than the longest election timeout of a quiesced node. */
 const QUIESCED_MS = 6_500;
 
-export function runIdle(world: World): void {
-  const { policies, heartbeatIntervalMs, electionTimeoutMs } = world.plan;
-  if (policies.quiescesAfterHeartbeats === Number.POSITIVE_INFINITY) return;
+export function runIdle(world: World, clients: Clients): void {
   world.phase = 'idle';
+  if (Number.isFinite(world.plan.policies.quiescesAfterHeartbeats)) checkQuiescence(world);
+  world.network.isInstant = true;
+  runUntilIdle(world);
+  runProbes(world, clients);
+}
+
+/** Until all earlier messages have arrived, and the cluster has quiesced if it can. */
+function runUntilIdle(world: World): void {
+  const { policies, heartbeatIntervalMs, electionTimeoutMs } = world.plan;
+  const heartbeats = Number.isFinite(policies.quiescesAfterHeartbeats) ? 3 * policies.quiescesAfterHeartbeats : 0;
   allowQuiescence(world, true);
-  runFor(world, 3 * policies.quiescesAfterHeartbeats * heartbeatIntervalMs + electionTimeoutMs);
+  runFor(world, heartbeats * heartbeatIntervalMs + electionTimeoutMs);
+}
+
+function checkQuiescence(world: World): void {
+  const { heartbeatIntervalMs, electionTimeoutMs } = world.plan;
+  runUntilIdle(world);
   // A removed member may keep the leader awake with its pre-votes.
   const leader = world.nodes.find((node) => isQuiescedLeader(world, node));
   if (leader === undefined) return;

@@ -20,7 +20,10 @@ export function deliver(world: World, node: SimulatedNode, input: Delivery): voi
 }
 
 export function deliverRead(world: World, node: SimulatedNode, batch: ReadBatch): void {
-  deliver(world, node, (raft) => raft.receiveFromClient({ kind: 'read', batch, toController: false }, clientOf(node)));
+  deliver(world, node, (raft) => {
+    node.watch.openReads += 1;
+    raft.receiveFromClient({ kind: 'read', batch, toController: false }, clientOf(node));
+  });
 }
 
 export function deliverToStore(world: World, node: SimulatedNode, work: () => void): void {

@@ -21,6 +21,8 @@ export interface Network {
   /** From now on no loss, duplication or reordering: everywhere, or in one direction. */
   calm: boolean;
   readonly calmDirections: boolean[];
+  /** Messages and syncs take no time: see `probes.ts`. */
+  isInstant: boolean;
   /** Some of the latest messages, which are delivered again after their nodes have restarted. */
   readonly old: (() => void)[];
   sent: number;
@@ -48,6 +50,7 @@ export function createNetwork(queue: EventQueue, random: Random, plan: Plan, fau
     lastArrivalMs: Array.from({ length: places }, () => 0),
     calm: false,
     calmDirections: Array.from({ length: places }, () => false),
+    isInstant: false,
     old: [],
     sent: 0,
   };
@@ -102,7 +105,7 @@ export function transmit(network: Network, direction: Direction, arrive: () => v
     return;
   }
   if (calm) {
-    const lateMs = Math.min(drawDelayMs(network), plan.electionTimeoutMs * CALM_DELAY);
+    const lateMs = network.isInstant ? 0 : Math.min(drawDelayMs(network), plan.electionTimeoutMs * CALM_DELAY);
     arriveInOrder(network, position, lateMs, arrive);
     return;
   }

@@ -38,6 +38,10 @@ export interface Watch {
   postedIndex: number;
   /** The subjects of the delays that `delay-checks.ts` is watching. */
   readonly delayed: Set<string>;
+  /** The reads that it has received, and has neither refused nor passed to its store. */
+  openReads: number;
+  /** The end of its log after its last turn. */
+  lastLogIndex: number;
   hasClockJumpedBack: boolean;
   /** The latest duration of its heartbeat timer. */
   heartbeatMs: number;
@@ -74,6 +78,8 @@ export interface SimulatedNode {
   state: RaftState | null;
   store: StoreThread | null;
   instanceId: number;
+  /** By the id of each ReadIndex request that it has ever sent: the instance that sent it. */
+  readonly readIds: Map<number, number>;
   inbox: Delivery[];
   /** Whether a turn has begun and not ended. */
   isBusy: boolean;
@@ -118,6 +124,7 @@ export function createNode({ position, configuration, clockRate, machine, plan }
     state: null,
     store: null,
     instanceId: 0,
+    readIds: new Map(),
     inbox: [],
     isBusy: false,
     paused: false,
@@ -149,6 +156,8 @@ export function createWatch(term: number, commitIndex: number, configurations: P
     sent: new Map(),
     postedIndex: 0,
     delayed: new Set(),
+    openReads: 0,
+    lastLogIndex: Number.POSITIVE_INFINITY,
     hasClockJumpedBack: false,
     heartbeatMs: 0,
   };

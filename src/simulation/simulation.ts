@@ -110,7 +110,7 @@ export function simulate(options: SimulationOptions): SimulationResult {
     startLastWriter(cast.world, cast.clients);
     majority = runMajority(cast.world, randomOf(options.seed, MAJORITY_PURPOSE));
     runPeace(cast);
-    runIdle(cast.world);
+    runIdle(cast.world, cast.clients);
     checkAcknowledged(cast.world, cast.clients);
   } catch (error) {
     failure = describeFailure(error);

@@ -13,6 +13,7 @@ import { NodeStore, type NodeStoreOptions } from '../node/node-store.js';
 import type { StoreShell, StoreTimer } from '../node/store-shell.js';
 import type { StoreInput, StoreToHost } from '../ports/messages.js';
 import { committedAt } from './checks/history.js';
+import { checkWaitingReads } from './checks/read-checks.js';
 import { checkReceivedSnapshot } from './checks/store-checks.js';
 import { demand } from './checks/violation.js';
 import { openSnapshots } from './disk/node-files.js';
@@ -44,6 +45,8 @@ export class SimulatedStore implements StoreThread {
   #controllerTerm: number | null = null;
   /** How many applied writes of `#leaderTerm` have no result yet. */
   #owedResults = 0;
+  /** The index of each read that has no response yet, by its id. */
+  readonly #waitingReads = new Map<number, number>();
 
   constructor(world: World, node: SimulatedNode) {
     const { inner, changedKeys } = node.machine;
@@ -87,11 +90,14 @@ export class SimulatedStore implements StoreThread {
   #receive(message: StoreInput): void {
     const node = this.#node;
     if (message.kind === 'leadership') this.#followLeadership(message.leadership);
-    else if ('batch' in message) this.#world.client.readReachedStore(node, message.batch.id);
-    else if (message.kind === 'snapshotWrite' && message.write.done) {
+    else if ('batch' in message) {
+      this.#waitingReads.set(message.batch.id, message.index);
+      this.#world.client.readReachedStore(node, message.batch.id);
+    } else if (message.kind === 'snapshotWrite' && message.write.done) {
       checkReceivedSnapshot(this.#world.history, node, message.write.snapshot);
     }
     this.#store.receiveFromNode(message);
+    checkWaitingReads(node, this.#waitingReads);
     demand(
       this.#owedResults === 0,
       'result reaches its client',
@@ -223,6 +229,7 @@ export class SimulatedStore implements StoreThread {
       'result reaches its client',
       () => `node ${this.#node.member.id} sends ${message.kind} to a client that has sent no request`,
     );
+    if (message.kind === 'readAnswers') this.#waitingReads.delete(message.batch);
     if (message.kind === 'answers') for (const { results } of message.runs) this.#owedResults -= results.length;
     else this.#world.client.storeAnswered(this.#node, message);
   }

@@ -5,8 +5,9 @@
 import { must } from '../errors/assert.js';
 import type { RaftNode } from '../node/raft-node.js';
 import { takeDueTimer } from './alarms.js';
-import { watchDelays } from './checks/delay-checks.js';
+import { checkAwake, watchDelays } from './checks/delay-checks.js';
 import { checkConfiguration } from './checks/log-checks.js';
+import { checkHeldReads } from './checks/read-checks.js';
 import { checkState } from './checks/state-checks.js';
 import { performEffect } from './effects.js';
 import { countFault } from './faults.js';
@@ -70,6 +71,8 @@ function proceed(world: World, node: SimulatedNode): void {
   node.isBusy = false;
   checkConfiguration(node);
   watchDelays(world, node, raft.state);
+  checkHeldReads(node, raft.state);
+  checkAwake(world, node, raft.state);
 }
 
 /** Runs the store as long as it has work and nothing blocks it. */

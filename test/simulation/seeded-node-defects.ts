@@ -2,6 +2,8 @@
 import type { SeededDefect } from './seeded-defect.js';
 
 const NODE = 'node/raft-node';
+const READS = 'node/pending-reads';
+const SPARE = 'consensus/transport/spare-followers';
 const STORE = 'node/node-store';
 const QUIESCENCE = 'consensus/raft/quiescence';
 
@@ -9,8 +11,8 @@ export const NODE_DEFECTS: readonly SeededDefect[] = [
   {
     row: 64,
     name: 'a restarted follower uses its read ids again',
-    file: NODE,
-    text: '(options.instanceId % READ_ID_RANGES) * READ_IDS_PER_INSTANCE',
+    file: READS,
+    text: '(instanceId % READ_ID_RANGES) * READ_IDS_PER_INSTANCE',
     replacement: '0',
   },
   {
@@ -58,9 +60,44 @@ export const NODE_DEFECTS: readonly SeededDefect[] = [
   {
     row: 97,
     name: 'a read waits at the store for a deferred write that may never commit',
-    file: NODE,
-    text: 'read.index <= this.state.commitIndex',
+    file: READS,
+    text: 'first.index <= commitIndex',
     replacement: 'true',
+  },
+  {
+    row: 97,
+    name: 'a deposed leader answers its held reads instead of refusing them',
+    file: READS,
+    text: "if (role !== 'leader')",
+    replacement: 'if (false)',
+  },
+  {
+    row: 97,
+    name: "held reads are not released at a turn's end",
+    file: NODE,
+    text: 'this.#reads.releaseHeld(this.state);',
+    replacement: '',
+  },
+  {
+    row: 95,
+    name: 'a write does not end quiescence',
+    file: QUIESCENCE,
+    text: "case 'propose':",
+    replacement: '',
+  },
+  {
+    row: 96,
+    name: 'every follower counts as spare',
+    file: SPARE,
+    text: 'Math.ceil(voters.length / 2)',
+    replacement: '0',
+  },
+  {
+    row: 99,
+    name: 'a received snapshot wakes no waiting read',
+    file: 'consensus/state-machine/read-queue',
+    text: 'this.#answerParked([...this.#parked.values()]);',
+    replacement: 'return this.#answerParked([...this.#parked.values()]);',
   },
   {
     row: 98,

@@ -49,6 +49,17 @@ export function watchDelays(world: World, node: SimulatedNode, state: RaftState)
   }
 }
 
+/** A leader that stayed quiesced after a write would repeat a lost append only with its next slow heartbeat. */
+export function checkAwake({ plan }: World, { member, watch }: SimulatedNode, { role, log }: RaftState): void {
+  const hasAppended = role === 'leader' && lastLogIndex(log) > watch.lastLogIndex;
+  watch.lastLogIndex = lastLogIndex(log);
+  demand(
+    !hasAppended || watch.heartbeatMs <= plan.heartbeatIntervalMs,
+    'quiescence',
+    () => `node ${member.id} stays quiesced after a write`,
+  );
+}
+
 /** Call it when the node receives a deferrable proposal. */
 export function watchDeferred(world: World, node: SimulatedNode, state: RaftState, admission: number): void {
   const index = lastLogIndex(state.log);
