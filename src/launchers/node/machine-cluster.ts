@@ -10,7 +10,7 @@ import { warn } from '../../errors/warn.js';
 import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore } from '../../index.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import type { Format } from '../../typed/format.js';
-import { createMethods, FORMAT, handlersOf } from '../../typed/methods.js';
+import { createMethods, FORMAT, handlersOf, queriesOf } from '../../typed/methods.js';
 import { createFollowingStore } from './following-store.js';
 import type { Hooks } from './isolation.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
@@ -103,6 +103,7 @@ export class MachineCluster implements ManagedCluster {
       if (name in own || name === 'then') return Reflect.get(own, name);
       if (name === 'inProcess') return this.createHandle();
       if (name === 'client') return (...given: unknown[]) => this.#createClient(given);
+      if (name === 'watch') return (...given: unknown[]) => this.#createWatcher(given);
       if (name === 'store' && this.#name === 'testStore') return (...given: unknown[]) => this.#createStore(given);
       if (ASYNC_METHODS.has(name)) return (...given: unknown[]) => this.#whenStarted(() => this.#call(name, given));
       const value: unknown = Reflect.get(this.#current().cluster, name);
@@ -180,6 +181,12 @@ export class MachineCluster implements ManagedCluster {
     const handlers = handlersOf(given[0]);
     this.#format = Reflect.get(given[0] as object, FORMAT) as Format;
     return createMethods(handlers, (name, args) => this.#whenStarted(() => call(name, args)));
+  }
+
+  /** Like a client, a watcher serves all tests. Each of its watches ends with the test that began it. */
+  #createWatcher(given: unknown[]): object {
+    const current = (): Record<string, (...args: unknown[]) => unknown> => this.#call('watch', given) as never;
+    return createMethods(queriesOf(given[0]), (name, args) => current()[name]?.(...args));
   }
 
   /** The store of a test ends with it, so that a loop which the test has left running cannot write into the next. */
