@@ -3,9 +3,6 @@
 /** The small folders that every other one may import. */
 const leaves = '^src/(errors|text|input|time|random|collections|versions|platform)/';
 
-/** The one file that names types of later parts: the config and the control interface of each actor. */
-const actorTable = '^src/runtime/actor-table\\.ts$';
-
 /**
  * The parts of `src`, from the bottom up. `may` lists what a part imports, and `types` what it takes only types from.
  * A part can name only those above it in this table, so there is no cycle.
@@ -167,7 +164,7 @@ function only({ name, from, may, comment }) {
   return {
     name,
     comment,
-    from: { path: from, pathNot: actorTable },
+    from: { path: from },
     to: { path: '^(src|actors|test|bench)/', pathNot: [from, leaves, ...may] },
   };
 }
@@ -184,7 +181,6 @@ const folders = [
     from: { path: '^src/', pathNot: [leaves, ...Object.keys(parts).map(pathOf)] },
     to: {},
   },
-  { name: 'actor-table-takes-only-types', from: { path: actorTable }, to: { dependencyTypesNot: ['type-only'] } },
   ...inOrder('broker', brokerParts),
   ...inOrder('drill', drillParts),
   ...inOrder('service', serviceParts),
@@ -229,6 +225,7 @@ const folders = [
       'broker',
       'kafka/protocol',
       'registry',
+      'cluster/hosts/cluster-actors',
       'typed/node-id',
       'typed/nondeterminism',
     ].map(pathOf),

@@ -44,6 +44,7 @@ import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { StoreResult } from '../src/store/broker-calls.js';
 import { BrokerStore } from '../src/store/broker-store.js';
 import { OffsetVersions } from '../src/metadata/groups/offset-versions.js';
+import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 
 const SALT_BYTES = 16;
 /** The pause after a turn that threw. */
@@ -57,7 +58,7 @@ interface PeerPort {
 
 export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
 
-export default function broker(task: ActorTask<'broker'>): Promise<ActorOutcome> {
+export default function broker(task: ActorTask<ClusterActors['broker']>): Promise<ActorOutcome> {
   return serveActor(task, async (context) => {
     const actor = new BrokerActor(context);
     await actor.listen();
@@ -66,7 +67,7 @@ export default function broker(task: ActorTask<'broker'>): Promise<ActorOutcome>
 }
 
 class BrokerActor implements BrokerControl {
-  readonly #context: ActorContext<'broker'>;
+  readonly #context: ActorContext<ClusterActors['broker']>;
   readonly #store: BrokerStore;
   readonly #guard = new ExceptionGuard((error) => this.#report(error));
   /** Null: there is no data folder. */
@@ -88,7 +89,7 @@ class BrokerActor implements BrokerControl {
   #isFlushing = false;
   #nextFlushAt = 0;
 
-  constructor(context: ActorContext<'broker'>) {
+  constructor(context: ActorContext<ClusterActors['broker']>) {
     this.#context = context;
     const { options, memory, lock, proposalTimeoutMs, seed } = context.config;
     this.#keepLock = lock === null ? null : lockKeeper(lock);

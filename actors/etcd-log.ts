@@ -16,8 +16,9 @@ import { toClusterError } from '../src/errors/errors.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
+import type { EtcdActors } from '../src/etcd/etcd-actors.js';
 
-export default function etcdLog(task: ActorTask<'etcd-log'>): Promise<ActorOutcome> {
+export default function etcdLog(task: ActorTask<EtcdActors['etcd-log']>): Promise<ActorOutcome> {
   return serveActor(
     task,
     (context) => new EtcdLogShell(context, new EtcdClient(context.config.access, context.config.tls)),
@@ -25,7 +26,7 @@ export default function etcdLog(task: ActorTask<'etcd-log'>): Promise<ActorOutco
 }
 
 class EtcdLogShell implements EtcdLogControl {
-  readonly #context: ActorContext<'etcd-log'>;
+  readonly #context: ActorContext<EtcdActors['etcd-log']>;
   readonly #client: EtcdClient;
   readonly #log: EtcdLog;
   readonly #host: MessagePort;
@@ -42,7 +43,7 @@ class EtcdLogShell implements EtcdLogControl {
   #compaction: KvFailure | null = null;
   #stopped = false;
 
-  constructor(context: ActorContext<'etcd-log'>, client: EtcdClient) {
+  constructor(context: ActorContext<EtcdActors['etcd-log']>, client: EtcdClient) {
     this.#context = context;
     this.#client = client;
     this.#log = new EtcdLog(context.config.log, { random: Math.random });

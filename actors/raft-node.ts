@@ -23,10 +23,11 @@ import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import { performance } from '../src/time/real-time.js';
+import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 
 export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
 
-export default function raftNode(task: ActorTask<'raft-node'>): Promise<ActorOutcome> {
+export default function raftNode(task: ActorTask<ClusterActors['raft-node']>): Promise<ActorOutcome> {
   return serveActor(task, (context) => new RaftNodeActor(context));
 }
 
@@ -39,7 +40,7 @@ interface PeerLink {
 }
 
 class RaftNodeActor implements RaftNodeControl {
-  readonly #context: ActorContext<'raft-node'>;
+  readonly #context: ActorContext<ClusterActors['raft-node']>;
   readonly #host: MessagePort;
   readonly #store: MessagePort;
   readonly #node: RaftNode;
@@ -55,7 +56,7 @@ class RaftNodeActor implements RaftNodeControl {
   #turnScheduled = false;
   #stopped = false;
 
-  constructor(context: ActorContext<'raft-node'>) {
+  constructor(context: ActorContext<ClusterActors['raft-node']>) {
     const { config } = context;
     this.#context = context;
     this.#host = context.port('host');

@@ -31,9 +31,10 @@ import type { ClientId } from '../src/node/effects.js';
 import { NodeStore, PULL_WINDOW_BYTES, type Hosted, type Post } from '../src/node/node-store.js';
 import type { SnapshotTarget } from '../src/node/snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from '../src/node/store-shell.js';
+import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 
 export class StateStore implements StateStoreControl {
-  readonly #context: ActorContext<'metadata-store'>;
+  readonly #context: ActorContext<ClusterActors['metadata-store']>;
   readonly #store: NodeStore;
   readonly #state: ReplicatedState;
   readonly #definition: DefinedMachine | undefined;
@@ -46,7 +47,7 @@ export class StateStore implements StateStoreControl {
    */
   readonly #deadlines = createDeadlines<StoreTimer>(() => this.#afterMessages(() => this.#fireTimers()));
 
-  constructor(context: ActorContext<'metadata-store'>, hosted: Hosted) {
+  constructor(context: ActorContext<ClusterActors['metadata-store']>, hosted: Hosted) {
     const { config } = context;
     const node = context.port('node');
     this.#context = context;

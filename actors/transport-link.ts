@@ -13,8 +13,9 @@ import { buffersToMove, type TransportLinkControl } from '../src/ports/messages.
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
+import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 
-export default function transportLink(task: ActorTask<'transport-link'>): Promise<ActorOutcome> {
+export default function transportLink(task: ActorTask<ClusterActors['transport-link']>): Promise<ActorOutcome> {
   return serveActor(task, (context) => new TransportLink(context));
 }
 
@@ -28,7 +29,7 @@ class TransportLink implements TransportLinkControl {
   #wakeUp: number | null = null;
   #loggedError: string | null = null;
 
-  constructor({ config, log }: ActorContext<'transport-link'>) {
+  constructor({ config, log }: ActorContext<ClusterActors['transport-link']>) {
     this.#link = createLink(config);
     this.#log = log;
   }

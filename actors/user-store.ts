@@ -13,11 +13,12 @@ import { importUserModule } from '../src/runtime/user-module.js';
 import { setCurrentNodeId } from '../src/typed/node-id.js';
 import { NondeterminismCheck } from '../src/typed/nondeterminism.js';
 import { StateStore } from './state-store.js';
+import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 
 /** How often an idle thread shows the host that it is not blocked. */
 const PROGRESS_INTERVAL_MS = 1_000;
 
-export default function userStore(task: ActorTask<'metadata-store'>): Promise<ActorOutcome> {
+export default function userStore(task: ActorTask<ClusterActors['metadata-store']>): Promise<ActorOutcome> {
   return serveActor(task, async (context) => {
     const { stateMachine, files } = context.config;
     if (files !== null) setCurrentNodeId(files.identity.member.id);

@@ -4,13 +4,14 @@ import type { Actor } from '../runtime/actor-system.js';
 import type { CallOptions } from '../store/options.js';
 import type { Proposer } from '../store/proposer.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
+import type { ClusterActors } from './hosts/cluster-actors.js';
 
 /**
  * `store` must have applied every acknowledged write, since it tries the migration. `isShared`: other processes write
  * to the log too. Resolves with whether an entry was needed, once it is applied.
  */
 export async function proposeUpgrade(
-  store: Actor<'metadata-store'>,
+  store: Actor<ClusterActors['metadata-store']>,
   proposer: Proposer,
   isShared: boolean,
   options?: CallOptions,

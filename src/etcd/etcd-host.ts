@@ -43,6 +43,7 @@ import type { EtcdReport } from './etcd-status.js';
 import type { EtcdLogConfig } from './log/inputs.js';
 import { noMembers } from './log/layout.js';
 import type { GrpcTls } from './grpc-connection.js';
+import type { EtcdActors } from './etcd-actors.js';
 
 /** The router numbers its nodes. Here there is only this one. */
 const ONLY_NODE = 1;
@@ -91,8 +92,8 @@ export class EtcdHost {
   readonly #options: ResolvedConnectOptions;
   readonly #machine: NamedMachine | null;
   readonly #system;
-  readonly #log: Actor<'etcd-log'>;
-  readonly #store: Actor<'metadata-store'>;
+  readonly #log: Actor<EtcdActors['etcd-log']>;
+  readonly #store: Actor<EtcdActors['metadata-store']>;
   readonly #changes = new Changes();
   #end: ActorEnd | null = null;
   #isReady = false;
@@ -116,7 +117,7 @@ export class EtcdHost {
       callSites: new CallSites(),
       trace: hostTrace(logger),
     });
-    this.#system = createActorSystem(logger);
+    this.#system = createActorSystem<EtcdActors>(logger);
     const hostLog = new MessageChannel();
     const hostStore = new MessageChannel();
     const logStore = new MessageChannel();

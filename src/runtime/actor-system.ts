@@ -8,26 +8,25 @@ import { ClusterError, toClusterError } from '../errors/errors.js';
 import { warn } from '../errors/warn.js';
 import { capitalized } from '../text/words.js';
 import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
-import type { ActorKind, Actors } from './actor-table.js';
 import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
 import { forwardRecords, isTracing, type HostLogger } from './logger.js';
 import { createRemote, type Remote } from './remote.js';
-import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorWarning } from './task.js';
+import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorType, ActorWarning } from './task.js';
 import { runInThread, type ActorRun } from './thread-host.js';
 
 /** A thread that takes longer to stop its actor is not worth keeping. */
 const RELEASE_TIMEOUT_MS = 3_000;
 
-export interface ActorOptions<Kind extends ActorKind> {
+export interface ActorOptions<Type extends ActorType> {
   /** What the actor belongs to, such as `node 1`, for errors and for the name of its thread. */
   readonly name: string;
   /** From `nextInstance`, for an actor whose own configuration contains it. */
   readonly instanceId?: number;
   /** Extra log fields. */
   readonly labels?: Readonly<Record<string, unknown>>;
-  readonly config: Actors[Kind]['config'];
-  readonly ports: ActorPorts<Kind>;
+  readonly config: Type['config'];
+  readonly ports: ActorPorts<Type>;
   /** The timeout of calls that are made without `within`. */
   readonly callTimeoutMs: number;
   /** For a store with a user's state machine. Its thread gets the user's preloads, and is never reused. */
@@ -38,10 +37,10 @@ export interface ActorOptions<Kind extends ActorKind> {
  * The control methods of an actor. Each call rejects with `Stopped` if the actor ends first, and with `Timeout` at its
  * deadline. Ports among the arguments are moved to the actor.
  */
-type Calls<Kind extends ActorKind> = Remote<Omit<Actors[Kind]['control'], 'stop'>>;
+type Calls<Type extends ActorType> = Remote<Omit<Type['control'], 'stop'>>;
 
 /** One run of an actor. `within` gives its methods with another timeout. */
-export type Actor<Kind extends ActorKind> = ActorLifecycle & Calls<Kind> & { within(timeoutMs: number): Calls<Kind> };
+export type Actor<Type extends ActorType> = ActorLifecycle & Calls<Type> & { within(timeoutMs: number): Calls<Type> };
 
 export interface ActorLifecycle {
   readonly instanceId: number;
@@ -60,12 +59,14 @@ export interface ActorLifecycle {
   resume(): void;
 }
 
-export interface ActorSystem {
+type ActorTable<Table> = Record<keyof Table, ActorType>;
+
+export interface ActorSystem<Table extends ActorTable<Table>> {
   /** Whether actors take idle threads, and leave theirs to later actors. */
   readonly reusesThreads: boolean;
   /** Called for each thread once it runs, which can take seconds for many threads on a busy machine. */
   onThreadOnline: () => void;
-  spawn<Kind extends ActorKind>(kind: Kind, options: NoInfer<ActorOptions<Kind>>): Actor<Kind>;
+  spawn<Kind extends keyof Table & string>(kind: Kind, options: NoInfer<ActorOptions<Table[Kind]>>): Actor<Table[Kind]>;
   /**
    * Registers the host's end of a channel to an actor. Call it after adding the listener, which makes the port keep the
    * process alive.
@@ -81,13 +82,16 @@ export interface ActorSystem {
   close(): Promise<void>;
 }
 
-export function createActorSystem(logger: HostLogger | null, reusesThreads = false): ActorSystem {
+export function createActorSystem<Table extends ActorTable<Table>>(
+  logger: HostLogger | null,
+  reusesThreads = false,
+): ActorSystem<Table> {
   const live = new Set<ActorLifecycle>();
   const held = new Set<MessagePort>();
   const warnedCauses = new Set<string>();
   let isUnref = false;
   let crash: ClusterError | null = null;
-  const system: ActorSystem = {
+  const system: ActorSystem<Table> = {
     reusesThreads,
     onThreadOnline: () => undefined,
     spawn: (kind, options) => {
@@ -135,12 +139,12 @@ export async function linkLifetimes(actors: readonly ActorLifecycle[]): Promise<
   return first;
 }
 
-function spawnActor<Kind extends ActorKind>(
-  kind: Kind,
-  options: ActorOptions<Kind>,
+function spawnActor<Type extends ActorType>(
+  kind: string,
+  options: ActorOptions<Type>,
   parent: HostLogger | null,
-  system: ActorSystem,
-): Actor<Kind> {
+  system: Omit<ActorSystem<never>, 'spawn'>,
+): Actor<Type> {
   const { name, instanceId = nextInstance(), labels, config, ports, runsUserModule = false } = options;
   const logger = parent?.child({ actor: kind, ...labels, instanceId }) ?? null;
   const control = new MessageChannel();
@@ -149,7 +153,7 @@ function spawnActor<Kind extends ActorKind>(
     forwardRecords(logger, log.port1);
     system.hold(log.port1);
   }
-  const task: ActorTask<Kind> = {
+  const task: ActorTask<Type> = {
     kind,
     instanceId,
     config,
@@ -180,13 +184,13 @@ function spawnActor<Kind extends ActorKind>(
   system.hold(control.port1);
   const unlessGone = unlessEnded(name, ended);
   const methods: unknown = remote.control;
-  const within = (timeoutMs: number): Calls<Kind> =>
+  const within = (timeoutMs: number): Calls<Type> =>
     createRemote((path, parameters) =>
       unlessGone(() => callMethod(methods, path, parameters), path.at(-1) ?? '', timeoutMs),
     );
   const lifecycle = createLifecycle(remote, { ...thread, ended }, unlessGone);
   // Every other name is a control method.
-  return Object.setPrototypeOf({ instanceId, within, ...lifecycle }, within(options.callTimeoutMs)) as Actor<Kind>;
+  return Object.setPrototypeOf({ instanceId, within, ...lifecycle }, within(options.callTimeoutMs)) as Actor<Type>;
 }
 
 /** `methods`: comlink's proxy for the actor's control interface. */

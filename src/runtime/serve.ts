@@ -6,19 +6,18 @@ import type { MessagePort } from 'node:worker_threads';
 import { expose } from 'comlink';
 import { ClusterError, toErrorValue, toThrownError } from '../errors/errors.js';
 import { setImmediate } from '../time/real-time.js';
-import type { ActorKind, Actors } from './actor-table.js';
 import { endpointOf } from './control-endpoint.js';
 import { createActorLog, type ActorLog } from './logger.js';
-import type { ActorControl, ActorOutcome, ActorTask, ActorWarning } from './task.js';
+import type { ActorControl, ActorOutcome, ActorTask, ActorType, ActorWarning } from './task.js';
 
-export interface ActorContext<Kind extends ActorKind> {
+export interface ActorContext<Type extends ActorType> {
   readonly instanceId: number;
-  readonly config: Actors[Kind]['config'];
+  readonly config: Type['config'];
   readonly log: ActorLog;
   /** Whether the log level is `trace`. Check this before preparing a line about a single operation. */
   readonly isTracing: boolean;
   /** A port of the task, by name. It is closed when the actor ends. */
-  port(name: Actors[Kind]['ports']): MessagePort;
+  port(name: Type['ports']): MessagePort;
   /** Emits a `ConclaveWarning` in the host, unless an actor of the same system has warned of this cause. */
   readonly warn: (cause: string, message: string) => void;
   /** Ends the actor with this error at once, without calling its `stop`. The caller must do nothing more. */
@@ -30,11 +29,11 @@ interface Stoppable {
   stop(): void;
 }
 
-type Control<Kind extends ActorKind> = Actors[Kind]['control'] & Stoppable;
+type Control<Type extends ActorType> = Type['control'] & Stoppable;
 
-export async function serveActor<Kind extends ActorKind>(
-  task: ActorTask<Kind>,
-  start: (context: ActorContext<Kind>) => Control<Kind> | Promise<Control<Kind>>,
+export async function serveActor<Type extends ActorType>(
+  task: ActorTask<Type>,
+  start: (context: ActorContext<Type>) => Control<Type> | Promise<Control<Type>>,
 ): Promise<ActorOutcome> {
   try {
     return await new Promise<ActorOutcome>((resolve, reject) => {
@@ -43,7 +42,7 @@ export async function serveActor<Kind extends ActorKind>(
           resolve({ ...toErrorValue(error), ...(error.cause !== undefined && { thrown: toThrownError(error.cause) }) });
         else reject(error instanceof Error ? error : new Error(String(error)));
       };
-      const context: ActorContext<Kind> = {
+      const context: ActorContext<Type> = {
         instanceId: task.instanceId,
         config: task.config,
         log: createActorLog(task.logPort),

@@ -3,18 +3,26 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorValue, ThrownError } from '../errors/errors.js';
-import type { ActorKind, Actors } from './actor-table.js';
 import type { OutputChannel } from './thread-output.js';
 
-export type ActorPorts<Kind extends ActorKind> = Readonly<Record<Actors[Kind]['ports'], MessagePort>>;
+/** A row in a table of actors. Each host has its own table, by the actors' file names. */
+export interface ActorType {
+  readonly config: unknown;
+  /** The names of its ports. */
+  readonly ports: string;
+  readonly control: object;
+}
 
-export interface ActorTask<Kind extends ActorKind = ActorKind> {
-  readonly kind: Kind;
+export type ActorPorts<Type extends ActorType> = Readonly<Record<Type['ports'], MessagePort>>;
+
+export interface ActorTask<Type extends ActorType = ActorType> {
+  /** The actor's file name in `actors/`. */
+  readonly kind: string;
   /** Identifies this run of the actor. Unique within the host process, and growing. */
   readonly instanceId: number;
-  readonly config: Actors[Kind]['config'];
+  readonly config: Type['config'];
   readonly controlPort: MessagePort;
-  readonly ports: ActorPorts<Kind>;
+  readonly ports: ActorPorts<Type>;
   /** Absent: nothing is logged. */
   readonly logPort?: MessagePort;
   readonly isTracing: boolean;

@@ -8,7 +8,6 @@ import { fileURLToPath } from 'node:url';
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import { fromThrownError, isError } from '../errors/errors.js';
-import type { ActorKind } from './actor-table.js';
 import { watchForBreakpoints } from './breakpoints.js';
 import { findCodeCacheFolder } from './code-cache-folder.js';
 import { IdleThreads } from './idle-threads.js';
@@ -119,7 +118,7 @@ class Thread {
   #ending: Promise<void> | undefined;
   #reportEnd: (end: ActorEnd) => void = () => undefined;
 
-  constructor(kind: ActorKind, name: string, runsUserModule: boolean) {
+  constructor(kind: string, name: string, runsUserModule: boolean) {
     this.#name = name;
     this.#pool = new Piscina({
       atomics: 'disabled',

@@ -10,15 +10,16 @@ import { ClusterError } from '../../src/errors/errors.js';
 import { createActorSystem, linkLifetimes, type Actor, type ActorSystem } from '../../src/runtime/actor-system.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 import { countOpenHandles, countWorkerThreads } from '../support/threads.js';
+import type { ClusterActors } from '../../src/cluster/hosts/cluster-actors.js';
 
 const TIMEOUT_MS = 60_000;
 
 function spawnStore(
-  system: ActorSystem,
+  system: ActorSystem<ClusterActors>,
   stateMachine: string | null = null,
   kind = 'metadata-store' as const,
   host: MessagePort = new MessageChannel().port2,
-): Actor<'metadata-store'> {
+): Actor<ClusterActors['metadata-store']> {
   const node = new MessageChannel();
   return system.spawn(kind, {
     name: 'node 1',
@@ -49,7 +50,7 @@ async function rejection(promise: Promise<unknown>): Promise<ClusterError> {
 const test = suite('actor system');
 
 test('reports when a thread runs, answers a call, and ends every thread on close', async () => {
-  const system = createActorSystem(null);
+  const system = createActorSystem<ClusterActors>(null);
   let online = 0;
   system.onThreadOnline = () => (online += 1);
   const actor = spawnStore(system);
@@ -62,7 +63,7 @@ test('reports when a thread runs, answers a call, and ends every thread on close
 });
 
 test('a call to a killed actor rejects with Stopped, even one in flight', async () => {
-  const system = createActorSystem(null);
+  const system = createActorSystem<ClusterActors>(null);
   const actor = spawnStore(system);
   const inFlight = rejection(actor.dump(false));
   await actor.kill();
@@ -74,7 +75,7 @@ test('a call to a killed actor rejects with Stopped, even one in flight', async 
 });
 
 test('a call to a paused actor rejects with Timeout, and is answered after resume', async () => {
-  const system = createActorSystem(null);
+  const system = createActorSystem<ClusterActors>(null);
   const actor = spawnStore(system);
   await actor.pause(TIMEOUT_MS);
   assert.is((await rejection(actor.within(50).dump(false))).code, 'Timeout');
@@ -85,7 +86,7 @@ test('a call to a paused actor rejects with Timeout, and is answered after resum
 });
 
 test('a debugger sees the name of each thread', async () => {
-  const system = createActorSystem(null);
+  const system = createActorSystem<ClusterActors>(null);
   await spawnStore(system).appliedIndex();
   const session = new Session();
   const titles: string[] = [];
@@ -98,7 +99,7 @@ test('a debugger sees the name of each thread', async () => {
 });
 
 test('a paused actor can be killed', async () => {
-  const system = createActorSystem(null);
+  const system = createActorSystem<ClusterActors>(null);
   const actor = spawnStore(system);
   await actor.pause(TIMEOUT_MS);
   await withDeadline('kill of a paused actor', TIMEOUT_MS, actor.kill());
@@ -107,7 +108,7 @@ test('a paused actor can be killed', async () => {
 });
 
 test('an actor that throws while it starts ends as crashed, with the reason', async () => {
-  const system = createActorSystem(null);
+  const system = createActorSystem<ClusterActors>(null);
   const actor = spawnStore(system, 'file:///no/such/module.js');
   const end = await withDeadline('end', TIMEOUT_MS, actor.ended);
   assert.is(end.kind, 'crashed');
@@ -116,14 +117,14 @@ test('an actor that throws while it starts ends as crashed, with the reason', as
 });
 
 test('an actor whose file cannot be loaded ends as crashed, and does not delay the close', async () => {
-  const system = createActorSystem(null);
+  const system = createActorSystem<ClusterActors>(null);
   const actor = spawnStore(system, null, 'no-such-actor' as never);
   assert.is((await withDeadline('end', TIMEOUT_MS, actor.ended)).kind, 'crashed');
   await withDeadline('close', TIMEOUT_MS, system.close());
 });
 
 test('an actor whose partner ended before it started still reports its own reason', async () => {
-  const system = createActorSystem(null);
+  const system = createActorSystem<ClusterActors>(null);
   const closed = new MessageChannel();
   closed.port1.close();
   await withDeadline('close of the other end', TIMEOUT_MS, once(closed.port2, 'close'));
@@ -140,7 +141,7 @@ test('an actor whose partner ended before it started still reports its own reaso
 });
 
 test('a stopped actor leaves nothing open', async () => {
-  const system = createActorSystem(null);
+  const system = createActorSystem<ClusterActors>(null);
   // Threads of earlier tests may still be closing their handles, so there can be fewer at the end.
   const handles = countOpenHandles() ?? 0;
   const actor = spawnStore(system);

@@ -19,18 +19,21 @@ const [row = '', actor = '', use = ''] = Array.from(
   ([, code]) => code,
 );
 const host = `import { createActorSystem } from '../src/runtime/actor-system.js';
-const system = createActorSystem(null);
+import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
+const system = createActorSystem<ClusterActors>(null);
 const callTimeoutMs = 60_000;
 ${use}`;
 
-const ACTOR = "import('../src/runtime/actor-system.js').Actor";
+const TABLE = 'src/cluster/hosts/cluster-actors';
+const actorOf = (kind: string) =>
+  `import('../src/runtime/actor-system.js').Actor<import('../${TABLE}.js').ClusterActors['${kind}']>`;
 const MISTAKES: readonly (readonly [source: string, error: RegExp])[] = [
   [host.replace('start:', 'strat:'), /'strat' does not exist/],
   [host.replace('{ totals }', '{ total: totals }'), /'total' does not exist/],
   [host.replace('add(2)', "add('2')"), /'string' is not assignable/],
   [
-    `export const asNode = (broker: ${ACTOR}<'broker'>): ${ACTOR}<'raft-node'> => broker;`,
-    /"broker".* is not assignable/,
+    `export const asNode = (broker: ${actorOf('broker')}): ${actorOf('raft-node')} => broker;`,
+    /BrokerControl.* is not assignable/,
   ],
   [actor.replace('config.start', 'config.strat'), /'strat' does not exist/],
   [actor.replace("'totals'", "'total'"), /"total".* is not assignable/],
@@ -47,7 +50,7 @@ test('the example runs, and the compiler refuses each mistake', () =>
     const include = ['actors', 'test', 'src/runtime', 'src/cli/launch/request-thread.ts'];
     const files = {
       'example.json': JSON.stringify({ extends: './tsconfig.json', include }),
-      'src/runtime/actor-table.ts': read('src/runtime/actor-table.ts').replace('interface Actors {', `$&${row}`),
+      [`${TABLE}.ts`]: read(`${TABLE}.ts`).replace('interface ClusterActors {', `$&${row}`),
       'actors/counter.ts': actor,
       'test/host.ts': host,
       ...Object.fromEntries(MISTAKES.map(([source], index) => [`test/mistake-${index}.ts`, source])),

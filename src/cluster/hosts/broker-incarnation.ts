@@ -19,6 +19,7 @@ import type { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { BrokerMetrics } from '../metrics/metrics.js';
 import type { NodeHost } from './node-host.js';
 import { randomUuid } from '../../random/random-uuid.js';
+import type { ClusterActors } from './cluster-actors.js';
 
 /** The timeout of the host's Kafka requests. It is longer than any of them waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;
@@ -27,7 +28,7 @@ const EXCHANGE_TIMEOUT_MS = 35_000;
 type Phase = 'starting' | 'listening' | 'registering' | 'joined' | 'closed';
 
 export interface IncarnationOptions {
-  readonly system: ActorSystem;
+  readonly system: ActorSystem<ClusterActors>;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly store: MetadataStore;
   readonly config: Omit<BrokerConfig, 'options'> & { readonly options: Omit<BrokerConfig['options'], 'incarnationId'> };
@@ -41,7 +42,7 @@ export interface IncarnationOptions {
 }
 
 export class BrokerIncarnation {
-  readonly actor: Actor<'broker'>;
+  readonly actor: Actor<ClusterActors['broker']>;
   /** Settles once the cluster knows that this incarnation has ended. */
   readonly fenced: Promise<void>;
   state: BrokerMetrics['state'] = 'running';

@@ -32,11 +32,12 @@ import { IsolationState } from '../isolation/isolation-state.js';
 import { RunningBrokers } from './running-brokers.js';
 import { Changes } from '../../store/waiting.js';
 import { OffsetVersions } from '../../metadata/groups/offset-versions.js';
+import type { ClusterActors } from './cluster-actors.js';
 
 export class ClusterHost {
   readonly clusterId: string;
   readonly options: ResolvedOptions;
-  readonly system: ActorSystem;
+  readonly system: ActorSystem<ClusterActors>;
   readonly router: Router;
   readonly events: EventFeed = new EventFeed(() => this.#health.wake());
   readonly changes = new Changes();
@@ -268,7 +269,7 @@ export class ClusterHost {
 
   // ------------------------------------------------------------ the host's knowledge
 
-  leader(): Actor<'raft-node'> | null {
+  leader(): Actor<ClusterActors['raft-node']> | null {
     const leader = this.router.leader();
     return leader === null ? null : (this.nodes.get(leader.id)?.instance?.raft ?? null);
   }

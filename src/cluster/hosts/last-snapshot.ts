@@ -2,14 +2,15 @@
 import { ClusterError, messageOf } from '../../errors/errors.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
+import type { ClusterActors } from './cluster-actors.js';
 
 /** Below the ten seconds after which `docker stop` kills a process. */
 export const LAST_SNAPSHOT_TIMEOUT_MS = 8_000;
 
 /** Never rejects: the log has every write, so a failure only warns. */
 export async function saveLastSnapshot(
-  store: Actor<'metadata-store'>,
-  system: ActorSystem,
+  store: Actor<ClusterActors['metadata-store']>,
+  system: Pick<ActorSystem<ClusterActors>, 'warnOnce'>,
   timeoutMs = LAST_SNAPSHOT_TIMEOUT_MS,
 ): Promise<void> {
   store.resume();

@@ -7,6 +7,7 @@ import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import type { LinkMetrics } from '../metrics/metrics.js';
 import type { LinkStatus } from '../status.js';
+import type { ClusterActors } from './cluster-actors.js';
 
 /** The pause before restarting a link that crashes repeatedly. */
 const FIRST_RESTART_MS = 10;
@@ -14,7 +15,7 @@ const LONGEST_RESTART_MS = 1_000;
 
 export interface LinkHostOptions {
   readonly ends: readonly [number, number];
-  readonly system: ActorSystem;
+  readonly system: ActorSystem<ClusterActors>;
   readonly seed: number;
   readonly callTimeoutMs: number;
   /** The link has a new thread, so both nodes must be attached again. */
@@ -24,7 +25,7 @@ export interface LinkHostOptions {
 export class LinkHost {
   readonly ends: readonly [number, number];
   readonly #options: LinkHostOptions;
-  #actor: Actor<'transport-link'>;
+  #actor: Actor<ClusterActors['transport-link']>;
   readonly #cuts = new Set<number>();
   readonly #faults = new Map<number, LinkFaultSettings>();
   #restartMs = FIRST_RESTART_MS;
@@ -104,7 +105,7 @@ export class LinkHost {
     return from === null ? this.ends : [from];
   }
 
-  #spawn(): Actor<'transport-link'> {
+  #spawn(): Actor<ClusterActors['transport-link']> {
     const { ends, system, seed, callTimeoutMs } = this.#options;
     const actor = system.spawn('transport-link', {
       name: `link ${ends.join('-')}`,

@@ -7,9 +7,10 @@ import type { ActorSystem } from '../../runtime/actor-system.js';
 import { LinkHost } from './link-host.js';
 import type { NodeHost, NodeInstance } from './node-host.js';
 import { MAX_NODES } from '../options/options.js';
+import type { ClusterActors } from './cluster-actors.js';
 
 export interface LinkTableOptions {
-  readonly system: ActorSystem;
+  readonly system: ActorSystem<ClusterActors>;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly seed: number;
   readonly callTimeoutMs: number;

@@ -19,12 +19,13 @@ import {
   type Changes,
   type Deadline,
 } from '../../store/waiting.js';
+import type { ClusterActors } from './cluster-actors.js';
 
 /** What the steps need from the cluster. */
 export interface MembershipHost {
   readonly changes: Changes;
   /** The leader's raft-node. Null while there is no leader. */
-  leader(): Actor<'raft-node'> | null;
+  leader(): Actor<ClusterActors['raft-node']> | null;
   /** What is wrong with the nodes and links now. */
   problems(): Promise<string[]>;
 }

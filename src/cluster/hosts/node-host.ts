@@ -23,12 +23,13 @@ import type { ResolvedOptions } from '../options/options.js';
 import type { NodeStatus } from '../status.js';
 import { saveLastSnapshot } from './last-snapshot.js';
 import { randomUuid } from '../../random/random-uuid.js';
+import type { ClusterActors } from './cluster-actors.js';
 
 /** One incarnation of the node's threads. */
 export interface NodeInstance {
   readonly hello: Hello;
-  readonly raft: Actor<'raft-node'>;
-  readonly store: Actor<'metadata-store'>;
+  readonly raft: Actor<ClusterActors['raft-node']>;
+  readonly store: Actor<ClusterActors['metadata-store']>;
   /** Only a user's state machine has a record. */
   readonly record: MachineRecord | undefined;
   /** The host's data port to the raft-node. */
@@ -40,7 +41,7 @@ export interface NodeInstance {
 export interface NodeHostOptions {
   readonly id: number;
   readonly clusterId: string;
-  readonly system: ActorSystem;
+  readonly system: ActorSystem<ClusterActors>;
   readonly options: ResolvedOptions;
   readonly limits: RaftLimits;
   readonly callTimeoutMs: number;

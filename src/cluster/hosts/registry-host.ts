@@ -17,6 +17,7 @@ import { isLoopback } from '../options/listener-options.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { SchemaRegistryOptions } from '../options/registry-options.js';
 import { asSentence } from '../../text/words.js';
+import type { ClusterActors } from './cluster-actors.js';
 
 /** The timeout for opening the registry, which allows for the election of a leader for its topic. */
 const OPEN_TIMEOUT_MS = 30_000;
@@ -37,11 +38,11 @@ export class RegistryHost {
   url: string | undefined;
   /** Lines for the status. */
   problems: readonly string[] = [];
-  readonly #system: ActorSystem;
+  readonly #system: ActorSystem<ClusterActors>;
   readonly #options: ResolvedOptions;
   readonly #brokers: Brokers;
   #findings: MessagePort | null = null;
-  #actor: Actor<'schema-registry'> | null = null;
+  #actor: Actor<ClusterActors['schema-registry']> | null = null;
   /** The registry's listening address, reused when it restarts after a crash. */
   #address: Required<SchemaRegistryOptions> | null = null;
   /** The records of the schemas from the option `schemas`. */
@@ -51,7 +52,7 @@ export class RegistryHost {
   #faults: RegistryDisturbances | null = null;
   #lookups: number[] = [];
 
-  constructor(system: ActorSystem, options: ResolvedOptions, brokers: Brokers) {
+  constructor(system: ActorSystem<ClusterActors>, options: ResolvedOptions, brokers: Brokers) {
     this.#system = system;
     this.#options = options;
     this.#brokers = brokers;
@@ -97,7 +98,7 @@ export class RegistryHost {
   }
 
   async #listen(
-    actor: Actor<'schema-registry'>,
+    actor: Actor<ClusterActors['schema-registry']>,
     config: RegistryConfig,
     folder: string | undefined,
     onProgress: () => void,
@@ -221,7 +222,7 @@ export class RegistryHost {
     return this.#running().get;
   }
 
-  #running(): Actor<'schema-registry'> {
+  #running(): Actor<ClusterActors['schema-registry']> {
     if (this.#actor !== null) return this.#actor;
     throw invalid(
       this.problems[0] ??
@@ -231,7 +232,11 @@ export class RegistryHost {
 }
 
 /** Registers the files, and returns the records of their versions. A data folder may hold other schemas too. */
-async function load(actor: Actor<'schema-registry'>, folder: string, observer: LoadObserver): Promise<Change[]> {
+async function load(
+  actor: Actor<ClusterActors['schema-registry']>,
+  folder: string,
+  observer: LoadObserver,
+): Promise<Change[]> {
   const { loadFolder } = await import('../../registry/files/folder.js');
   const versions = await loadFolder(folder, actor.send, observer);
   const keys = new Set(versions.map(({ subject, version }) => `${version} ${subject}`));
@@ -239,7 +244,7 @@ async function load(actor: Actor<'schema-registry'>, folder: string, observer: L
   return all.filter((change) => change.keytype === 'SCHEMA' && keys.has(`${change.version} ${change.subject}`));
 }
 
-async function open(actor: Actor<'schema-registry'>, timeoutMs = OPEN_TIMEOUT_MS): Promise<void> {
+async function open(actor: Actor<ClusterActors['schema-registry']>, timeoutMs = OPEN_TIMEOUT_MS): Promise<void> {
   const problem = await actor.open(timeoutMs).catch(async () => {
     await actor.kill();
     throw endError(NAME, await actor.ended);

@@ -30,12 +30,13 @@ import type { ResolvedOptions } from '../options/options.js';
 import type { BrokerSetting } from '../../broker/apis/shared/broker-configs.js';
 import { BrokerSet } from './broker-set.js';
 import { addInitialId } from '../options/initial-ids.js';
+import type { ClusterActors } from './cluster-actors.js';
 
 /** The limit for the messages that one broker keeps in memory. */
 const MAX_BYTES_IN_MEMORY = 1024 ** 3;
 
 export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectRegistry'> {
-  readonly system: ActorSystem;
+  readonly system: ActorSystem<ClusterActors>;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly clusterId: string;
   readonly options: ResolvedOptions;

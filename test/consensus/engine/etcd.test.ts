@@ -7,6 +7,7 @@ import { createActorSystem, type Actor } from '../../../src/runtime/actor-system
 import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.js';
 import { engineContract } from './contract.js';
 import { type Ground, type RunningEngine, TRAILING_ENTRIES } from './ground.js';
+import type { EtcdActors } from '../../../src/etcd/etcd-actors.js';
 
 const TIMEOUT_MS = 5_000;
 const CONTROLLER_TIMEOUT_MS = 500;
@@ -15,8 +16,8 @@ const CONTROLLER_TIMEOUT_MS = 500;
 class EtcdGround implements Ground {
   readonly #cluster: EtcdCluster;
   readonly #prefix = `/contract/${randomUUID()}/`;
-  readonly #system = createActorSystem(null);
-  #first: Actor<'etcd-log'> | null = null;
+  readonly #system = createActorSystem<EtcdActors>(null);
+  #first: Actor<EtcdActors['etcd-log']> | null = null;
 
   constructor(cluster: EtcdCluster) {
     this.#cluster = cluster;

@@ -12,6 +12,7 @@ import { createActorSystem, nextInstance, type Actor } from '../../../src/runtim
 import { eventually } from '../../support/deadline.js';
 import { engineContract } from './contract.js';
 import { TRAILING_ENTRIES, type Ground, type RunningEngine } from './ground.js';
+import type { ClusterActors } from '../../../src/cluster/hosts/cluster-actors.js';
 
 const TIMEOUT_MS = 5_000;
 const ELECTION_TIMEOUT_MS = 150;
@@ -19,13 +20,13 @@ const HEARTBEAT_INTERVAL_MS = 30;
 
 interface Node extends RunningEngine {
   readonly hello: Hello;
-  readonly actor: Actor<'raft-node'>;
+  readonly actor: Actor<ClusterActors['raft-node']>;
 }
 
 /** The cluster has one voter. A second node stays a learner until the test isolates the first one. */
 class RaftGround implements Ground {
   readonly #clusterId = randomUUID();
-  readonly #system = createActorSystem(null);
+  readonly #system = createActorSystem<ClusterActors>(null);
   readonly #nodes: Node[] = [];
 
   async first(): Promise<RunningEngine> {

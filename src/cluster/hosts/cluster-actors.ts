@@ -1,0 +1,22 @@
+/**
+ * The table of a cluster's actors, by their file names in `actors/`. The compiler checks both `spawn` and each actor's
+ * own module against it. Types only.
+ */
+import type { BrokerConfig, BrokerControl } from '../../broker/control/host-messages.js';
+import type { LinkConfig } from '../../consensus/transport/link-state.js';
+import type {
+  RaftNodeConfig,
+  RaftNodeControl,
+  StateStoreConfig,
+  StateStoreControl,
+  TransportLinkControl,
+} from '../../ports/messages.js';
+import type { RegistryConfig, RegistryControl } from '../../registry/host-messages.js';
+
+export interface ClusterActors {
+  'raft-node': { config: RaftNodeConfig; ports: 'host' | 'store'; control: RaftNodeControl };
+  'metadata-store': { config: StateStoreConfig; ports: 'host' | 'node'; control: StateStoreControl };
+  'transport-link': { config: LinkConfig; ports: never; control: TransportLinkControl };
+  broker: { config: BrokerConfig; ports: 'host'; control: BrokerControl };
+  'schema-registry': { config: RegistryConfig; ports: 'findings'; control: RegistryControl };
+}
