@@ -19,11 +19,11 @@ import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { EtcdActors } from '../src/etcd/etcd-actors.js';
 
 export default function etcdLog(task: ActorTask<EtcdActors['etcd-log']>): Promise<ActorOutcome> {
-  return serveActor(
-    task,
-    (context) => new EtcdLogShell(context, new EtcdClient(context.config.access, context.config.tls)),
-  );
+  return serveActor(task, (context) => new EtcdLogShell(context));
 }
+
+/** How often the log is told that a download continues. */
+const DOWNLOAD_INTERVAL_MS = 100;
 
 class EtcdLogShell implements EtcdLogControl {
   readonly #context: ActorContext<EtcdActors['etcd-log']>;
@@ -41,12 +41,16 @@ class EtcdLogShell implements EtcdLogControl {
     });
   });
   #compaction: KvFailure | null = null;
+  #compacting: Promise<void> = Promise.resolve();
+  #downloads = 0;
+  #downloadNotedAt = 0;
   #stopped = false;
 
-  constructor(context: ActorContext<EtcdActors['etcd-log']>, client: EtcdClient) {
+  constructor(context: ActorContext<EtcdActors['etcd-log']>) {
+    const { access, tls, log } = context.config;
     this.#context = context;
-    this.#client = client;
-    this.#log = new EtcdLog(context.config.log, { random: Math.random });
+    this.#client = new EtcdClient(access, tls, () => this.#noteDownload());
+    this.#log = new EtcdLog(log, { random: Math.random, unixMs: Date.now });
     this.#host = context.port('host');
     this.#store = context.port('store');
     this.#host.on('message', (message: HostToEngine) => {
@@ -60,6 +64,14 @@ class EtcdLogShell implements EtcdLogControl {
 
   status(): EtcdLogReport {
     return { ...this.#log.status(), endpoint: this.#client.endpoint };
+  }
+
+  progress(): number {
+    return this.#log.status().head.index + this.#downloads;
+  }
+
+  hasUnsavedSnapshot(): boolean {
+    return this.#log.hasUnsavedSnapshot;
   }
 
   async askEtcd(): Promise<EtcdResponses> {
@@ -76,12 +88,21 @@ class EtcdLogShell implements EtcdLogControl {
     // The store's last messages come first.
     await new Promise((resolve) => setImmediate(resolve));
     await this.#step({ kind: 'resign' });
+    await this.#compacting;
   }
 
   stop(): void {
     this.#stopped = true;
     this.#deadlines.close();
     this.#client.close();
+  }
+
+  #noteDownload(): void {
+    const now = performance.now();
+    if (now < this.#downloadNotedAt + DOWNLOAD_INTERVAL_MS) return;
+    this.#downloadNotedAt = now;
+    this.#downloads += 1;
+    void this.#step({ kind: 'downloading' });
   }
 
   /** Resolves once etcd has answered the requests of this step. */
@@ -146,7 +167,7 @@ class EtcdLogShell implements EtcdLogControl {
   }
 
   #compact(revision: number): void {
-    this.#client.compact(revision).then(
+    this.#compacting = this.#client.compact(revision).then(
       () => {
         this.#compaction = null;
       },

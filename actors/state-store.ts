@@ -120,6 +120,10 @@ export class StateStore implements StateStoreControl {
     return this.#unlessStorageFails(this.#store.snapshots.saveWrites());
   }
 
+  saveTaken(): Promise<void> {
+    return this.#store.snapshots.saveTaken();
+  }
+
   dump(withState: boolean): { appliedIndex: number; stateHash: string; state?: unknown } {
     return {
       appliedIndex: this.#state.appliedIndex,

@@ -37,7 +37,7 @@ export interface ConnectOptions {
   brokerSessionTimeoutMs?: number;
   /** Takes a snapshot after this many applied entries. Default: 10_000. */
   snapshotEntries?: number;
-  /** Entries kept in etcd before a snapshot's index for slow readers. Default: 5_000. */
+  /** Entries kept in etcd before a snapshot's index for slow readers, up to 16 MiB. Default: 5_000. */
   trailingEntries?: number;
   /** A pino logger, or a level for JSON lines on stdout or in a sink. Default: 'silent'. */
   logger?: HostLogger | LogLevel | LogSink;

@@ -1,5 +1,7 @@
 /** The address and the credentials of etcd. */
+import { readFileSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { createSecureContext } from 'node:tls';
 import { must } from '../errors/assert.js';
 import { invalid } from '../errors/errors.js';
 import { keptFiles } from '../input/kept-files.js';
@@ -29,6 +31,34 @@ export async function readCredentials({ caFile, certFile, keyFile }: EtcdAccess)
     ...(cert === undefined ? {} : { cert }),
     ...(key === undefined ? {} : { key }),
   };
+}
+
+/**
+ * Reads the files again for a new connection, since they may have been renewed. A file that cannot be read, or a pipe,
+ * keeps its previous content. So do all of them if they do not fit together, as in the middle of a renewal.
+ */
+export function rereadCredentials({ caFile, certFile, keyFile }: EtcdAccess, previous: GrpcTls): GrpcTls {
+  const renewed = {
+    ...previous,
+    ...rereadPem('ca', caFile),
+    ...rereadPem('cert', certFile),
+    ...rereadPem('key', keyFile),
+  };
+  try {
+    createSecureContext(renewed);
+    return renewed;
+  } catch {
+    return previous;
+  }
+}
+
+function rereadPem(part: keyof GrpcTls, path: string | null): Partial<GrpcTls> {
+  try {
+    const text = path !== null && statSync(path).isFile() ? decodeText(readFileSync(path)) : '';
+    return text === '' ? {} : { [part]: text };
+  } catch {
+    return {};
+  }
 }
 
 async function readPem(path: string | null): Promise<string | undefined> {

@@ -3,7 +3,7 @@
  * that does not respond. A request that may have been performed is never retried.
  */
 import { must } from '../errors/assert.js';
-import { readCredentials, type EtcdAccess } from './etcd-access.js';
+import { readCredentials, rereadCredentials, type EtcdAccess } from './etcd-access.js';
 import {
   decodeAlarms,
   decodeStatus,
@@ -20,7 +20,14 @@ import {
 } from './etcd-protocol.js';
 import type { KeyChange, KvFailure, Txn, TxnResult } from './log/kv.js';
 import { watchedKeys } from './log/layout.js';
-import { GrpcConnection, GrpcError, GrpcStatus, type GrpcMetadata, type GrpcTls } from './grpc-connection.js';
+import {
+  GrpcConnection,
+  GrpcError,
+  GrpcStatus,
+  ResponseTooLarge,
+  type GrpcMetadata,
+  type GrpcTls,
+} from './grpc-connection.js';
 
 export interface WatchListener {
   readonly changed: (changes: readonly KeyChange[]) => void;
@@ -34,7 +41,8 @@ const NO_FIELDS = new Uint8Array();
 
 export class EtcdClient {
   readonly #access: EtcdAccess;
-  readonly #tls: GrpcTls | null;
+  readonly #onDownload: (() => void) | undefined;
+  #tls: GrpcTls | null;
   /** The position in `endpoints`. */
   #index = 0;
   #connection: GrpcConnection;
@@ -47,7 +55,9 @@ export class EtcdClient {
     return new EtcdClient(access, await readCredentials(access));
   }
 
-  constructor(access: EtcdAccess, tls: GrpcTls | null) {
+  /** `onDownload`: called for each part of a large message. */
+  constructor(access: EtcdAccess, tls: GrpcTls | null, onDownload?: () => void) {
+    this.#onDownload = onDownload;
     this.#access = access;
     this.#tls = tls;
     this.#connection = this.#connect();
@@ -60,8 +70,13 @@ export class EtcdClient {
 
   /** Rejects with a `KvFailure`, like all requests here. */
   txn(txn: Txn): Promise<TxnResult> {
-    const { prefix } = this.#access;
-    return this.#call(etcdPaths.txn, encodeTxn(txn, prefix), (response) => decodeTxn(response, prefix));
+    const { prefix = this.#access.prefix, maxResponseBytes } = txn;
+    return this.#call(
+      etcdPaths.txn,
+      encodeTxn(txn, prefix),
+      (response) => decodeTxn(response, prefix),
+      maxResponseBytes,
+    );
   }
 
   /** Watches all keys from `fromRevision` on. Replaces the previous watch. */
@@ -129,13 +144,18 @@ export class EtcdClient {
   }
 
   #connect(): GrpcConnection {
-    return new GrpcConnection(this.endpoint, this.#tls);
+    return new GrpcConnection(this.endpoint, this.#tls, this.#onDownload);
   }
 
-  async #call<Answer>(path: string, request: Uint8Array, decode: (response: Buffer) => Answer): Promise<Answer> {
+  async #call<Answer>(
+    path: string,
+    request: Uint8Array,
+    decode: (response: Buffer) => Answer,
+    maxBytes?: number,
+  ): Promise<Answer> {
     const connection = this.#connection;
     try {
-      return decode(await this.#ask(connection, path, request));
+      return decode(await this.#ask(connection, path, request, maxBytes));
     } catch (error) {
       const failure = toFailure(error);
       if (failure.kind === 'unavailable') this.#moveFrom(connection);
@@ -144,14 +164,20 @@ export class EtcdClient {
     }
   }
 
-  async #ask(connection: GrpcConnection, path: string, request: Uint8Array): Promise<Buffer> {
+  async #ask(connection: GrpcConnection, path: string, request: Uint8Array, maxBytes?: number): Promise<Buffer> {
+    const call = (metadata: GrpcMetadata): Promise<Buffer> =>
+      connection.call(path, request, REQUEST_TIMEOUT_MS, { metadata, maxBytes });
     const identity = this.#identify(connection);
+    const metadata = await identity;
     try {
-      return await connection.call(path, request, REQUEST_TIMEOUT_MS, await identity);
+      return await call(metadata);
     } catch (error) {
-      if (!needsAuthentication(error as Error)) throw error;
+      // Authentication may have been switched on since this user was told that it is off.
+      const lacksToken = this.#access.username !== null && !('token' in metadata);
+      const isOutdated = needsAuthentication(error as Error) || (lacksToken && toFailure(error).kind === 'refused');
+      if (!isOutdated) throw error;
       if (this.#identity === identity) this.#identity = null;
-      return connection.call(path, request, REQUEST_TIMEOUT_MS, await this.#identify(connection));
+      return call(await this.#identify(connection));
     }
   }
 
@@ -167,13 +193,19 @@ export class EtcdClient {
     const { username, password } = this.#access;
     if (username === null || password === null) return {};
     const user = encodeUser(username, password);
-    return { token: decodeToken(await connection.call(etcdPaths.authenticate, user, REQUEST_TIMEOUT_MS)) };
+    try {
+      return { token: decodeToken(await connection.call(etcdPaths.authenticate, user, REQUEST_TIMEOUT_MS)) };
+    } catch (error) {
+      if ((error as Error).message.includes('authentication is not enabled')) return {};
+      throw error;
+    }
   }
 
   /** Does nothing if the next endpoint is already in use. */
   #moveFrom(connection: GrpcConnection): void {
     if (connection !== this.#connection) return;
     this.#index += 1;
+    if (this.#tls !== null) this.#tls = rereadCredentials(this.#access, this.#tls);
     this.#connection = this.#connect();
     connection.close();
   }
@@ -191,10 +223,11 @@ function toFailure(error: unknown): KvFailure {
 
 function kindOf(error: GrpcError): KvFailure['kind'] {
   const { status, message } = error;
+  if (error instanceof ResponseTooLarge) return 'tooLarge';
   if (needsAuthentication(error)) return 'unavailable';
   if (message.includes('database space exceeded')) return 'noSpace';
   if (message.includes('has been compacted')) return 'compacted';
   const { invalidArgument, permissionDenied, unauthenticated } = GrpcStatus;
   const isRefused = [invalidArgument, permissionDenied, unauthenticated].includes(status);
-  return isRefused || message.includes('authentication is not enabled') ? 'refused' : 'unavailable';
+  return isRefused ? 'refused' : 'unavailable';
 }

@@ -42,6 +42,7 @@ import { readCredentials } from './etcd-access.js';
 import type { EtcdReport } from './etcd-status.js';
 import type { EtcdLogConfig } from './log/inputs.js';
 import { noMembers } from './log/layout.js';
+import { MachineStall } from './machine-stall.js';
 import type { GrpcTls } from './grpc-connection.js';
 import type { EtcdActors } from './etcd-actors.js';
 
@@ -91,6 +92,8 @@ export class EtcdHost {
   readonly ended: Promise<ClusterError | null>;
   readonly #options: ResolvedConnectOptions;
   readonly #machine: NamedMachine | null;
+  /** Null for the metadata. */
+  readonly #stall: MachineStall | null;
   readonly #system;
   readonly #log: Actor<EtcdActors['etcd-log']>;
   readonly #store: Actor<EtcdActors['metadata-store']>;
@@ -108,12 +111,14 @@ export class EtcdHost {
     const { access, proposalTimeoutMs, brokerSessionTimeoutMs, snapshotEntries } = options;
     const { controllerTimeoutMs, trailingEntries, stateMachine, compareResults: checksResults } = options;
     this.#machine = machine;
+    this.#stall = machine && new MachineStall(machine);
     this.#options = options;
     const random = createRandom(Math.floor(Math.random() * 2 ** 32));
     this.router = new Router({
       proposalTimeoutMs,
       random,
       refuseMalformed,
+      describeStall: () => this.#stall?.describe() ?? null,
       callSites: new CallSites(),
       trace: hostTrace(logger),
     });
@@ -128,6 +133,7 @@ export class EtcdHost {
       callTimeoutMs: CALL_TIMEOUT_MS,
       config: {
         stateMachine,
+        ...(this.#stall !== null && { record: this.#stall.record.memory }),
         files: null,
         bootstrap: noMembers,
         snapshotEntries,
@@ -147,29 +153,45 @@ export class EtcdHost {
       config: {
         access,
         tls,
-        log: { writer, controllerTimeoutMs, trailingEntries, checksResults, ...contentsOf(machine) },
+        log: {
+          writer,
+          prefix: access.prefix,
+          controllerTimeoutMs,
+          trailingEntries,
+          checksResults,
+          ...contentsOf(machine),
+        },
       },
       ports: { host: hostLog.port2, store: logStore.port1 },
     });
     this.router.event.on('leadership', () => this.#changes.announce());
     this.router.attachNode(ONLY_NODE, this.#log.instanceId, hostLog.port1, hostStore.port1);
-    this.ended = linkLifetimes([this.#log, this.#store]).then((end) => {
-      this.#end = end;
-      if (stateMachine === null) this.router.stop();
-      else this.#failCalls(end);
-      this.#changes.announce();
-      return this.#closing === null ? endError('the store', end) : null;
-    });
+    this.ended = linkLifetimes([this.#log, this.#store]).then((end) => this.#noteEnd(end));
+  }
+
+  #noteEnd(end: ActorEnd): ClusterError | null {
+    this.#end = end;
+    this.#stall?.close();
+    if (this.#machine === null) this.router.stop();
+    else this.#failCalls(end);
+    this.#changes.announce();
+    return this.#closing === null ? endError('the store', end) : null;
   }
 
   async ready(deadline: StartDeadline): Promise<void> {
+    let downloaded = 0;
     let applied = -1;
     const ready = this.#changes.until(async () => {
       this.checkRuns();
       const { problem } = this.router;
       // Waiting is pointless, since the given options are wrong.
       if (problem?.code === 'InvalidArgument') throw toClusterError(problem);
-      if (this.router.leader() === null) return null;
+      if (this.router.leader() === null) {
+        const progress = await this.#log.within(MAX_DELAY_MS).progress();
+        if (progress > downloaded) deadline.advance();
+        downloaded = progress;
+        return null;
+      }
       const { head } = await this.#log.within(MAX_DELAY_MS).status();
       const appliedIndex = await this.#store.within(MAX_DELAY_MS).appliedIndex();
       if (appliedIndex > applied) deadline.advance();
@@ -180,12 +202,20 @@ export class EtcdHost {
       // A call to one thread does not know why the other has ended.
       if (error instanceof ClusterError && error.code === 'Stopped') await this.ended.then(() => this.checkRuns());
       if (!isTimeout(error)) throw error;
-      const { problem } = this.router;
-      if (problem !== null) throw toClusterError(problem);
-      if (this.router.leader() !== null) throw error;
-      throw new ClusterError('NoLeader', timeoutMessage(deadline, ['etcd has not responded']));
+      throw await this.#explainLateStart(deadline, downloaded > 0);
     });
     this.#isReady = true;
+  }
+
+  async #explainLateStart(deadline: StartDeadline, hasResponded: boolean): Promise<ClusterError> {
+    const { problem } = this.router;
+    if (problem !== null) return toClusterError(problem);
+    const stall = (await this.#stall?.describeWithCommand(this.#options.access)) ?? null;
+    if (stall !== null) return new ClusterError('Timeout', `${stall} ${timeoutMessage(deadline)}`);
+    if (this.router.leader() !== null) return new ClusterError('Timeout', timeoutMessage(deadline));
+    return hasResponded
+      ? new ClusterError('Timeout', timeoutMessage(deadline, ['etcd responds, and the log is still being read']))
+      : new ClusterError('NoLeader', timeoutMessage(deadline, ['etcd has not responded']));
   }
 
   /** Throws the error that ended the store. */
@@ -277,12 +307,18 @@ export class EtcdHost {
     });
   }
 
+  /** A process that is too short-lived to become the controller must still save what is due. */
+  async #saveLast(timeoutMs: number): Promise<void> {
+    if ((this.#machine?.definition ?? null) !== null) await saveLastSnapshot(this.#store, this.#system, timeoutMs);
+    else if (await this.#log.within(RESIGN_TIMEOUT_MS).hasUnsavedSnapshot())
+      await this.#store.within(timeoutMs).saveTaken();
+  }
+
   async #close(): Promise<void> {
     const timeoutMs = this.router.problem === null ? LAST_SNAPSHOT_TIMEOUT_MS : RESIGN_TIMEOUT_MS;
-    const isDefinition = (this.#machine?.definition ?? null) !== null;
     this.router.stop();
-    if (isDefinition && this.#isReady && this.#end === null)
-      await saveLastSnapshot(this.#store, this.#system, timeoutMs);
+    // Without a definition, a failure only leaves the log longer.
+    if (this.#isReady && this.#end === null) await this.#saveLast(timeoutMs).catch(() => undefined);
     // The other processes will notice without this, only later.
     await this.#log
       .within(RESIGN_TIMEOUT_MS)

@@ -31,6 +31,10 @@ export interface EtcdResponses {
 }
 
 export interface EtcdLogControl extends EngineControl<EtcdLogReport> {
+  /** Grows while entries or a snapshot arrive. 0 before the first. */
+  progress(): number;
+  /** Whether the store has taken a snapshot that no other process is known to save. */
+  hasUnsavedSnapshot(): boolean;
   askEtcd(): Promise<EtcdResponses>;
   /** Lets another process become the controller at once. */
   resign(): Promise<void>;

@@ -49,7 +49,10 @@ function encodeOperation(operation: KvOperation, prefix: string): Buffer {
   if (operation.kind === 'put') return encodeMessage([2, encodeMessage(key, [2, operation.value])]);
   const end = [2, operation.to === undefined ? undefined : prefix + operation.to] as const;
   return operation.kind === 'get'
-    ? encodeMessage([1, encodeMessage(key, end, [3, operation.limit])])
+    ? encodeMessage([
+        1,
+        encodeMessage(key, end, [3, operation.limit], [8, operation.keysOnly === true ? 1 : undefined]),
+      ])
     : encodeMessage([3, encodeMessage(key, end)]);
 }
 
@@ -72,9 +75,10 @@ function decodeKeyValue(stored: Message, prefix: string): KeyValue {
   return { key: stored.bytes(1).toString('utf8', Buffer.byteLength(prefix)), value: stored.bytes(5) };
 }
 
+/** Asks for fragments (field 8), since a watch that is behind would get up to 1,000 revisions in one message. */
 export function encodeWatch({ key, to }: KeyRange, fromRevision: number, prefix: string): Buffer {
   const end = [2, to === undefined ? undefined : prefix + to] as const;
-  return encodeMessage([1, encodeMessage([1, prefix + key], end, [3, fromRevision])]);
+  return encodeMessage([1, encodeMessage([1, prefix + key], end, [3, fromRevision], [8, 1])]);
 }
 
 export function decodeWatch(bytes: Buffer, prefix: string): WatchResponse {

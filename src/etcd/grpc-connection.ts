@@ -3,7 +3,7 @@
  * the connection ends, so do its calls.
  */
 import http2 from 'node:http2';
-import { clearTimeout, setTimeout } from '../time/real-time.js';
+import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
 import { causeOf } from '../errors/system-errors.js';
 
 /** The numbers of the status codes in gRPC. */
@@ -25,6 +25,9 @@ export class GrpcError extends Error {
   }
 }
 
+/** The response is larger than the call allows. */
+export class ResponseTooLarge extends GrpcError {}
+
 /** The values are in PEM format. */
 export interface GrpcTls {
   readonly ca: Buffer | string;
@@ -34,7 +37,13 @@ export interface GrpcTls {
 
 export type GrpcMetadata = Readonly<Record<string, string>>;
 
+interface CallOptions extends Pick<GrpcListener, 'maxBytes'> {
+  readonly metadata?: GrpcMetadata;
+}
+
 export interface GrpcListener {
+  /** A larger message ends the call when it begins. */
+  readonly maxBytes?: number | undefined;
   readonly message: (message: Buffer) => void;
   /** Called when the call has ended, with null if there was no error. */
   readonly ended: (error: GrpcError | null) => void;
@@ -50,14 +59,23 @@ const WINDOW_BYTES = 1024 * 1024;
 /** Servers in Go end the connection of a client that pings more often than every 5 s. */
 const PING_INTERVAL_MS = 6_000;
 const PING_TIMEOUT_MS = 2_000;
+/** The progress of an upload cannot be seen, so a timeout allows for this rate, 1 Mbit/s. */
+const SLOWEST_UPLOAD_BYTES_PER_MS = 125;
+/** No timeout passes while a message of this size is arriving, since other responses wait behind it. */
+const DOWNLOAD_BYTES = 64 * 1024;
 
 export class GrpcConnection {
   readonly #session: http2.ClientHttp2Session;
   /** Why the connection has ended. */
   #failure: Error | null = null;
+  readonly #onDownload: () => void;
+  #downloadedAt = Number.NEGATIVE_INFINITY;
+  /** The size of the requests that have no response yet. */
+  #openBytes = 0;
 
-  /** `url`: `http://` or `https://` with host and port. */
-  constructor(url: string, tls: GrpcTls | null) {
+  /** `url`: `http://` or `https://` with host and port. `onDownload`: called for each part of a large message. */
+  constructor(url: string, tls: GrpcTls | null, onDownload = (): void => undefined) {
+    this.#onDownload = onDownload;
     // As in etcd's own clients, every certificate of `ca` is trusted, and not only one that signs itself.
     const trust = tls && { ...tls, allowPartialTrustChain: true };
     this.#session = http2.connect(url, { ...trust, settings: { enablePush: false, initialWindowSize: WINDOW_BYTES } });
@@ -71,23 +89,30 @@ export class GrpcConnection {
   }
 
   /** Rejects with a `GrpcError`. */
-  call(path: string, request: Uint8Array, timeoutMs: number, metadata: GrpcMetadata = {}): Promise<Buffer> {
+  call(
+    path: string,
+    request: Uint8Array,
+    timeoutMs: number,
+    { metadata = {}, maxBytes }: CallOptions = {},
+  ): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       let response: Buffer | null = null;
       const message = (received: Buffer): void => {
         response = received;
       };
       const ended = (error: GrpcError | null): void => {
-        clearTimeout(timer);
+        stopTimer();
+        this.#openBytes -= request.length;
         if (response === null || error !== null) reject(error ?? unavailable('the response was empty'));
         else resolve(response);
       };
-      const stream = this.#open(path, metadata, { message, ended });
+      const stream = this.#open(path, metadata, { message, ended, maxBytes });
+      this.#openBytes += request.length;
       stream?.end(framed(request));
-      const timer = setTimeout(() => {
+      const stopTimer = this.#startTimeout(timeoutMs, () => {
         reject(unavailable(this.#session.connecting ? 'the connection attempt timed out' : 'the request timed out'));
         stream?.close(http2.constants.NGHTTP2_CANCEL);
-      }, timeoutMs);
+      });
     });
   }
 
@@ -125,7 +150,11 @@ export class GrpcConnection {
   }
 
   /** Null if the connection has ended, and the listener will be notified. */
-  #open(path: string, metadata: GrpcMetadata, { message, ended }: GrpcListener): http2.ClientHttp2Stream | null {
+  #open(
+    path: string,
+    metadata: GrpcMetadata,
+    { message, ended, maxBytes = Number.POSITIVE_INFINITY }: GrpcListener,
+  ): http2.ClientHttp2Stream | null {
     const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' };
     if (this.#session.closed || this.#session.destroyed) {
       setTimeout(() => ended(unavailable(causeOf(this.#failure ?? 'the connection has ended'))), 0);
@@ -139,27 +168,52 @@ export class GrpcConnection {
     };
     stream.on('response', readStatus);
     stream.on('trailers', readStatus);
-    stream.on('data', (piece: Buffer) => reader.take(piece));
+    stream.on('data', (piece: Buffer) => {
+      reader.take(piece);
+      if (reader.wantedBytes > maxBytes) {
+        stream.destroy(new ResponseTooLarge(GrpcStatus.unavailable, `the response has ${reader.wantedBytes} bytes`));
+      } else if (reader.wantedBytes > DOWNLOAD_BYTES) {
+        this.#downloadedAt = performance.now();
+        this.#onDownload();
+      }
+    });
     stream.on('error', (error: Error) => {
-      outcome = unavailable(causeOf(this.#failure ?? error));
+      outcome = error instanceof ResponseTooLarge ? error : unavailable(causeOf(this.#failure ?? error));
     });
     stream.on('close', () => ended(outcome));
     return stream;
   }
 
+  /** Returns a function that stops the timeout. */
+  #startTimeout(timeoutMs: number, expire: () => void): () => void {
+    const check = (): void => {
+      const leftMs = this.#downloadedAt + timeoutMs - performance.now();
+      if (leftMs > 0) timer = setTimeout(check, leftMs);
+      else expire();
+    };
+    let timer = setTimeout(check, timeoutMs + Math.floor(this.#openBytes / SLOWEST_UPLOAD_BYTES_PER_MS));
+    return () => clearTimeout(timer);
+  }
+
   /** Pings the server, since streams do not notice when it disappears. */
   #startPinging(): () => void {
-    let timer = setTimeout(ping, PING_INTERVAL_MS);
     const session = this.#session;
-    function ping(): void {
+    let isStopped = false;
+    let stopTimeout = (): void => undefined;
+    const ping = (): void => {
       if (session.destroyed) return;
-      timer = setTimeout(() => session.destroy(new Error('a ping timed out')), PING_TIMEOUT_MS);
+      stopTimeout = this.#startTimeout(PING_TIMEOUT_MS, () => session.destroy(new Error('a ping timed out')));
       session.ping(() => {
-        clearTimeout(timer);
-        timer = setTimeout(ping, PING_INTERVAL_MS);
+        stopTimeout();
+        if (!isStopped) timer = setTimeout(ping, PING_INTERVAL_MS);
       });
-    }
-    return () => clearTimeout(timer);
+    };
+    let timer = setTimeout(ping, PING_INTERVAL_MS);
+    return () => {
+      isStopped = true;
+      stopTimeout();
+      clearTimeout(timer);
+    };
   }
 }
 
@@ -195,6 +249,11 @@ class MessageReader {
 
   constructor(take: (message: Buffer) => void) {
     this.#take = take;
+  }
+
+  /** The size of the message that is incomplete, as far as known. */
+  get wantedBytes(): number {
+    return this.#wanted;
   }
 
   take(piece: Buffer): void {

@@ -189,6 +189,8 @@ export interface StateStoreControl {
   takeSnapshot(): Promise<number>;
   /** Takes a snapshot if a definition has writes that no saved snapshot covers. */
   saveWrites(): Promise<void>;
+  /** Only on etcd: saves the newest snapshot that this store has taken. */
+  saveTaken(): Promise<void>;
   /** Does not wait. `appliedIndex`: the last entry in the state. */
   dump(withState: boolean): { readonly appliedIndex: number; readonly stateHash: string; readonly state?: unknown };
   stop(): void;

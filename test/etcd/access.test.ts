@@ -2,15 +2,19 @@
  * Access to etcd: TLS with certificates on both sides, and users of etcd with rights only below the prefix.
  * @long It waits for refusals of a real etcd.
  */
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { ClusterError, connectStore, type ConnectedStore, type ConnectOptions } from '../../src/index.js';
 import { makeCertificates, opensslProgram, type Certificates } from '../support/certificates.js';
 import { codeOf } from '../support/clusters.js';
+import { withDataDir } from '../support/data-dirs.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { allowInEtcd, enableUsersInEtcd, refusedInEtcd } from '../support/etcd/etcd-gateway.js';
+import { startRelay } from '../support/etcd/relay.js';
 import { optionsAt } from '../support/etcd/stores-in-etcd.js';
 
 const test = suite('access to etcd');
@@ -76,7 +80,7 @@ onEtcd('TLS: a store needs a certificate of the authority, and the error names t
   });
   const unsigned = await refusalOf({ ...secured(certificates), caFile: otherCertificates.caFile });
   assert.is(unsigned.code, 'NoLeader');
-  assert.match(unsigned.message, 'certificate');
+  assert.match(unsigned.message, /^The TLS connection .*caFile.*certificate/);
   const foreign = await refusalOf({ ...secured(otherCertificates), caFile: certificates.caFile });
   assert.is(foreign.code, 'NoLeader');
   const absent = await refusalOf({ ...secured(certificates), keyFile: `${certificates.keyFile}.absent` });
@@ -84,12 +88,39 @@ onEtcd('TLS: a store needs a certificate of the authority, and the error names t
   assert.match(absent.message, /^Cannot read \S+\.absent: /);
 });
 
+onEtcd('TLS: each connection uses the present files, unless they do not fit together', () =>
+  withDataDir(async (folder) => {
+    const files = { certFile: join(folder, 'client.pem'), keyFile: join(folder, 'client.key') };
+    const install = (from: Certificates, ...names: readonly (keyof typeof files)[]): void => {
+      for (const name of names) copyFileSync(from[name], files[name]);
+    };
+    using relay = await startRelay(etcd.secureEndpoints[0] ?? '');
+    install(certificates, 'certFile', 'keyFile');
+    await withStore(
+      { ...secured(certificates), ...files, endpoints: [relay.endpoint], prefix: '/renewed' },
+      async (store) => {
+        install(otherCertificates, 'keyFile');
+        relay.reset();
+        await store.createTopic('halfway', topic, patient);
+        install(otherCertificates, 'certFile');
+        relay.reset();
+        assert.is(await codeOf(store.listTopics()), 'NoLeader');
+        install(certificates, 'certFile', 'keyFile');
+        await store.createTopic('renewed', topic, patient);
+      },
+    );
+  }),
+);
+
 const user = { name: 'conclave', password: 'secret', prefix: '/mine/' };
 const mine = { prefix: user.prefix, username: user.name, password: user.password };
 
 onEtcd('users: rights below the prefix are enough, and a user without them is refused at once', async () => {
   const [endpoint = ''] = etcd.endpoints;
-  await enableUsersInEtcd(endpoint, user);
+  await withStore({ ...mine, prefix: '/mine/early' }, async (early) => {
+    await enableUsersInEtcd(endpoint, user);
+    await early.createTopic('orders', topic, patient);
+  });
   // The limit for the start is longer than the one for a refusal, which must not wait for it.
   const atOnce = { startTimeoutMs: 30_000 };
   for (const wrong of [{ password: 'wrong' }, { username: 'nobody' }, { prefix: '/theirs' }]) {

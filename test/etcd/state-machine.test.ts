@@ -13,12 +13,20 @@ import bank from '../support/bank-machine.js';
 import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { putInEtcd } from '../support/etcd/etcd-gateway.js';
+import { SLOW_LINK } from '../support/etcd/relay.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 import { runsOf } from '../support/in-full.js';
 import { checkStoredBank, storedKeys } from '../support/stored-bank.js';
 
 const test = suite("a user's state machine on etcd");
 const onCluster = onEtcd(test, "a user's state machine on etcd");
+const relayed = suite('kills of etcd and of replicas, over a slow link');
+const onRelayed = onEtcd(relayed, 'kills over a slow link', { link: SLOW_LINK });
+
+const onBoth: typeof onCluster = (name, body) => {
+  onCluster(name, body);
+  onRelayed(name, body);
+};
 
 function connect(etcd: EtcdCluster, prefix: string, module = 'bank-machine.js') {
   const stateMachine = new URL(`../support/${module}`, import.meta.url);
@@ -45,7 +53,7 @@ function startWriter(name: string, options: ConnectOptions, positions: Map<strin
   };
 }
 
-onCluster("three processes lose and repeat no command while they and etcd's leader are killed", async (etcd) => {
+onBoth("three processes lose and repeat no command while they and etcd's leader are killed", async (etcd) => {
   const positions = new Map<string, number>();
   const options = { prefix: '/kills', snapshotEntries: 200, trailingEntries: 20 };
   const start = (id: number) => startWriter(`writer-${id}`, optionsAt(etcd, id, options), positions);
@@ -123,3 +131,4 @@ onCluster('a prefix in the first format opens whole', async (etcd) => {
 });
 
 test.run();
+relayed.run();

@@ -6,6 +6,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { SLOW_LINK } from '../support/etcd/relay.js';
 import {
   checkWrites,
   clientsOf,
@@ -18,6 +19,13 @@ import {
 
 const test = suite('several processes on one etcd');
 const onCluster = onEtcd(test, 'several processes that write to one etcd');
+const relayed = suite('kills of etcd and of stores, over a slow link');
+const onRelayed = onEtcd(relayed, 'kills over a slow link', { link: SLOW_LINK });
+
+const onBoth: typeof onCluster = (name, body) => {
+  onCluster(name, body);
+  onRelayed(name, body);
+};
 
 /** Writers in each process. */
 const CLIENTS = 16;
@@ -41,7 +49,7 @@ onCluster('three processes write at once: one order, no write lost or repeated',
   }),
 );
 
-onCluster('when a member of etcd is killed, and then its leader, all processes continue', (etcd) =>
+onBoth('when a member of etcd is killed, and then its leader, all processes continue', (etcd) =>
   withStores(etcd, '/members', {}, async (processes) => {
     await Promise.all(processes.map((process) => process.watch(0)));
     await Promise.all(processes.map((process) => process.write(clientsOf(process, CLIENTS))));
@@ -62,7 +70,7 @@ onCluster('when a member of etcd is killed, and then its leader, all processes c
   }),
 );
 
-onCluster('when the controller is killed with writes in flight, the others continue', (etcd) =>
+onBoth('when the controller is killed with writes in flight, the others continue', (etcd) =>
   withStores(etcd, '/process', {}, async (processes) => {
     await Promise.all(processes.map((process) => process.write(clientsOf(process, 2 * CLIENTS))));
     await Promise.all(processes.map((process) => process.acknowledges(30)));
@@ -100,3 +108,4 @@ onCluster('a controller that was suspended is no longer the controller when it c
 );
 
 test.run();
+relayed.run();

@@ -3,9 +3,12 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
 import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
-import type { TxnResult } from '../../src/etcd/log/kv.js';
-import type { EtcdLogEffect } from '../../src/etcd/log/outbox.js';
+import { get, unconditional, type TxnResult } from '../../src/etcd/log/kv.js';
+import { decodeCompactionRecord, keys } from '../../src/etcd/log/layout.js';
+import { Maintenance } from '../../src/etcd/log/maintenance.js';
+import { Outbox, type EtcdLogEffect } from '../../src/etcd/log/outbox.js';
 import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
+import { EtcdModel } from './detectors/etcd/etcd-model.js';
 
 const test = suite('compaction of the history in etcd');
 
@@ -15,7 +18,10 @@ const MINUTE_MS = 60_000;
 
 /** One log over an etcd on which all transactions succeed. It records how much had been written at each revision. */
 class History {
-  readonly #log = new EtcdLog({ writer: 'w', controllerTimeoutMs: 1_000, trailingEntries: 0 }, { random: () => 0.5 });
+  readonly #log = new EtcdLog(
+    { writer: 'w', prefix: '/', controllerTimeoutMs: 1_000, trailingEntries: 0 },
+    { random: () => 0.5, unixMs: () => 0 },
+  );
   readonly #putBytes = [0, 0];
   #admission = 0;
   #nowMs = 0;
@@ -84,6 +90,29 @@ test('a quiet log is compacted every five minutes, up to its end five minutes ea
   const minutes = history.compactions.map(({ atMs }) => Math.round(atMs / MINUTE_MS));
   assert.equal(minutes, [0, 5, 10, 15]);
   assert.ok(history.keptBytes > 5_000);
+});
+
+test('processes that each live for less than an interval continue it, by its growth and by its time', () => {
+  const etcd = new EtcdModel(() => undefined);
+  const compacted: number[] = [];
+  const live = (unixMs: number, bytes: number): void => {
+    const outbox = new Outbox();
+    const maintenance = new Maintenance({ outbox, now: () => 0, unixMs: () => unixMs });
+    const { found, revision } = etcd.perform(unconditional(get(keys.compaction)), false) as TxnResult;
+    maintenance.sawRevision(revision);
+    maintenance.joined(decodeCompactionRecord(found[0]?.[0]));
+    maintenance.compactIfDue();
+    maintenance.grew(bytes);
+    maintenance.compactIfDue();
+    maintenance.resign();
+    for (const effect of outbox.take()) {
+      if (effect.kind === 'request') etcd.perform(effect.txn, false);
+      else if (effect.kind === 'compact' && effect.revision > 1) compacted.push(unixMs / MINUTE_MS);
+    }
+  };
+  for (let run = 0; run < 12; run += 1) live(0, 16 * MIB);
+  for (let minute = 1; minute < 12; minute += 1) live(minute * MINUTE_MS, 0);
+  assert.equal(compacted, [0, 0, 5, 10]);
 });
 
 test.run();

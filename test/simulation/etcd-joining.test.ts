@@ -36,7 +36,10 @@ function trimming(): KvOperation[] {
 test('the log is trimmed between two reads, before the store has started: the process joins once it has', () => {
   const etcd = new EtcdModel(() => undefined);
   etcd.perform(unconditional(...wholeLog()), false);
-  const log = new EtcdLog({ writer: 'w', controllerTimeoutMs: 1_000, trailingEntries: 0 }, { random: () => 0.5 });
+  const log = new EtcdLog(
+    { writer: 'w', prefix: '/', controllerTimeoutMs: 1_000, trailingEntries: 0 },
+    { random: () => 0.5, unixMs: () => 0 },
+  );
   const toStore: string[] = [];
   const step = (input: EtcdLogInput): void => {
     for (const effect of log.step(input, 0)) {

@@ -92,7 +92,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
     name: 'more is trimmed than a snapshot covers',
     file: 'etcd/log/snapshot-saving',
     text: 'logKey(firstKept)',
-    replacement: 'afterAll(keys.log)',
+    replacement: "'entries0'",
     detector,
   },
   {

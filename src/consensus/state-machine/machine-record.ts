@@ -14,13 +14,15 @@ const METHODS = [null, 'apply', 'query', 'snapshot', 'restore'] as const;
 const Method = { none: 0, apply: 1, query: 2, snapshot: 3, restore: 4 } as const;
 const Header = { results: 0, progress: 1, method: 2, isDefinition: 3, length: 4 } as const;
 const HASHES_OFFSET = RECORDED_RESULTS * Float64Array.BYTES_PER_ELEMENT;
-const HEADER_OFFSET = HASHES_OFFSET + RECORDED_RESULTS * Int32Array.BYTES_PER_ELEMENT;
+const RUNNING_OFFSET = HASHES_OFFSET + RECORDED_RESULTS * Int32Array.BYTES_PER_ELEMENT;
+const HEADER_OFFSET = RUNNING_OFFSET + Float64Array.BYTES_PER_ELEMENT;
 const RECORD_BYTES = HEADER_OFFSET + Header.length * Int32Array.BYTES_PER_ELEMENT;
 
 export class MachineRecord {
   readonly memory: SharedArrayBuffer;
   readonly #indexes: Float64Array;
   readonly #hashes: Int32Array;
+  readonly #running: Float64Array;
   readonly #header: Int32Array;
   #readCount = 0;
 
@@ -28,6 +30,7 @@ export class MachineRecord {
     this.memory = memory;
     this.#indexes = new Float64Array(memory, 0, RECORDED_RESULTS);
     this.#hashes = new Int32Array(memory, HASHES_OFFSET, RECORDED_RESULTS);
+    this.#running = new Float64Array(memory, RUNNING_OFFSET, 1);
     this.#header = new Int32Array(memory, HEADER_OFFSET, Header.length);
   }
 
@@ -38,6 +41,15 @@ export class MachineRecord {
 
   get runningMethod(): keyof StateMachine | null {
     return METHODS[Atomics.load(this.#header, Header.method)] ?? null;
+  }
+
+  /** The log index of the entry that is being applied, or was applied last. */
+  get runningIndex(): number {
+    return this.#running[0] ?? 0;
+  }
+
+  set runningIndex(index: number) {
+    this.#running[0] = index;
   }
 
   /** False until the machine is loaded. */
@@ -114,6 +126,7 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord): 
     ...machine,
     apply(command, context) {
       // The hot path needs no `finally`, since a throw ends the node.
+      record.runningIndex = context.index;
       record.noteProgress(Method.apply);
       const result = machine.apply(command, context);
       record.noteProgress();

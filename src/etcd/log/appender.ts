@@ -1,10 +1,10 @@
 /**
  * Appends to the log in batches, in call order and one at a time. Each append depends on the known head of the log.
- * Other processes append too, so the head may have changed: the append then has no effect, the missed entries are read,
- * and the batch is sent again after them. Several appends in flight would each depend on the previous one, and etcd
- * does not process requests in arrival order: with two or four, a third fewer entries were written. If etcd does not
- * respond, the outcome is unknown, and the log is joined again. Waiting clients then retry their writes, and those that
- * were appended after all are recognised by their session (thesis 6.3).
+ * Other processes append too, so the head may have changed: the append then has no effect, and is sent again in this
+ * process's turn (`turns.ts`). Several appends in flight would each depend on the previous one, and etcd does not
+ * process requests in arrival order: with two or four, a third fewer entries were written. If etcd does not respond,
+ * the outcome is unknown, and the log is joined again. Waiting clients then retry their writes, and those that were
+ * appended after all are recognised by their session (thesis 6.3).
  */
 import { must } from '../../errors/assert.js';
 import { EntryKind, packPayloads, payloadAt, type PackedPayloads } from '../../consensus/raft/entries.js';
@@ -13,25 +13,30 @@ import type { EtcdLogConfig } from './inputs.js';
 import type { KeyValue, KvFailure, KvOperation, TxnResult } from './kv.js';
 import { get, put, unconditional } from './kv.js';
 import type { Head, LogBatch } from './layout.js';
-import { afterAll, decodeBatch, encodeBatch, encodeController, encodeHead, headAfter, keys, logKey } from './layout.js';
+import {
+  afterIndexes,
+  decodeBatch,
+  decodeHead,
+  encodeBatch,
+  encodeController,
+  encodeHead,
+  headAfter,
+  keys,
+  logKey,
+} from './layout.js';
 import type { LogTail } from './log-tail.js';
+import type { Maintenance } from './maintenance.js';
 import type { Outbox } from './outbox.js';
+import { deleteOwnKeys, isOwnKey } from './own-keys.js';
+import type { Turns } from './turns.js';
 
 /**
  * The limits of one transaction. All entries of a batch are one value, so etcd's limit of 128 operations does not
  * matter: with at most 100 entries, 256 clients achieved half the throughput. etcd accepts 1.5 MiB by default. A larger
  * entry is still sent, alone.
  */
-const MAX_BATCH_ENTRIES = 1_000;
+export const MAX_BATCH_ENTRIES = 1_000;
 const MAX_BATCH_BYTES = 1024 * 1024;
-/** How many missed batches a refused transaction returns. */
-const MISSED_BATCHES = 16;
-/**
- * The back-off unit. The pause is random, and grows with each consecutive refusal, so that other processes get their
- * turn.
- */
-const BACK_OFF_MS = 2;
-const MAX_BACK_OFF_MS = 32;
 
 interface Proposal {
   readonly payload: Uint8Array;
@@ -48,10 +53,10 @@ export interface AppenderOptions extends Pick<EtcdLogConfig, 'writer' | 'firstRu
   readonly outbox: Outbox;
   readonly tail: LogTail;
   readonly hashes: HashPublishing;
+  readonly turns: Turns;
+  readonly maintenance: Maintenance;
   /** In ms, on a clock that never goes back. */
   readonly now: () => number;
-  /** Draws from [0, 1). */
-  readonly random: () => number;
   readonly failed: (failure: KvFailure) => void;
 }
 
@@ -59,8 +64,6 @@ export class Appender {
   readonly #options: AppenderOptions;
   #queue: Proposal[] = [];
   #inFlight: InFlight | null = null;
-  #refusals = 0;
-  #waitUntil = 0;
   #lastBatch = 0;
   #claimWanted = false;
 
@@ -77,6 +80,11 @@ export class Appender {
   /** Claims a new term for this process with an entry of its own. Has no effect if another process was faster. */
   claim(): void {
     this.#claimWanted = true;
+  }
+
+  /** Whether proposals wait to be sent. */
+  get hasQueued(): boolean {
+    return this.#queue.length > 0;
   }
 
   get claiming(): boolean {
@@ -98,28 +106,34 @@ export class Appender {
     this.#queue = [];
     this.#inFlight = null;
     this.#claimWanted = false;
-    this.#refusals = 0;
-    this.#waitUntil = 0;
+    this.#options.turns.reset();
   }
 
   /** Infinity if nothing waits for time to pass. */
   nextDueAt(): number {
-    return this.#hasWork() && this.#waitUntil > 0 ? this.#waitUntil : Number.POSITIVE_INFINITY;
+    const isWaiting = this.#inFlight === null && this.hasQueued;
+    return isWaiting ? this.#options.turns.nextDueAt() : Number.POSITIVE_INFINITY;
   }
 
   flush(): void {
-    const { now, tail } = this.#options;
-    if (this.#inFlight !== null || now() < this.#waitUntil) return;
-    this.#waitUntil = 0;
-    if (this.#claimWanted) this.#send(this.#takeClaim(tail.head), tail.head);
-    else {
-      const next = this.#takeBatch(tail.head);
-      if (next !== null) this.#send(next, tail.head);
+    const { tail, turns } = this.#options;
+    if (this.#inFlight !== null) return;
+    if (this.#claimWanted) {
+      this.#send(this.#takeClaim(tail.head), tail.head);
+      return;
     }
+    const step = this.#queue.length === 0 ? 'wait' : turns.next();
+    if (step === 'request') this.#requestTurn();
+    const next = step === 'append' ? this.#takeBatch(tail.head) : null;
+    if (next !== null) this.#send(next, tail.head);
   }
 
-  #hasWork(): boolean {
-    return this.#claimWanted || this.#queue.length > 0;
+  #requestTurn(): void {
+    const { outbox, turns, failed } = this.#options;
+    const bytes = this.#queue.slice(0, MAX_BATCH_ENTRIES).reduce((sum, { payload }) => sum + payload.length, 0);
+    const request = unconditional(...turns.request(Math.min(bytes, MAX_BATCH_BYTES)));
+    outbox.request(request, { answered: () => undefined, failed });
+    turns.awaitRequest();
   }
 
   #takeClaim(head: Head): InFlight {
@@ -162,30 +176,27 @@ export class Appender {
   }
 
   #send(next: InFlight, expected: Head): void {
-    const { outbox, failed, stateMachine } = this.#options;
+    const { outbox, hashes, turns, now, failed, stateMachine } = this.#options;
     const { batch } = next;
     this.#inFlight = next;
     const then: KvOperation[] = [
       put(keys.head, must(encodeHead(headAfter(batch), stateMachine), 'a batch has entries')),
       put(logKey(batch.firstIndex), encodeBatch(batch, stateMachine)),
     ];
-    if (isClaim(batch)) {
-      then.push(put(keys.controller, encodeController({ ...batch, resigned: false, beat: 0 })));
-      // These calls went to another controller. Their senders repeat them in the new term.
-      then.push({ kind: 'delete', key: keys.calls, to: afterAll(keys.calls) });
-    }
-    const missed = get(logKey(batch.firstIndex), { to: afterAll(keys.log), limit: MISSED_BATCHES });
-    const publication = this.#options.hashes.takeForAppend();
-    const always = publication?.operations ?? [];
+    // One batch shows whether this one was appended after all. The watch brings the others.
+    const missed = get(logKey(batch.firstIndex), { to: afterIndexes(keys.log), limit: 1 });
+    const otherwise = [missed, get(keys.head)];
+    if (isClaim(batch)) then.push(put(keys.controller, encodeController({ ...batch, resigned: false, beat: 0 })));
+    else otherwise.push(...turns.request(batch.data.length));
+    const publication = hashes.takeForAppend();
+    for (const branch of [then, otherwise]) branch.push(...(publication?.operations ?? []));
+    const sentAt = now();
     outbox.request(
-      {
-        compare: [{ key: keys.head, value: encodeHead(expected, stateMachine) }],
-        then: [...then, ...always],
-        else: [missed, ...always],
-      },
+      { compare: [{ key: keys.head, value: encodeHead(expected, stateMachine) }], then, else: otherwise },
       {
         answered: (result) => {
           publication?.confirm();
+          turns.attempted(now() - sentAt);
           this.#answered(next, result);
         },
         failed: (failure) => {
@@ -216,23 +227,26 @@ export class Appender {
   }
 
   #answered(sent: InFlight, { succeeded, found }: TxnResult): void {
-    const { tail, failed } = this.#options;
+    const { outbox, tail, turns, maintenance, failed, stateMachine } = this.#options;
     if (succeeded) tail.accept(sent.batch);
     const missed = succeeded ? [] : this.#takeMissed(found[0]);
     if (this.#inFlight !== sent) return;
     if (succeeded || isAmong(missed, sent)) {
       this.#inFlight = null;
-      this.#refusals = 0;
-    } else {
-      this.#takeBack(sent);
-      this.#backOff();
-      if (missed.length === 0)
-        failed({ kind: 'compacted', message: 'the entries appended in the meantime are no longer in the log' });
+      turns.onAppend(sent.batch.writer);
+      // These calls went to another controller. Their senders repeat them in the new term.
+      if (isClaim(sent.batch) && stateMachine === undefined) deleteOwnKeys(outbox, keys.calls);
+      return;
     }
+    this.#takeBack(sent);
+    if (!isClaim(sent.batch)) turns.awaitRequest();
+    maintenance.sawHead(decodeHead(found[1], stateMachine).index, tail.head);
+    if (tail.head.index < sent.batch.firstIndex)
+      failed({ kind: 'compacted', message: 'the entries appended in the meantime are no longer in the log' });
   }
 
   #takeMissed(found: readonly KeyValue[] = []): LogBatch[] {
-    const missed = found.map((stored) => decodeBatch(stored, this.#options.stateMachine));
+    const missed = found.filter(isOwnKey).map((stored) => decodeBatch(stored, this.#options.stateMachine));
     for (const batch of missed) this.#options.tail.accept(batch);
     return missed;
   }
@@ -240,12 +254,6 @@ export class Appender {
   #takeBack({ proposals }: InFlight): void {
     this.#inFlight = null;
     this.#queue = [...proposals, ...this.#queue];
-  }
-
-  #backOff(): void {
-    this.#refusals += 1;
-    const backOffMs = Math.min(BACK_OFF_MS * this.#refusals, MAX_BACK_OFF_MS);
-    this.#waitUntil = this.#options.now() + this.#options.random() * backOffMs;
   }
 }
 

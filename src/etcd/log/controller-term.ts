@@ -37,6 +37,7 @@ export class ControllerTerm {
   #beatAt = 0;
   #tickedAt = 0;
   #beating = false;
+  #hasHeardOther = false;
 
   constructor(options: ControllerTermOptions) {
     this.#options = options;
@@ -53,6 +54,11 @@ export class ControllerTerm {
     return !this.#resigned && this.#record?.term === term && this.#record.writer === this.#options.writer;
   }
 
+  /** Whether another process leads, and has shown that it runs since this one joined. */
+  isLedByOther(head: Head): boolean {
+    return this.#hasHeardOther && !this.leads(head) && this.leaderIn(head) !== null;
+  }
+
   /**
    * Called when the log was joined. A heartbeat may have been missed in the meantime, so the controller's timeout
    * restarts.
@@ -63,6 +69,7 @@ export class ControllerTerm {
     this.#record = null;
     if (found === undefined) this.#claimAt = 0;
     else this.onRecord(found);
+    this.#hasHeardOther = false;
   }
 
   /** Handles a heartbeat, or the controller's resignation. Outdated ones are ignored. */
@@ -70,6 +77,7 @@ export class ControllerTerm {
     const record = decodeController(stored);
     if (this.#record !== null && isEarlier(record, this.#record)) return;
     this.#record = record;
+    this.#hasHeardOther = record.writer !== this.#options.writer;
     const { controllerTimeoutMs, now, random } = this.#options;
     const timeouts = record.resigned ? RESIGNED_JITTER * random() : 1 + JITTER * random();
     this.#claimAt = now() + timeouts * controllerTimeoutMs;

@@ -8,7 +8,7 @@
  * compacted history) it joins again, and so reads the current state.
  */
 import { toErrorValue } from '../../errors/errors.js';
-import { packPayloads } from '../../consensus/raft/entries.js';
+import { lastIndexOf, packPayloads } from '../../consensus/raft/entries.js';
 import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../../consensus/engine.js';
 import { Appender } from './appender.js';
 import { CallForwarding } from './call-forwarding.js';
@@ -17,7 +17,7 @@ import { Following } from './following.js';
 import { HashPublishing } from './hash-publishing.js';
 import type { EtcdLogConfig, EtcdLogInput, EtcdLogStatus, Surroundings } from './inputs.js';
 import { Joining, type JoinedLog } from './joining.js';
-import type { KvFailure } from './kv.js';
+import type { KvFailure, TxnResult } from './kv.js';
 import { type Head, UnreadableLog } from './layout.js';
 import { LeadershipEvents } from './leadership-events.js';
 import { LogTail } from './log-tail.js';
@@ -27,6 +27,8 @@ import { SnapshotSaving } from './snapshot-saving.js';
 import { StoreDelivery } from './store-delivery.js';
 import { FailureTracker } from './failure-tracker.js';
 import { Maintenance } from './maintenance.js';
+import { TrailingLog } from './trailing-log.js';
+import { Turns } from './turns.js';
 
 export class EtcdLog {
   readonly #config: EtcdLogConfig;
@@ -47,58 +49,53 @@ export class EtcdLog {
   #now = 0;
   #joined = false;
 
-  constructor(config: EtcdLogConfig, { random }: Surroundings) {
+  constructor(config: EtcdLogConfig, { random, unixMs }: Surroundings) {
     this.#config = config;
-    const { writer, controllerTimeoutMs, trailingEntries, stateMachine } = config;
     const outbox = this.#outbox;
     const now = (): number => this.#now;
     const failed = (failure: KvFailure): void => this.#fail(failure);
-    this.#delivery = new StoreDelivery(outbox, writer);
-    this.#tail = new LogTail({
+    const trailing = new TrailingLog(config.trailingEntries);
+    const maintenance = new Maintenance({ outbox, now, unixMs });
+    const delivery = new StoreDelivery(outbox, config.writer);
+    const tail = new LogTail({
       taken: (batch) => {
-        this.#delivery.addBatch(batch);
-        this.#maintenance.grew(batch.data.length);
+        delivery.addBatch(batch);
+        trailing.add({ lastIndex: lastIndexOf(batch), bytes: batch.data.length });
+        maintenance.grew(batch.data.length);
+        maintenance.progressed();
       },
       newTerm: () => this.#calls.refuseAll(),
     });
-    const tail = this.#tail;
-    this.#leadership = new LeadershipEvents(outbox, this.#delivery);
-    this.#failureTracker = new FailureTracker({ outbox, now, random });
-    const trimmedIndex = (): number => (this.#saving.record?.index ?? 0) - trailingEntries;
-    this.#hashes = new HashPublishing({ outbox, now, trimmedIndex, failed });
-    this.#appender = new Appender({ ...config, outbox, tail, hashes: this.#hashes, now, random, failed });
-    this.#calls = new CallForwarding({ writer, outbox, failed });
-    this.#maintenance = new Maintenance({ outbox, now });
-    this.#controller = new ControllerTerm({ writer, controllerTimeoutMs, outbox, now, random, failed });
-    this.#barrier = new ReadBarrier({
-      stateMachine,
-      outbox,
-      failed,
-      confirmed: (batches, head) => this.#confirm(batches, head),
-    });
-    this.#saving = new SnapshotSaving({
-      writer,
-      outbox,
-      trailingEntries,
-      failed,
-      tail,
-      maintenance: this.#maintenance,
-    });
+    const shared = { ...config, outbox, now, random, failed, tail, trailing, maintenance };
+    const turns = new Turns(shared);
+    const calls = new CallForwarding(shared);
+    const controller = new ControllerTerm(shared);
+    const saving = new SnapshotSaving(shared);
+    this.#delivery = delivery;
+    this.#tail = tail;
+    this.#maintenance = maintenance;
+    this.#calls = calls;
+    this.#controller = controller;
+    this.#saving = saving;
+    this.#leadership = new LeadershipEvents(outbox, delivery);
+    this.#failureTracker = new FailureTracker(shared);
+    const trimmedIndex = (): number => (saving.record?.index ?? 0) - config.trailingEntries;
+    this.#hashes = new HashPublishing({ ...shared, trimmedIndex });
+    this.#appender = new Appender({ ...shared, hashes: this.#hashes, turns });
+    this.#barrier = new ReadBarrier({ ...shared, confirmed: (batches, head) => this.#confirm(batches, head) });
+    this.#following = new Following({ ...shared, controller, calls, saving, turns });
     this.#joining = new Joining({
-      ...config,
-      outbox,
-      tail,
-      failed,
-      backlog: this.#delivery,
+      ...shared,
+      backlog: delivery,
       readHashes: (stored) => this.#following.takeHashes(stored),
       joined: (log) => this.#join(log),
     });
-    const controller = this.#controller;
-    const calls = this.#calls;
-    const maintenance = this.#maintenance;
-    const saving = this.#saving;
-    this.#following = new Following({ ...config, outbox, tail, controller, calls, saving, maintenance, failed });
     this.#joining.begin();
+  }
+
+  /** Whether the store here has taken a snapshot that no other process is known to save. */
+  get hasUnsavedSnapshot(): boolean {
+    return this.#joined && this.#saving.isAhead && !this.#controller.isLedByOther(this.#tail.head);
   }
 
   /** `now`: in ms, on a clock that never goes back. Returns the effects to perform, in this order. */
@@ -124,7 +121,7 @@ export class EtcdLog {
     return Math.min(
       this.#failureTracker.nextDueAt,
       this.#appender.nextDueAt(),
-      this.#hashes.nextDueAt(),
+      this.#appender.hasQueued ? Number.POSITIVE_INFINITY : this.#hashes.nextDueAt(),
       this.#appender.claiming ? Number.POSITIVE_INFINITY : this.#controller.nextDueAt(head),
       this.#maintenance.nextDueAt(),
     );
@@ -153,8 +150,7 @@ export class EtcdLog {
         this.#takeFromStore(input.message);
         return;
       case 'answered':
-        this.#maintenance.sawRevision(input.result.revision);
-        this.#outbox.takeWaiting(input.id)?.answered(input.result);
+        this.#takeResponse(input.id, input.result);
         return;
       case 'failed':
         this.#outbox.takeWaiting(input.id)?.failed(input.failure);
@@ -165,12 +161,28 @@ export class EtcdLog {
       case 'watchFailed':
         if (this.#outbox.isWatch(input.id)) this.#fail(input.failure);
         return;
+      case 'downloading':
+        this.#maintenance.progressed();
+        return;
       case 'wake':
         return;
       case 'resign':
-        this.#hashes.flushAll();
-        if (this.#joined) this.#controller.resign(this.#tail.head);
+        this.#resign();
     }
+  }
+
+  #takeResponse(id: number, result: TxnResult): void {
+    const waiting = this.#outbox.takeWaiting(id);
+    this.#maintenance.sawRevision(result.revision);
+    if (waiting !== undefined && !this.#joined) this.#failureTracker.responded();
+    waiting?.answered(result);
+  }
+
+  #resign(): void {
+    this.#hashes.flushAll();
+    if (!this.#joined) return;
+    this.#maintenance.resign();
+    this.#controller.resign(this.#tail.head);
   }
 
   #takeFromHost(message: HostToEngine): void {
@@ -218,12 +230,13 @@ export class EtcdLog {
 
   // ------------------------------------------------------------ joined
 
-  #join({ revision, controller, snapshot, calls }: JoinedLog): void {
+  #join({ revision, controller, snapshot, compaction, calls }: JoinedLog): void {
     this.#joined = true;
     this.#failureTracker.over();
     this.#delivery.endReplay(this.#tail.head.index);
     this.#saving.abandon();
     this.#saving.learn(snapshot);
+    this.#maintenance.joined(compaction);
     this.#controller.joined(controller);
     this.#outbox.watch(revision + 1);
     const { head } = this.#tail;
@@ -277,7 +290,7 @@ export class EtcdLog {
     this.#controller.heartbeatIfDue(head);
     this.#saving.saveIfDue(this.#leads());
     this.#appender.flush();
-    this.#hashes.flush();
+    if (!this.#appender.hasQueued) this.#hashes.flush();
   }
 
   // ------------------------------------------------------------ failures

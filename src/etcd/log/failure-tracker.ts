@@ -75,6 +75,11 @@ export class FailureTracker {
     return true;
   }
 
+  /** Called for a response while the log is being joined, which may take long although etcd works. */
+  responded(): void {
+    if (this.#problem?.code === 'NoLeader') this.#set(null);
+  }
+
   /** Clears the failure, since etcd responds again. */
   over(): void {
     this.#attempts = 0;
@@ -88,12 +93,20 @@ export class FailureTracker {
   }
 }
 
+/** A failed TLS handshake is usually caused by this process's files. */
+function describeSilence(message: string): string {
+  return /certificate|\bSSL|\bTLS/i.test(message)
+    ? `The TLS connection to etcd failed, so check caFile, certFile and keyFile: ${message}`
+    : `etcd does not respond: ${message}`;
+}
+
 /** The error in the form that callers receive. */
 export function errorOf({ kind, message }: KvFailure): ClusterError {
   switch (kind) {
     case 'unavailable':
     case 'compacted':
-      return new ClusterError('NoLeader', `etcd does not respond: ${message}`);
+    case 'tooLarge':
+      return new ClusterError('NoLeader', describeSilence(message));
     case 'noSpace':
       return new ClusterError(
         'StorageFailed',

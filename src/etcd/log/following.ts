@@ -6,6 +6,8 @@ import type { KeyChange, KeyValue, KvFailure } from './kv.js';
 import { answersKey, decodeBatch, decodeHashes, decodeSnapshotRecord, keys, readLogKey } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
+import { isOwnKey } from './own-keys.js';
+import type { Turns } from './turns.js';
 import type { SnapshotSaving } from './snapshot-saving.js';
 import type { Maintenance } from './maintenance.js';
 
@@ -16,6 +18,7 @@ export interface FollowingOptions extends Pick<EtcdLogConfig, 'stateMachine' | '
   readonly controller: ControllerTerm;
   readonly calls: CallForwarding;
   readonly saving: SnapshotSaving;
+  readonly turns: Turns;
   readonly maintenance: Maintenance;
   readonly failed: (failure: KvFailure) => void;
 }
@@ -28,21 +31,26 @@ export class Following {
   }
 
   take(changes: readonly KeyChange[]): void {
-    const { writer, controller, calls, saving, failed } = this.#options;
     for (const { key, value } of changes) {
       if (value === null) continue;
       const stored = { key, value };
-      if (key.startsWith(keys.log)) {
-        if (!this.#takeBatch(stored)) {
-          failed({ kind: 'compacted', message: `the watch reported ${key} without the entries before it` });
-          return;
-        }
-      } else if (key === keys.controller) controller.onRecord(stored);
-      else if (key.startsWith(keys.hashes)) this.takeHashes([stored]);
-      else if (key === keys.snapshot) saving.learn(decodeSnapshotRecord([stored]));
-      else if (key === answersKey(writer)) calls.onResponse(stored);
-      else if (key.startsWith(keys.calls)) this.takeCalls([stored]);
+      if (!key.startsWith(keys.log)) this.#takeOther(stored);
+      else if (isOwnKey(stored) && !this.#takeBatch(stored)) {
+        this.#options.failed({ kind: 'compacted', message: `the watch reported ${key} without the entries before it` });
+        return;
+      }
     }
+  }
+
+  #takeOther(stored: KeyValue): void {
+    const { writer, controller, calls, saving, turns } = this.#options;
+    const { key } = stored;
+    if (key === keys.turn) turns.onRequest(stored);
+    else if (key === keys.controller) controller.onRecord(stored);
+    else if (key.startsWith(keys.hashes)) this.takeHashes([stored]);
+    else if (key === keys.snapshot) saving.learn(decodeSnapshotRecord([stored]));
+    else if (key === answersKey(writer)) calls.onResponse(stored);
+    else if (key.startsWith(keys.calls)) this.takeCalls([stored]);
   }
 
   takeHashes(stored: readonly KeyValue[]): void {
@@ -56,7 +64,7 @@ export class Following {
     const { outbox, tail, controller, calls, maintenance } = this.#options;
     const { head } = tail;
     if (!controller.leads(head)) return;
-    for (const each of stored) {
+    for (const each of stored.filter(isOwnKey)) {
       const call = calls.takeCall(each);
       if (call === null) continue;
       maintenance.sawHead(call.index, head);
@@ -69,7 +77,10 @@ export class Following {
    * append.
    */
   #takeBatch(stored: KeyValue): boolean {
-    const { tail } = this.#options;
-    return readLogKey(stored.key) <= tail.head.index || tail.accept(decodeBatch(stored, this.#options.stateMachine));
+    const { tail, turns, stateMachine } = this.#options;
+    if (readLogKey(stored.key) <= tail.head.index && !turns.isContended) return true;
+    const batch = decodeBatch(stored, stateMachine);
+    turns.onAppend(batch.writer);
+    return tail.accept(batch);
   }
 }

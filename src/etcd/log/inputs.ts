@@ -7,6 +7,8 @@ import type { Head } from './layout.js';
 export interface EtcdLogConfig {
   /** Identifies this process. No other process ever has the same. */
   readonly writer: string;
+  /** Ends with a slash. All other keys here are relative to it. */
+  readonly prefix: string;
   /** After this much silence, another process replaces the controller. */
   readonly controllerTimeoutMs: number;
   /** The number of entries kept before a snapshot's index. */
@@ -24,6 +26,8 @@ export interface EtcdLogConfig {
 export interface Surroundings {
   /** Draws from [0, 1). */
   readonly random: () => number;
+  /** Only tells a later process how old the last compaction is. */
+  readonly unixMs: () => number;
 }
 
 export type EtcdLogInput =
@@ -33,6 +37,8 @@ export type EtcdLogInput =
   | { readonly kind: 'failed'; readonly id: number; readonly failure: KvFailure }
   | { readonly kind: 'watched'; readonly id: number; readonly changes: readonly KeyChange[] }
   | { readonly kind: 'watchFailed'; readonly id: number; readonly failure: KvFailure }
+  /** A part of a large message has arrived from etcd. */
+  | { readonly kind: 'downloading' }
   /** Only time has passed. */
   | { readonly kind: 'wake' }
   /** This process ends, so another one must become the controller. */

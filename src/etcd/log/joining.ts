@@ -5,17 +5,20 @@
  */
 import type { SnapshotWrite } from '../../consensus/raft/messages.js';
 import type { EtcdLogConfig } from './inputs.js';
-import type { KeyValue, KvFailure, TxnResult } from './kv.js';
+import type { KeyValue, KvFailure, KvOperation, TxnResult } from './kv.js';
 import { get, unconditional } from './kv.js';
-import type { SnapshotRecord } from './layout.js';
+import type { CompactionRecord, Head, SnapshotRecord } from './layout.js';
 import {
   afterAll,
   afterIndexes,
   afterKey,
   chunkKey,
   decodeBatch,
+  decodeCompactionRecord,
   decodeHead,
   decodeSnapshotRecord,
+  decodeTrailingBytes,
+  ForeignLog,
   hashesKey,
   keys,
   logKey,
@@ -24,11 +27,17 @@ import {
 } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
+import { isOwnKey, overlapChecks, type OverlapCheck } from './own-keys.js';
+import type { TrailingLog } from './trailing-log.js';
 
 /** The number of batches in one read is chosen to give about this many bytes, judging by the previous read. */
 const BYTES_PER_READ = 4 * 1024 * 1024;
 const MAX_BATCHES_PER_READ = 1_024;
-const FIRST_BATCHES_PER_READ = 8;
+const FIRST_BATCHES_PER_READ = 2;
+/** The number of batches grows by at most this factor, and shrinks by it after a read that failed. */
+const READ_FACTOR = 8;
+/** etcd limits a range only by its number of keys, so a larger response is abandoned when it begins. */
+const MAX_BYTES_PER_READ = 2 * BYTES_PER_READ;
 /** The limit on forwarded calls in one read. Further calls wait until their senders repeat them. */
 const CALLS_PER_READ = 256;
 /** Hashes follow their entries, so an interruption may have lost those of this many accepted entries. */
@@ -40,12 +49,24 @@ export interface JoinedLog {
   readonly revision: number;
   readonly controller: KeyValue | undefined;
   readonly snapshot: SnapshotRecord | null;
+  readonly compaction: CompactionRecord | null;
   readonly calls: readonly KeyValue[];
 }
 
-export interface JoiningOptions extends Pick<EtcdLogConfig, 'stateMachine' | 'startsFromSnapshot' | 'checksResults'> {
+interface Read extends JoinedLog {
+  readonly head: Head;
+  readonly log: readonly KeyValue[];
+  readonly hashes: readonly KeyValue[];
+  readonly trailingBytes: number;
+}
+
+export interface JoiningOptions extends Pick<
+  EtcdLogConfig,
+  'prefix' | 'stateMachine' | 'startsFromSnapshot' | 'checksResults'
+> {
   readonly outbox: Outbox;
   readonly tail: LogTail;
+  readonly trailing: TrailingLog;
   /**
    * Entries that were read and that the store has not taken yet: whether there is space for more, and whether there are
    * none.
@@ -68,9 +89,13 @@ export class Joining {
   #needsSnapshot = false;
   /** The snapshot that the store is restoring. */
   #restoring: SnapshotRecord | null = null;
+  #trailingBytes = 0;
+  /** What must still be checked if the prefix has no log. */
+  readonly #overlapChecks: OverlapCheck[];
 
   constructor(options: JoiningOptions) {
     this.#options = options;
+    this.#overlapChecks = overlapChecks(options.prefix);
   }
 
   begin(): void {
@@ -85,54 +110,87 @@ export class Joining {
   }
 
   flush(): void {
-    const { outbox, tail, backlog, failed, checksResults } = this.#options;
+    const { outbox, backlog, failed } = this.#options;
     if (!this.#due || this.#isReading || !(this.#needsSnapshot ? backlog.empty : backlog.hasRoom)) return;
     this.#due = false;
     this.#isReading = true;
-    const log = get(logKey(tail.head.index + 1), { to: afterAll(keys.log), limit: this.#batches });
-    const calls = get(keys.calls, { to: afterAll(keys.calls), limit: CALLS_PER_READ });
-    const hashes = get(this.#hashesFrom, { to: afterIndexes(keys.hashes), limit: this.#batches });
-    const reads = [get(keys.head), log, get(keys.snapshot), get(keys.controller), calls];
-    outbox.request(unconditional(...reads, ...(checksResults === true ? [hashes] : [])), {
-      answered: (result) => {
-        this.#isReading = false;
-        this.#onRead(result);
+    const limit = this.#batches > 1 ? { maxResponseBytes: MAX_BYTES_PER_READ } : {};
+    outbox.request(
+      { ...unconditional(...this.#reads()), ...limit },
+      {
+        answered: (result) => {
+          this.#isReading = false;
+          this.#onRead(toRead(result, this.#options.stateMachine));
+        },
+        failed: (failure) => {
+          this.#batches = Math.ceil(this.#batches / READ_FACTOR);
+          this.#isReading = false;
+          if (failure.kind === 'tooLarge') this.#due = true;
+          else failed(failure);
+        },
       },
-      failed,
-    });
+    );
   }
 
-  #onRead({ found, revision }: TxnResult): void {
-    const [heads, log = [], snapshots, controllers = [], calls = [], hashes = []] = found;
-    const { tail, joined, stateMachine } = this.#options;
-    const head = decodeHead(heads, stateMachine);
-    const snapshot = decodeSnapshotRecord(snapshots);
+  /** In the order of `toRead`. Only the metadata has calls, and only a user's state machine has hashes. */
+  #reads(): KvOperation[] {
+    const { tail, stateMachine, checksResults } = this.#options;
+    const limit = this.#batches;
+    const reads = [keys.head, keys.snapshot, keys.controller, keys.compaction, keys.trailingBytes].map((key) =>
+      get(key),
+    );
+    reads.push(get(logKey(tail.head.index + 1), { to: afterIndexes(keys.log), limit }));
+    if (stateMachine === undefined) reads.push(get(keys.calls, { to: afterAll(keys.calls), limit: CALLS_PER_READ }));
+    else if (checksResults === true) reads.push(get(this.#hashesFrom, { to: afterIndexes(keys.hashes), limit }));
+    return reads;
+  }
+
+  #onRead(read: Read): void {
+    const { tail, startsFromSnapshot } = this.#options;
+    const { head, snapshot } = read;
     if (head.index < tail.head.index) {
       throw new UnreadableLog(
         `the log ends at ${head.index} but previously ended at ${tail.head.index}, so it was replaced`,
       );
     }
+    this.#trailingBytes = read.trailingBytes;
+    const [check] = this.#overlapChecks;
+    if (head.index === 0 && check !== undefined) this.#checkOverlap(check);
+    else if (startsFromSnapshot === true && tail.head.index === 0 && snapshot !== null) this.#load(snapshot);
+    else this.#take(read);
+  }
+
+  #checkOverlap({ txn, refusal }: OverlapCheck): void {
+    const { outbox, failed } = this.#options;
+    const pass = (): void => {
+      this.#overlapChecks.shift();
+      this.#due = true;
+    };
+    outbox.request(txn, {
+      answered: (result) => {
+        const reason = refusal(result);
+        if (reason !== null) throw new ForeignLog(reason);
+        pass();
+      },
+      failed: (failure) => (failure.kind === 'refused' ? pass() : failed(failure)),
+    });
+  }
+
+  #take(read: Read): void {
+    const { tail, joined } = this.#options;
+    const { head, snapshot, log, hashes } = read;
     const before = tail.head.index;
-    if (this.#startsFrom(snapshot)) {
-      this.#load(snapshot);
-      return;
-    }
     const hasMoreHashes = this.#takeHashes(hashes);
     this.#takeBatches(log, hashes);
     const isAtEnd = tail.head.index === head.index;
     if (isAtEnd && !hasMoreHashes) {
       tail.confirmEnd(head);
-      joined({ revision, controller: controllers[0], snapshot, calls });
+      joined(read);
     } else if (isAtEnd || tail.head.index > before) {
       this.#due = true;
     } else {
       this.#load(snapshot);
     }
-  }
-
-  #startsFrom(snapshot: SnapshotRecord | null): boolean {
-    const { tail, startsFromSnapshot } = this.#options;
-    return startsFromSnapshot === true && tail.head.index === 0 && snapshot !== null;
   }
 
   /** Returns true if more may follow. */
@@ -148,8 +206,9 @@ export class Joining {
     for (const stored of log) tail.accept(decodeBatch(stored, stateMachine));
     tail.forgetAhead();
     const bytes = [...log, ...hashes].reduce((sum, { value }) => sum + value.length, 1);
-    const wanted = Math.floor((log.length * BYTES_PER_READ) / bytes);
-    if (log.length > 0) this.#batches = Math.min(Math.max(wanted, 1), MAX_BATCHES_PER_READ);
+    const count = Math.max(log.length, hashes.length);
+    const wanted = Math.min(Math.floor((count * BYTES_PER_READ) / bytes), READ_FACTOR * this.#batches);
+    if (count > 0) this.#batches = Math.min(Math.max(wanted, 1), MAX_BATCHES_PER_READ);
   }
 
   /** Loads the snapshot in place of the missing entries. */
@@ -203,7 +262,23 @@ export class Joining {
     this.#restoring = null;
     if (!ok) throw new UnreadableLog(`this state machine cannot restore the snapshot at ${index}`);
     this.#options.tail.restored(snapshot);
+    this.#options.trailing.restored({ lastIndex: index, bytes: this.#trailingBytes });
     this.#hashesFrom = hashesKey(index + 1);
     this.#due = true;
   }
+}
+
+function toRead({ found, revision }: TxnResult, stateMachine: string | undefined): Read {
+  const [heads, snapshots, controllers, compactions, trailings, log = [], last = []] = found;
+  return {
+    revision,
+    head: decodeHead(heads, stateMachine),
+    snapshot: decodeSnapshotRecord(snapshots),
+    controller: controllers?.[0],
+    compaction: decodeCompactionRecord(compactions?.[0]),
+    trailingBytes: decodeTrailingBytes(trailings?.[0]),
+    log: log.filter(isOwnKey),
+    calls: stateMachine === undefined ? last : [],
+    hashes: stateMachine === undefined ? [] : last,
+  };
 }

@@ -14,10 +14,17 @@ export interface KeyRange {
   readonly to?: string;
 }
 
+interface GetOptions {
+  readonly to?: string;
+  readonly limit?: number;
+  /** The values are returned empty. */
+  readonly keysOnly?: boolean;
+}
+
 /** `to`: the exclusive end of a range of keys. */
 export type KvOperation =
   | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }
-  | { readonly kind: 'get'; readonly key: string; readonly to?: string; readonly limit?: number }
+  | ({ readonly kind: 'get'; readonly key: string } & GetOptions)
   | { readonly kind: 'delete'; readonly key: string; readonly to?: string };
 
 /** Atomic and linearizable, including its reads. */
@@ -26,6 +33,10 @@ export interface Txn {
   readonly compare: readonly { readonly key: string; readonly value: Uint8Array | null }[];
   readonly then: readonly KvOperation[];
   readonly else: readonly KvOperation[];
+  /** Replaces the prefix of this log. */
+  readonly prefix?: string;
+  /** A larger response is not downloaded, and the request fails as `tooLarge`. */
+  readonly maxResponseBytes?: number;
 }
 
 export interface TxnResult {
@@ -43,9 +54,10 @@ export interface TxnResult {
  * - `noSpace`: etcd has raised its quota alarm. The transaction may have been performed, but no longer can be.
  * - `refused`: etcd will never accept this request from this user. It was not performed.
  * - `compacted`: the watch begins before the history that etcd keeps. It was not started.
+ * - `tooLarge`: the response exceeds `maxResponseBytes`.
  */
 export interface KvFailure {
-  readonly kind: 'unavailable' | 'noSpace' | 'refused' | 'compacted';
+  readonly kind: 'unavailable' | 'noSpace' | 'refused' | 'compacted' | 'tooLarge';
   readonly message: string;
 }
 
@@ -55,7 +67,7 @@ export interface KeyChange {
   readonly value: Uint8Array | null;
 }
 
-export function get(key: string, range: { readonly to?: string; readonly limit?: number } = {}): KvOperation {
+export function get(key: string, range: GetOptions = {}): KvOperation {
   return { kind: 'get', key, ...range };
 }
 

@@ -6,15 +6,19 @@
  * |--------------------------------|-----------------------------------------------------------------------------|
  * | `answers/<writer>`             | the last response to a call; the caller watches this key                    |
  * | `calls/<writer>/<n>`           | requests of a process to the controller in another one                      |
+ * | `contending-writer`            | the last request for a turn to append; the watch shows all of them          |
  * | `controller`                   | the controller of the current term, which renews this value while it runs   |
  * | `entries/<first index>`        | a batch: a line of JSON, then the packed entries as in any `EntryRun`       |
  * | `head`                         | the last batch: its last index, its term, its name                          |
  * | `import`                       | the process that imports a state before `head` exists                       |
+ * | `last-compaction`              | when the history was last compacted, and how much it has grown since        |
  * | `result-hashes/<last index>`   | hashes of the results that one process has acknowledged, up to that index   |
  * | `snapshot`                     | the newest complete snapshot: index, term, name, chunks, bytes              |
  * | `snapshots/<index>/<name>/<n>` | the chunks; each process that saves a snapshot uses another name            |
+ * | `trailing-bytes`               | the size of the entries that were kept before the newest snapshot           |
  *
- * Processes watch the first four as one range, the hashes, and `snapshot`. Earlier releases ignore the hashes.
+ * Processes watch the first five as one range, the hashes, and `snapshot`. Earlier releases ignore the keys with a
+ * hyphen. These only help, so a value of another form counts as absent.
  *
  * The line of a batch that changes the rules (`src/versions/rules.ts`) has another form. Programs that know no versions
  * of rules would skip such an entry, but they refuse this form and stop.
@@ -50,6 +54,9 @@ export const keys = {
   calls: 'calls/',
   answers: 'answers/',
   hashes: 'result-hashes/',
+  turn: 'contending-writer',
+  compaction: 'last-compaction',
+  trailingBytes: 'trailing-bytes',
   import: 'import',
 } as const;
 
@@ -93,9 +100,22 @@ export interface SnapshotRecord {
   readonly bytes: number;
 }
 
+export interface TurnRequest {
+  readonly writer: string;
+  /** How long the other processes wait for its append. */
+  readonly holdMs: number;
+}
+
+export interface CompactionRecord {
+  /** The revision and the time at the start of the present interval. */
+  readonly revision: number;
+  readonly unixMs: number;
+  readonly grownBytes: number;
+}
+
 /** The ranges of keys whose changes are watched. Changes arrive in order only within one range. */
 export const watchedKeys: readonly KeyRange[] = [
-  { key: keys.answers, to: afterAll(keys.log) },
+  { key: keys.answers, to: afterIndexes(keys.log) },
   { key: hashesKey(0), to: afterIndexes(keys.hashes) },
   { key: keys.snapshot },
 ];
@@ -112,8 +132,8 @@ export class UnreadableLog extends Error {
   }
 }
 
-/** The log is intact, but belongs to another state machine. */
-class ForeignLog extends UnreadableLog {
+/** The keys are intact, but belong to another state machine or to another prefix. */
+export class ForeignLog extends UnreadableLog {
   override toClusterError(): ClusterError {
     return invalid(this.message);
   }
@@ -269,6 +289,30 @@ export function decodeHashes({ key, value }: KeyValue): ResultHashes {
     lastIndex - view.getUint32(position * HASH_BYTES, true),
     view.getInt32(position * HASH_BYTES + Uint32Array.BYTES_PER_ELEMENT, true),
   ]);
+}
+
+export function decodeTurnRequest(stored: KeyValue): TurnRequest | null {
+  const { writer, holdMs } = decodeHint(stored);
+  return typeof writer === 'string' && isIndexOrTerm(holdMs) ? { writer, holdMs } : null;
+}
+
+export function decodeCompactionRecord(stored: KeyValue | undefined): CompactionRecord | null {
+  const { revision, unixMs, grownBytes } = decodeHint(stored);
+  const isWhole = isIndexOrTerm(revision) && isIndexOrTerm(unixMs) && isIndexOrTerm(grownBytes);
+  return isWhole ? { revision, unixMs, grownBytes } : null;
+}
+
+export function decodeTrailingBytes(stored: KeyValue | undefined): number {
+  const { bytes } = decodeHint(stored);
+  return isIndexOrTerm(bytes) ? bytes : 0;
+}
+
+function decodeHint(stored: KeyValue | undefined): Record<string, unknown> {
+  try {
+    return stored === undefined ? {} : decodeJson(stored);
+  } catch {
+    return {};
+  }
 }
 
 export function encodeJson(value: object): Uint8Array {

@@ -3,9 +3,11 @@
  * and detects a watch that went silent while the log grows (3.4 loses events around compactions: etcd-io/etcd 17529,
  * 18089).
  *
- * Every process compacts, because one of them may have the permission and another not.
+ * Every process compacts, because one of them may have the permission and another not. A key in etcd carries the
+ * present interval over to the next process, since many live for less than one.
  */
-import type { Head } from './layout.js';
+import { put, unconditional } from './kv.js';
+import { encodeJson, keys, type CompactionRecord, type Head } from './layout.js';
 import type { Outbox } from './outbox.js';
 
 /**
@@ -16,11 +18,14 @@ const COMPACTION_INTERVAL_MS = 300_000;
 const COMPACTION_INTERVAL_BYTES = 64 * 1024 * 1024;
 /** The first revision of every etcd. Compacting up to it frees nothing, but shows whether this user is allowed to. */
 const FIRST_REVISION = 1;
-const MAX_BEHIND_MS = 1_000;
+/** A watch may be silent for this long while entries are missing, and may take this long to bring them. */
+const MAX_SILENT_MS = 1_000;
+const MAX_BEHIND_MS = 10_000;
 
 export interface MaintenanceOptions {
   readonly outbox: Outbox;
   readonly now: () => number;
+  readonly unixMs: () => number;
 }
 
 export class Maintenance {
@@ -31,6 +36,9 @@ export class Maintenance {
   #compactAt = 0;
   /** The growth during this interval. */
   #grownBytes = 0;
+  /** The interval as this process has last read or written it. Null until the log was joined. */
+  #stored: CompactionRecord | null = null;
+  #progressAt = 0;
   #behind: { readonly index: number; readonly since: number } | null = null;
 
   constructor(options: MaintenanceOptions) {
@@ -39,6 +47,30 @@ export class Maintenance {
 
   sawRevision(revision: number): void {
     this.#revision = Math.max(this.#revision, revision);
+  }
+
+  /** Called whenever the log was joined. The first time, this process continues the interval in etcd. */
+  joined(record: CompactionRecord | null): void {
+    const { outbox, now, unixMs } = this.#options;
+    if (this.#stored !== null || record === null) return;
+    const leftMs = Math.min(record.unixMs + COMPACTION_INTERVAL_MS - unixMs(), COMPACTION_INTERVAL_MS);
+    this.#stored = record;
+    this.#oldRevision = Math.min(record.revision, this.#revision);
+    this.#compactAt = now() + leftMs;
+    this.#grownBytes = record.grownBytes;
+    if (!this.#isDue()) outbox.add({ kind: 'compact', revision: FIRST_REVISION });
+  }
+
+  /** Called when this process ends. */
+  resign(): void {
+    const stored = this.#stored;
+    if (stored !== null && stored.grownBytes < this.#grownBytes)
+      this.#store({ ...stored, grownBytes: this.#grownBytes });
+  }
+
+  /** Records that entries, or a part of them, have arrived. */
+  progressed(): void {
+    this.#progressAt = this.#options.now();
   }
 
   /** Records that the history has grown by this many bytes. */
@@ -55,7 +87,7 @@ export class Maintenance {
   isBehind(taken: Head): boolean {
     if (this.#behind === null) return false;
     if (taken.index >= this.#behind.index) this.#behind = null;
-    else if (this.#options.now() >= this.#behind.since + MAX_BEHIND_MS) {
+    else if (this.#options.now() >= this.#behindAt()) {
       this.#behind = null;
       return true;
     }
@@ -63,16 +95,36 @@ export class Maintenance {
   }
 
   compactIfDue(): void {
-    const { outbox, now } = this.#options;
-    if (now() < this.#compactAt && this.#grownBytes < COMPACTION_INTERVAL_BYTES) return;
+    const { outbox, now, unixMs } = this.#options;
+    if (!this.#isDue()) return;
     outbox.add({ kind: 'compact', revision: this.#oldRevision });
     this.#oldRevision = this.#revision;
     this.#compactAt = now() + COMPACTION_INTERVAL_MS;
     this.#grownBytes = 0;
+    this.#store({ revision: this.#revision, unixMs: unixMs(), grownBytes: 0 });
   }
 
   nextDueAt(): number {
-    const behindAt = this.#behind === null ? Number.POSITIVE_INFINITY : this.#behind.since + MAX_BEHIND_MS;
-    return Math.min(behindAt, this.#compactAt);
+    return Math.min(this.#behindAt(), this.#compactAt);
+  }
+
+  #isDue(): boolean {
+    return this.#options.now() >= this.#compactAt || this.#grownBytes >= COMPACTION_INTERVAL_BYTES;
+  }
+
+  #behindAt(): number {
+    if (this.#behind === null) return Number.POSITIVE_INFINITY;
+    const { since } = this.#behind;
+    return Math.min(Math.max(since, this.#progressAt) + MAX_SILENT_MS, since + MAX_BEHIND_MS);
+  }
+
+  /** A failure only delays a later process's compaction. */
+  #store(record: CompactionRecord): void {
+    const ignore = (): void => undefined;
+    this.#stored = record;
+    this.#options.outbox.request(unconditional(put(keys.compaction, encodeJson(record))), {
+      answered: ignore,
+      failed: ignore,
+    });
   }
 }

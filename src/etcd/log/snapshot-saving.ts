@@ -8,10 +8,10 @@ import type { KvFailure } from './kv.js';
 import { get, put, unconditional } from './kv.js';
 import type { SnapshotRecord } from './layout.js';
 import {
-  afterAll,
   chunkKey,
   chunksFrom,
   decodeSnapshotRecord,
+  encodeJson,
   encodeSnapshotRecord,
   hashesKey,
   keys,
@@ -19,6 +19,9 @@ import {
 } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
+import type { EtcdLogConfig } from './inputs.js';
+import { deleteOwnKeys } from './own-keys.js';
+import type { TrailingLog } from './trailing-log.js';
 import type { Maintenance } from './maintenance.js';
 
 const CHUNK_BYTES = 512 * 1024;
@@ -35,11 +38,9 @@ interface Saving {
   bytes: number;
 }
 
-export interface SnapshotSavingOptions {
-  readonly writer: string;
+export interface SnapshotSavingOptions extends Pick<EtcdLogConfig, 'writer' | 'stateMachine'> {
   readonly outbox: Outbox;
-  /** The number of entries kept before a snapshot's index for slow readers. */
-  readonly trailingEntries: number;
+  readonly trailing: TrailingLog;
   readonly tail: LogTail;
   readonly maintenance: Maintenance;
   readonly failed: (failure: KvFailure) => void;
@@ -64,14 +65,21 @@ export class SnapshotSaving {
     return this.#record;
   }
 
+  /** Whether the store here has a newer snapshot than etcd. */
+  get isAhead(): boolean {
+    return this.#durable > this.#savedIndex;
+  }
+
   /** Called with any snapshot that is or was in etcd. */
   learn(record: SnapshotRecord | null): void {
     if (record === null || record.index <= this.#savedIndex) return;
-    const { outbox, tail } = this.#options;
+    const { outbox, tail, trailing, maintenance } = this.#options;
     const { index, bytes } = record;
     this.#record = record;
     if (this.#saving !== null && this.#saving.index <= index) this.abandon();
     tail.forgetTermsBefore(index);
+    trailing.forgetBefore(index);
+    maintenance.grew(bytes);
     outbox.toStore({ kind: 'snapshotSaved', index, bytes });
   }
 
@@ -109,11 +117,10 @@ export class SnapshotSaving {
       if (isLater) this.#readNext(saving);
       return;
     }
-    const { outbox, maintenance, failed } = this.#options;
+    const { outbox, failed } = this.#options;
     const chunk = put(chunkKey(saving, saving.chunks), bytes);
     saving.chunks += 1;
     saving.bytes += bytes.length;
-    maintenance.grew(bytes.length);
     outbox.request(unconditional(chunk), {
       answered: () => {
         if (this.#saving !== saving) return;
@@ -139,25 +146,26 @@ export class SnapshotSaving {
   /** Has no effect if another process has saved a snapshot meanwhile, and is repeated if that one is older. */
   #finish(saving: Saving): void {
     const { index, name, chunks, bytes } = saving;
-    const { outbox, trailingEntries, tail, failed } = this.#options;
+    const { outbox, trailing, tail, failed, stateMachine } = this.#options;
     const record = { index, term: tail.termAt(index), name, chunks, bytes };
     const before = this.#record;
-    const firstKept = Math.max(1, index - trailingEntries + 1);
+    const { firstKept, bytes: trailingBytes } = trailing.cut(index);
     outbox.request(
       {
         compare: [{ key: keys.snapshot, value: before === null ? null : encodeSnapshotRecord(before) }],
         then: [
           put(keys.snapshot, encodeSnapshotRecord(record)),
-          { kind: 'delete', key: keys.chunks, to: chunksFrom(index) },
-          { kind: 'delete', key: keys.log, to: logKey(firstKept) },
+          put(keys.trailingBytes, encodeJson({ bytes: trailingBytes })),
+          { kind: 'delete', key: chunksFrom(0), to: chunksFrom(index) },
+          { kind: 'delete', key: logKey(0), to: logKey(firstKept) },
           { kind: 'delete', key: hashesKey(0), to: hashesKey(firstKept) },
-          { kind: 'delete', key: keys.answers, to: afterAll(keys.answers) },
         ],
         else: [get(keys.snapshot)],
       },
       {
         answered: ({ succeeded, found }) => {
           this.learn(succeeded ? record : decodeSnapshotRecord(found[0]));
+          if (succeeded && stateMachine === undefined) deleteOwnKeys(outbox, keys.answers);
           if (this.#saving !== saving) return;
           if (this.#record === before) failed({ kind: 'compacted', message: 'the newest snapshot is gone' });
           else this.#finish(saving);

@@ -5,7 +5,7 @@
 import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../src/random/random.js';
 import type { NetworkFaults } from './etcd/connection.js';
 import { EtcdModel } from './etcd/etcd-model.js';
-import { LogProcess, type World } from './etcd/log-process.js';
+import { LogProcess, writerOf, type World } from './etcd/log-process.js';
 import { LogWitness } from './etcd/log-witness.js';
 import { VirtualTime } from './etcd/virtual-time.js';
 import { demand } from './finding.js';
@@ -105,7 +105,7 @@ class LogRun {
 
   #start(): void {
     this.#writers += 1;
-    this.#processes.push(new LogProcess(this.#world, `w${this.#writers}`));
+    this.#processes.push(new LogProcess(this.#world, writerOf(this.#writers)));
   }
 
   #harm(): void {

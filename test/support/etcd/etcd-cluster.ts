@@ -14,6 +14,7 @@ import { etcdArguments, etcdEnvironment, staticMembers, type EtcdFlags } from '.
 import { findFreePorts } from '../../../bench/peers/free-ports.js';
 import { must } from '../../../src/errors/assert.js';
 import { eventually } from '../deadline.js';
+import { startRelay, type RelaySettings } from './relay.js';
 
 /** The system stops each thread of a process separately, and one of them may still be answering. */
 const STOP_MS = 100;
@@ -49,6 +50,8 @@ export function etcdProgram(what: string): string | null {
 export interface EtcdSettings {
   readonly size?: number;
   readonly settings?: EtcdFlags;
+  /** Clients reach each member through a relay. */
+  readonly link?: RelaySettings;
   /**
    * Paths of PEM files. The cluster then also serves at `secureEndpoints`, for clients with a certificate from the same
    * `caFile`.
@@ -58,14 +61,17 @@ export interface EtcdSettings {
 
 export async function startEtcdCluster(
   program: string,
-  { size = 3, settings = {}, tls }: EtcdSettings = {},
+  { size = 3, settings = {}, tls, link }: EtcdSettings = {},
 ): Promise<EtcdCluster> {
   const folder = fs.mkdtempSync(join(tmpdir(), 'conclave-etcd-'));
   const ports = await findFreePorts(3 * size);
   const secureEndpoints = tls === undefined ? [] : ports.slice(2 * size).map((port) => `https://127.0.0.1:${port}`);
-  const members = staticMembers(folder, ports.slice(0, 2 * size)).map(({ clientUrl, settings: given }, place) => {
+  const planned = staticMembers(folder, ports.slice(0, 2 * size));
+  const relays =
+    link === undefined ? [] : await Promise.all(planned.map(({ clientUrl }) => startRelay(clientUrl, link)));
+  const members = planned.map(({ clientUrl, settings: given }, place) => {
     const listenUrls = [clientUrl, ...secureEndpoints.slice(place, place + 1)];
-    return new Member(program, clientUrl, {
+    return new Member(program, relays[place]?.endpoint ?? clientUrl, {
       ...given,
       'listen-client-urls': listenUrls.join(','),
       ...(tls === undefined ? {} : secured(tls)),
@@ -75,6 +81,7 @@ export async function startEtcdCluster(
   const endpoints = members.map(({ endpoint }) => endpoint);
   const endNow = (): void => {
     for (const member of members) member.endNow();
+    for (const relay of relays) relay[Symbol.dispose]();
     fs.rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   };
   process.on('exit', endNow);

@@ -31,6 +31,11 @@ export interface World {
   readonly settings: ProcessSettings;
 }
 
+/** A log takes only keys with a UUID for its own. */
+export function writerOf(number: number): string {
+  return `${String(number).padStart(8, '0')}-0000-4000-8000-000000000000`;
+}
+
 export class LogProcess {
   readonly host: HostDouble;
   readonly store: StoreDouble;
@@ -83,7 +88,10 @@ export class LogProcess {
         this.host.readAnswered(batch, index);
       },
     });
-    this.#log = new EtcdLog({ writer, ...settings }, { random: () => drawFraction(random) });
+    this.#log = new EtcdLog(
+      { writer, prefix: '/', ...settings },
+      { random: () => drawFraction(random), unixMs: () => Math.floor(time.now) },
+    );
     this.store.begin();
     this.step({ kind: 'wake' });
   }

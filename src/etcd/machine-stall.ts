@@ -1,0 +1,63 @@
+/** Notices a method of a user's state machine that does not return, so that a timeout is not blamed on etcd. */
+import { payloadAt } from '../consensus/raft/entries.js';
+import { openEnvelope } from '../consensus/state-machine/envelope.js';
+import { MachineRecord } from '../consensus/state-machine/machine-record.js';
+import { DEFINED, type DefinedMachine } from '../consensus/state-machine/state-machine.js';
+import type { NamedMachine } from '../cluster/machine-name.js';
+import { clearTimeout, setTimeout } from '../time/real-time.js';
+import type { EtcdAccess } from './etcd-access.js';
+import { MAX_BATCH_ENTRIES } from './log/appender.js';
+import { get, unconditional } from './log/kv.js';
+import { decodeBatch, logKey } from './log/layout.js';
+import { withEtcdKeys } from './migration/etcd-keys.js';
+
+const INTERVAL_MS = 250;
+
+export class MachineStall {
+  readonly record = new MachineRecord();
+  readonly #machine: NamedMachine;
+  #progress = 0;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(machine: NamedMachine) {
+    this.#machine = machine;
+    this.#sample();
+  }
+
+  /** Names a method that has been running since the last sample or longer. Null if there is none. */
+  describe(command: string | null = null): string | null {
+    const { runningMethod, runningIndex, progress } = this.record;
+    if (runningMethod === null || progress !== this.#progress) return null;
+    const what = command === null ? `${runningMethod}()` : `command "${command}"`;
+    const where = runningMethod === 'apply' ? ` at log index ${runningIndex}` : '';
+    return `The state machine's ${what} has not returned${where}. Check it for an endless loop or slow work.`;
+  }
+
+  /** Also names a definition's command. Its thread cannot respond, so the entry is read from etcd. */
+  async describeWithCommand(access: EtcdAccess): Promise<string | null> {
+    const { name, definition } = this.#machine;
+    if (definition === null || this.record.runningMethod !== 'apply') return this.describe();
+    const entry = await readCommand(access, name, this.record.runningIndex).catch(() => null);
+    return this.describe(entry && (Reflect.get(definition(), DEFINED) as DefinedMachine).commandIn(entry));
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+  }
+
+  #sample(): void {
+    this.#progress = this.record.progress;
+    this.#timer = setTimeout(() => this.#sample(), INTERVAL_MS).unref();
+  }
+}
+
+function readCommand(access: EtcdAccess, stateMachine: string, index: number): Promise<Uint8Array | null> {
+  return withEtcdKeys(access, async (etcd) => {
+    const candidates = get(logKey(Math.max(0, index - MAX_BATCH_ENTRIES)), { to: logKey(index + 1), keysOnly: true });
+    const key = (await etcd.txn(unconditional(candidates))).found[0]?.at(-1)?.key;
+    const stored = key === undefined ? undefined : (await etcd.txn(unconditional(get(key)))).found[0]?.[0];
+    if (stored === undefined) return null;
+    const batch = decodeBatch(stored, stateMachine);
+    return openEnvelope(payloadAt(batch, index - batch.firstIndex))?.command ?? null;
+  });
+}
