@@ -89,7 +89,7 @@ export default defineConfig({
   plugins: ['typescript'],
   // Only `no-restricted-syntax` is not built in.
   jsPlugins: [{ name: 'eslint-js', specifier: 'oxlint-plugin-eslint' }],
-  categories: { correctness: 'off' },
+  categories: { correctness: 'error' },
   options: { typeAware: true, reportUnusedDisableDirectives: 'error' },
   rules: {
     ...syntaxRules,
@@ -111,10 +111,10 @@ export default defineConfig({
       { code: 120, ignoreStrings: true, ignoreTemplateLiterals: true, ignoreRegExpLiterals: true },
     ],
     eqeqeq: 'error',
-    'no-duplicate-case': 'error',
     'no-self-compare': 'error',
     'no-console': 'error',
-    'no-debugger': 'error',
+    // Terminal output is parsed and tested with its escape codes.
+    'no-control-regex': 'off',
     'no-warning-comments': ['error', { terms: ['todo', 'fixme', 'xxx', 'hack'], location: 'anywhere' }],
     'prefer-const': 'error',
     'typescript/consistent-type-imports': 'error',
@@ -123,6 +123,16 @@ export default defineConfig({
   },
   overrides: [
     // Plain JavaScript is outside the TypeScript project, and has no types.
+    {
+      files: ['**/*.{js,mjs,cjs}'],
+      rules: {
+        ...Object.fromEntries(Object.keys(typeRules).map((name) => [name, 'off'])),
+        'typescript/require-array-sort-compare': 'off',
+        'typescript/restrict-template-expressions': 'off',
+        // Vitest's fixtures demand a pattern as their first parameter.
+        'no-empty-pattern': ['error', { allowObjectPatternsAsParameters: true }],
+      },
+    },
     {
       files: ['**/*.{ts,tsx}'],
       rules: {
@@ -237,6 +247,8 @@ export default defineConfig({
         // uvu types a handler as `() => void | Promise<void>`, and awaits it.
         'typescript/no-misused-promises': ['error', { checksVoidReturn: { arguments: false } }],
         'typescript/require-await': 'off',
+        // Tests sort to compare, for which any fixed order does.
+        'typescript/require-array-sort-compare': 'off',
         'no-restricted-globals': [
           'error',
           { name: 'setTimeout', message: 'Wait for a condition: eventually() of test/support/deadline.ts.' },

@@ -65,8 +65,8 @@ function partitionOf(
 }
 
 function lastOf(image: Image, operations: readonly Operation[]): PartitionInfo | null {
-  const { partitions = [] } = operations.at(-1)?.data as OperationData['elect_leaders'];
-  const last = partitions.at(-1);
+  const data = operations.at(-1)?.data as OperationData['elect_leaders'] | undefined;
+  const last = data?.partitions?.at(-1);
   return last === undefined ? null : partitionOf(image, last);
 }
 

@@ -36,8 +36,10 @@ export class EventStreams {
   readonly #streams = new Map<EventStream, ReadonlySet<Topic>>();
   readonly #work = new Set<Promise<void>>();
   /** Null: no stream needs the status. */
+  // oxlint-disable-next-line no-unused-private-class-members -- `??=` reads it
   #statusLoop: Promise<void> | null = null;
   /** Null if no stream needs the dashboard state. */
+  // oxlint-disable-next-line no-unused-private-class-members -- `??=` reads it
   #dashboardLoop: Promise<void> | null = null;
   readonly #closing = new AbortController();
   /** The text of each change, shared by all streams that send it. */

@@ -19,7 +19,7 @@ import { machineWithGroup } from '../limits/large-group.js';
 const test = suite('controller: size of proposals');
 
 const BROKERS = 10_000;
-const RESOURCE = 0.12345678901234567;
+const RESOURCE = 0.12345678901234566;
 
 /** Applies proposals until there are no more. Returns the number of operations. */
 function settle(controller: HostedController, machine: MetadataMachine, now: number): number {

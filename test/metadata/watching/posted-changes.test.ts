@@ -60,7 +60,7 @@ test('a partition that is being reassigned keeps its lists', () => {
     changes.map(({ index, events }) => ({ index, events })),
   );
   const [event] = received(changes)[0]?.events ?? [];
-  assert.equal((event?.after as { addingReplicas?: unknown }).addingReplicas, [4]);
+  assert.equal((event?.after as { addingReplicas?: unknown } | undefined)?.addingReplicas, [4]);
 });
 
 test('an unchanged list is the same object, and is posted once', () => {

@@ -31,6 +31,8 @@ export interface StorageStep {
 }
 
 const OPERATIONS = 140;
+const NEW_TERM_RATE = 0.1;
+const OVERWRITE_RATE = 0.1;
 const SNAPSHOT_EVERY = 19;
 const RECEIVED_AT = 120;
 const MEMBERS_CHANGE_AT = 60;
@@ -74,9 +76,9 @@ class Planner {
     else if (step % SNAPSHOT_EVERY === 0) {
       this.#snapshot(last - 2);
       this.#compact(last - 5);
-    } else if (drawChance(this.#random, 0.1)) {
+    } else if (drawChance(this.#random, NEW_TERM_RATE)) {
       this.#persist({ term: this.#ledger.term + 1, vote: voters[drawInteger(this.#random, 0, 3)] ?? null });
-    } else if (drawChance(this.#random, 0.1)) this.#overwrite(last);
+    } else if (drawChance(this.#random, OVERWRITE_RATE)) this.#overwrite(last);
     else this.#persist({ entries: [this.#run(last + 1, drawInteger(this.#random, 1, 4), 500)] });
   }
 

@@ -51,6 +51,7 @@ function readValues(keywords: Parts['keywords']): Members {
     'enum',
   ];
   const members: Members = new Map([...keywords].filter(([keyword]) => copied.includes(keyword)));
+  // oxlint-disable-next-line typescript/require-array-sort-compare -- types are strings
   if (keywords.has('type')) members.set('type', [...new Set([keywords.get('type')].flat())].sort());
   if (keywords.has('pattern')) members.set('pattern', forUnicodeMode(keywords.get('pattern') as string));
   if (keywords.has('const')) {
