@@ -8,6 +8,7 @@ import { eventually } from '../../support/deadline.js';
 import { PartitionClient } from '../../support/partition-client.js';
 import { pause } from '../../support/pause.js';
 import { recordWaits } from '../../support/recorded-waits.js';
+import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('a clear after a replaced topic');
 
@@ -19,12 +20,22 @@ const clearReplacedTopic = () =>
     await cluster.clear();
     await cluster.store().deleteTopic('orders');
     await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1 });
+    // The member takes its new assignment, so that only its fetch is missing.
+    await member.join('billing', 'one');
     const fetcher = await PartitionClient.open(cluster, 'orders');
     const clearing = cluster.clear({ waitForCommits: ['*'] });
     const reason = 'group billing has not fetched all its partitions';
     await recordWaits(cluster, (reasons) => eventually(() => reasons.has(reason), reason));
+    // A clear that gives up also reports nothing as busy, but warns.
+    const warnings = await warningsOf(async () => {
+      // Like a consumer, it keeps fetching, since a later step of the clear needs a later fetch.
+      const fetchAgain = () => fetcher.fetch(0, { maxWaitMs: 50 }).then(() => false);
+      await eventually(() => Promise.race([clearing.then(() => true), fetchAgain()]), 'the clear ends', 60_000);
+      assert.equal(await clearing, { busy: [] });
+    });
+    assert.equal(warnings, []);
+    // Waits for the fetch in flight, which a close would reject.
     await fetcher.fetch(0);
-    assert.equal(await clearing, { busy: [] });
     for (const { connection } of [member, fetcher]) connection.close();
   });
 
