@@ -185,9 +185,9 @@ export class Appender {
     ];
     // One batch shows whether this one was appended after all. The watch brings the others.
     const missed = get(logKey(batch.firstIndex), { to: afterIndexes(keys.log), limit: 1 });
-    const otherwise = [missed, get(keys.head)];
+    const request = isClaim(batch) ? [] : turns.request(batch.data.length);
+    const otherwise = [missed, get(keys.head), ...request];
     if (isClaim(batch)) then.push(put(keys.controller, encodeController({ ...batch, resigned: false, beat: 0 })));
-    else otherwise.push(...turns.request(batch.data.length));
     const publication = hashes.takeForAppend();
     for (const branch of [then, otherwise]) branch.push(...(publication?.operations ?? []));
     const sentAt = now();
@@ -197,6 +197,7 @@ export class Appender {
         answered: (result) => {
           publication?.confirm();
           turns.attempted(now() - sentAt);
+          if (!result.succeeded && request.length > 0) turns.awaitRequest();
           this.#answered(next, result);
         },
         failed: (failure) => {
@@ -239,7 +240,6 @@ export class Appender {
       return;
     }
     this.#takeBack(sent);
-    if (!isClaim(sent.batch)) turns.awaitRequest();
     maintenance.sawHead(decodeHead(found[1], stateMachine).index, tail.head);
     if (tail.head.index < sent.batch.firstIndex)
       failed({ kind: 'compacted', message: 'the entries appended in the meantime are no longer in the log' });
