@@ -59,7 +59,7 @@ const parts = {
   },
   etcd: {
     may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline', 'typed/methods'],
-    types: ['ports', 'metrics', 'typed'],
+    types: ['ports', 'metrics', 'typed/definition'],
   },
   drill: {
     may: ['cluster', 'store', 'kafka/protocol/member-apis', 'registry/faults', 'registry/codec'],

@@ -11,7 +11,7 @@ import { DefinedReplica } from '../../typed/replica.js';
 import { describeFailure, Violation } from '../checks/violation.js';
 import { digestValue } from '../digest.js';
 import type { Plan } from '../plan.js';
-import { describeBreakingCalls, describeCall, describeState, type CommittedCall } from './breaking-calls.js';
+import { describeBreakingCalls, describeCall, describeState, type CommittedCall } from './user-breaking-calls.js';
 import { CallOutcomes } from './call-outcomes.js';
 import { CallerClock } from './caller-clock.js';
 import { listInvariants, readInvariants, type Draw, type UserOptions } from './user-options.js';
