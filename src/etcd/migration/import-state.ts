@@ -5,9 +5,19 @@
  */
 import { randomUUID } from 'node:crypto';
 import { must } from '../../errors/assert.js';
-import { invalid, type ClusterError } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import { get, put, unconditional, type KvOperation, type Txn } from '../log/kv.js';
-import { afterAll, chunkKey, encodeHead, encodeJson, encodeSnapshotRecord, keys } from '../log/layout.js';
+import {
+  afterAll,
+  afterIndexes,
+  chunkKey,
+  chunksFrom,
+  encodeHead,
+  encodeJson,
+  encodeSnapshotRecord,
+  keys,
+} from '../log/layout.js';
+import { overlapChecks } from '../log/own-keys.js';
 import type { EtcdKeys } from './etcd-keys.js';
 
 const CHUNK_BYTES = 512 * 1024;
@@ -28,11 +38,12 @@ type Comparison = Txn['compare'][number];
 const absent = (key: string): Comparison => ({ key, value: null });
 const noLog: readonly Comparison[] = [absent(keys.head), absent(keys.snapshot)];
 /** Chunks that no snapshot names were left by an interrupted import. */
-const forgetChunks: KvOperation = { kind: 'delete', key: keys.chunks, to: afterAll(keys.chunks) };
+const forgetChunks: KvOperation = { kind: 'delete', key: chunksFrom(0), to: afterIndexes(keys.chunks) };
 
 /** Rejects with `InvalidArgument` if the prefix is not empty, or is being used in the meantime. */
 export async function importState(etcd: EtcdKeys, state: ImportedState): Promise<void> {
   await demandEmpty(etcd);
+  await refuseOverlap(etcd);
   const name = `import ${randomUUID()}`;
   const claim = encodeJson({ name });
   const claimed: Comparison = { key: keys.import, value: claim };
@@ -58,6 +69,16 @@ async function demandEmpty(etcd: EtcdKeys): Promise<void> {
   const [first] = found.flat();
   if (first === undefined) return;
   throw invalid(`The prefix ${etcd.prefix} is not empty: it holds ${first.key}.`);
+}
+
+async function refuseOverlap(etcd: EtcdKeys): Promise<void> {
+  for (const { txn, refusal } of overlapChecks(etcd.prefix)) {
+    const reason = await etcd.txn(txn).then(refusal, (error: unknown) => {
+      if (error instanceof ClusterError && error.code === 'InvalidArgument') return null;
+      throw error;
+    });
+    if (reason !== null) throw invalid(reason);
+  }
 }
 
 /** `name`: unique for each import, so that the end of the log shows which one succeeded. */

@@ -10,7 +10,6 @@ import type { EtcdKeys } from './etcd-keys.js';
 import type { KeyValue, KvOperation } from '../log/kv.js';
 import { get, unconditional } from '../log/kv.js';
 import {
-  afterAll,
   chunkKey,
   decodeBatch,
   decodeController,
@@ -108,7 +107,7 @@ async function readChunks(etcd: EtcdKeys, snapshot: SnapshotRecord): Promise<Uin
 async function applyUpTo(etcd: EtcdKeys, state: ReplicatedState, last: number, name?: string): Promise<boolean> {
   while (state.appliedIndex < last) {
     const next = state.appliedIndex + 1;
-    const [found = []] = await find(etcd, get(logKey(next), { to: afterAll(keys.log), limit: BATCHES_PER_READ }));
+    const [found = []] = await find(etcd, get(logKey(next), { to: logKey(last + 1), limit: BATCHES_PER_READ }));
     const batches = found.map((stored) => decodeBatch(stored, name)).filter(({ firstIndex }) => firstIndex <= last);
     for (const batch of batches) {
       if (batch.firstIndex !== state.appliedIndex + 1) return false;

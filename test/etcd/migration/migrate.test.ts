@@ -18,7 +18,7 @@ import {
   type TopicInfo,
 } from '../../../src/index.js';
 import { put, type Txn } from '../../../src/etcd/log/kv.js';
-import { encodeHead, keys } from '../../../src/etcd/log/layout.js';
+import { chunkKey, encodeHead, keys } from '../../../src/etcd/log/layout.js';
 import { resolveAccess } from '../../../src/etcd/connect-options.js';
 import { withEtcdKeys, type EtcdKeys } from '../../../src/etcd/migration/etcd-keys.js';
 import { importState } from '../../../src/etcd/migration/import-state.js';
@@ -166,7 +166,10 @@ const state = { index: 7, term: 3, content: new Uint8Array(1_500_000).fill(1) };
 withEtcd('what an import left that broke off is removed by the next', async (etcd) => {
   const place = at(etcd, '/left');
   await onKeys(place, async (keyed) => {
-    const left = [put(keys.import, Buffer.from('{}')), put(`${keys.chunks}5/1`, Buffer.from('part'))];
+    const left = [
+      put(keys.import, Buffer.from('{}')),
+      put(chunkKey({ index: 5, name: 'import' }, 1), Buffer.from('part')),
+    ];
     await keyed.txn({ compare: [], then: left, else: [] });
     await importState(keyed, state);
   });
