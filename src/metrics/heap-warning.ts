@@ -10,7 +10,7 @@ const WARNED_SHARE = 0.5;
 /** Measures after each full garbage collection, when the heap holds little but the state. */
 export function warnOfFullHeap(warn: (cause: string, message: string) => void): void {
   const observer = new PerformanceObserver((list) => {
-    const kinds = list.getEntries().map(({ detail }) => (detail as { kind?: number } | undefined)?.kind);
+    const kinds = list.getEntries().map((entry) => (entry as { detail?: { kind?: number } }).detail?.kind);
     if (!kinds.includes(constants.NODE_PERFORMANCE_GC_MAJOR)) return;
     const heap = getHeapStatistics();
     const youngMib = resourceLimits.maxYoungGenerationSizeMb ?? 0;

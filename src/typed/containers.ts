@@ -2,13 +2,27 @@
  * The objects, arrays, Maps and Sets of the state that a call has reached. Their methods change the content in place,
  * and return the step that undoes the change.
  */
+import type { FormatVersion } from './format.js';
 import { itemsOf, refill, setChild } from './items.js';
-import type { Transaction } from './transaction.js';
 import { isPrimitive, type Path } from './values.js';
 
 export type Undo = () => void;
 export type Collection = Map<unknown, unknown> | Set<unknown>;
 type Fields = Record<string, unknown>;
+
+/** What containers and their drafts use of the call's transaction. */
+export interface StateAccess {
+  readonly format: FormatVersion;
+  read(container: Container, key: unknown): unknown;
+  needsCopy(container: Container, key: unknown): boolean;
+  write(container: Container, key: unknown, value: unknown): void;
+  insert(container: CollectionContainer, key: unknown, value: unknown): void;
+  remove(container: ObjectContainer | CollectionContainer, key: unknown): boolean;
+  clear(container: CollectionContainer): void;
+  splice(container: ArrayContainer, start: number, count: number, added: readonly unknown[]): void;
+  onUndo(undo: Undo): void;
+  checkOpen(path: Path): void;
+}
 
 /** Stands in the state for a written value, until the commit has checked and copied that. */
 export class Write {
@@ -33,7 +47,7 @@ export class Write {
 
 /** It is also the path at which the call first reached the content. */
 export abstract class Container<Content extends object = object> implements Path {
-  readonly transaction: Transaction;
+  readonly transaction: StateAccess;
   readonly content: Content;
   readonly parent: Container | null;
   readonly key: unknown;
@@ -49,7 +63,7 @@ export abstract class Container<Content extends object = object> implements Path
   /** Whether the content, at all levels, is still what the draft shows. */
   isPristine = true;
 
-  constructor(transaction: Transaction, content: Content, parent: Container | null, key: unknown) {
+  constructor(transaction: StateAccess, content: Content, parent: Container | null, key: unknown) {
     this.transaction = transaction;
     this.content = content;
     this.parent = parent;

@@ -20,7 +20,7 @@ const wrongSteps: MoreSteps = (target, value, pick) => {
 };
 
 /** The result of each entry, and then the snapshot. `define` may be that of another build. */
-export function applyLog(define: typeof defineStateMachine, log: number): string[] {
+function applyLog(define: typeof defineStateMachine, log: number): string[] {
   const commands = { change: (state: object, seed: number) => change(state, seed, wrongSteps) };
   const replica = define({ name: 'random', state: initial, commands })();
   const results = Array.from({ length: ENTRIES_A_LOG }, (_, position) => {
