@@ -30,7 +30,12 @@ class EtcdGround implements Ground {
   another(): Promise<RunningEngine> {
     const host = new MessageChannel();
     const store = new MessageChannel();
-    const log = { writer: randomUUID(), controllerTimeoutMs: CONTROLLER_TIMEOUT_MS, trailingEntries: TRAILING_ENTRIES };
+    const log = {
+      writer: randomUUID(),
+      prefix: this.#prefix,
+      controllerTimeoutMs: CONTROLLER_TIMEOUT_MS,
+      trailingEntries: TRAILING_ENTRIES,
+    };
     const nobody = { username: null, password: null, caFile: null, certFile: null, keyFile: null };
     const access = { endpoints: this.#cluster.endpoints, prefix: this.#prefix, ...nobody };
     const actor = this.#system.spawn('etcd-log', {
