@@ -38,17 +38,19 @@ const OWN_SET_PROPERTIES = hidingProperties(Set.prototype);
 /**
  * The drafts of the state's top-level collections, by their content. Nearly every call reaches one, and creating it
  * would double the cost of a simple command. Deeper ones can be as many as the records, so they are not kept.
+ * A query gets new ones, since it may use a selector that is memoized by the identity of its input.
  */
 const REUSED_DRAFTS = new WeakMap<object, Draft>();
 
 export function createCollectionDraft(container: CollectionContainer): object {
   const { transaction, content, depth } = container;
   if (transaction.format === 1) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
-  let draft = depth === 1 ? REUSED_DRAFTS.get(content) : undefined;
+  const isReused = depth === 1 && !transaction.isQuery;
+  let draft = isReused ? REUSED_DRAFTS.get(content) : undefined;
   // A call must not notice that an earlier one has frozen the draft, since a restored replica would not.
   if (draft === undefined || Object.isSealed(draft)) {
     draft = createUnboundDraft(content instanceof Map);
-    if (depth === 1) REUSED_DRAFTS.set(content, draft);
+    if (isReused) REUSED_DRAFTS.set(content, draft);
   }
   draft[CONTAINER] = container;
   return draft;
