@@ -33,9 +33,9 @@ export interface ConnectedStateMachine extends AsyncDisposable {
   metrics(): Promise<ClusterMetrics>;
   /**
    * Puts this definition's version in force for all processes, and runs its `migrate`. Processes with an older version
-   * then end. It can be repeated.
+   * then end. It can be repeated, and resolves with the version in force.
    */
-  upgrade(options?: CallOptions): Promise<void>;
+  upgrade(options?: CallOptions): Promise<{ version: number }>;
   /** Saves a snapshot in etcd, and resolves with the `index` that it covers. A start replays no entry up to it. */
   takeSnapshot(options?: Wait): Promise<{ index: number }>;
   /** Saves a snapshot of a definition's last writes, and ends this replica's threads. The state stays in etcd. */

@@ -246,13 +246,14 @@ export class EtcdHost {
   }
 
   /** Resolves once the definition's version and the newest format are in force. */
-  async upgrade(options?: CallOptions): Promise<void> {
+  async upgrade(options?: CallOptions): Promise<{ version: number }> {
     const definition = this.#machine?.definition ?? null;
     if (definition === null) throw invalid('upgrade() needs a stateMachine that comes from defineStateMachine().');
     const proposer = createProposer(this.router);
     await this.#catchUp(definition, options, 'upgrade');
     // The upgrade of another process can overtake this one, which then has no effect.
     while (await proposeUpgrade(this.#store, proposer, true, options));
+    return { version: definition.version ?? 1 };
   }
 
   async takeSnapshot(options?: Wait): Promise<{ index: number }> {

@@ -30,7 +30,7 @@ onCluster('new processes run previous until one upgrades, and older code then en
 
   await Promise.all([one.upgrade(), one.upgrade()]);
   assert.is(await refund(), 82);
-  await other.upgrade();
+  assert.equal(await other.upgrade(), { version: 2 });
   assert.equal([await one.client(v2).cents(), (await other.status()).version], [8_200, 2]);
   const message = /upgraded to version 2, but this definition has version 1/;
   await rejects(older.client(v1).euros(), { code: 'UnsupportedVersion', message });

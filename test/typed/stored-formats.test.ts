@@ -1,5 +1,6 @@
 /** The stored formats of a user's state machine stay readable. `etcd/state-machine` opens the prefix on a real etcd. */
 import { readFileSync } from 'node:fs';
+import { deepStrictEqual } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { decodeBatch, decodeHead, encodeHead, keys } from '../../src/etcd/log/layout.js';
@@ -9,6 +10,11 @@ import { withDataDir } from '../support/data-dirs.js';
 import { restoreFiles } from '../upgrade/fixture.js';
 import { checkStoredBank, storedFiles, storedKeys } from '../support/stored-bank.js';
 import { digestOfLog, RECORDED } from './released-logs.js';
+import bank from '../support/bank-machine.js';
+import { everyValue } from '../support/every-value.js';
+import { v2 } from '../support/till.js';
+import { command, restoredFrom } from './replicas.js';
+import { readProjectFile } from '../support/repository.js';
 
 const test = suite('the stored formats of a definition');
 const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
@@ -24,6 +30,22 @@ test('generated logs of format 1 give the results and the snapshot that they gav
   assert.ok(digests.length > 0);
   for (const [position, digest] of digests.entries())
     assert.is(digestOfLog(defineStateMachine, position + 1), digest, `log ${position + 1}`);
+});
+
+test('an upgrade entry and snapshots of format 2 stay readable', () => {
+  const stored = JSON.parse(readProjectFile('test/typed/format-2.json') ?? '') as {
+    tillLog: string[];
+    tillSnapshot: string;
+    bankSnapshot: string;
+  };
+  const replayed = v2();
+  for (const [index, entry] of stored.tillLog.entries())
+    replayed.apply(Buffer.from(entry), { index: index + 1, term: 1 });
+  for (const till of [replayed, restoredFrom(Buffer.from(stored.tillSnapshot), v2)]) {
+    assert.equal(till.state(), { cents: 6_900 });
+    assert.match(String(command(till, 'tip')), /Version 2 .* has no command "tip"/);
+  }
+  deepStrictEqual(restoredFrom(Buffer.from(stored.bankSnapshot), bank).state().notes, [everyValue()]);
 });
 
 test('in etcd, the head and each batch are refused for any other state machine', () => {
