@@ -9,7 +9,6 @@ import { CONTAINER } from './transaction.js';
 import { isPrimitive } from './values.js';
 
 type Property = (container: CollectionContainer) => unknown;
-type Draft = object & { [CONTAINER]?: CollectionContainer };
 type Keys = IterableIterator<unknown, undefined>;
 
 /** The only real key of a draft. Native code that copies the entries fails on it, instead of finding none. */
@@ -35,34 +34,15 @@ const SET_PROPERTIES = propertiesOf(Set.prototype);
 const OWN_MAP_PROPERTIES = hidingProperties(Map.prototype);
 const OWN_SET_PROPERTIES = hidingProperties(Set.prototype);
 
-/**
- * The drafts of the state's top-level collections, by their content. Nearly every call reaches one, and creating it
- * would double the cost of a simple command. Deeper ones can be as many as the records, so they are not kept.
- * A query gets new ones, since it may use a selector that is memoized by the identity of its input.
- */
-const REUSED_DRAFTS = new WeakMap<object, Draft>();
-
 export function createCollectionDraft(container: CollectionContainer): object {
-  const { transaction, content, depth } = container;
-  if (transaction.format === 1) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
-  const isReused = depth === 1 && !transaction.isQuery;
-  let draft = isReused ? REUSED_DRAFTS.get(content) : undefined;
-  // A call must not notice that an earlier one has frozen the draft, since a restored replica would not.
-  if (draft === undefined || Object.isSealed(draft)) {
-    draft = createUnboundDraft(content instanceof Map);
-    if (isReused) REUSED_DRAFTS.set(content, draft);
-  }
-  draft[CONTAINER] = container;
-  return draft;
-}
-
-function createUnboundDraft(isMap: boolean): Draft {
+  if (container.transaction.format === 1) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
+  const isMap = container.content instanceof Map;
   const draft = isMap ? new Map().set(UNCLONEABLE, null) : new Set().add(UNCLONEABLE);
   for (const { name, descriptor } of isMap ? OWN_MAP_PROPERTIES : OWN_SET_PROPERTIES)
     Object.defineProperty(draft, name, descriptor);
-  Object.defineProperty(draft, CONTAINER, { writable: true });
+  Object.defineProperty(draft, CONTAINER, { value: container });
   // Otherwise `map[key] = value` would be lost in silence.
-  return Object.preventExtensions(draft) as Draft;
+  return Object.preventExtensions(draft);
 }
 
 /** A library may copy these properties to a collection of its own, where they must act like the built-in ones. */

@@ -13,7 +13,6 @@ type Fields = Record<string, unknown>;
 /** What containers and their drafts use of the call's transaction. */
 export interface StateAccess {
   readonly format: FormatVersion;
-  readonly isQuery: boolean;
   read(container: Container, key: unknown): unknown;
   needsCopy(container: Container, key: unknown): boolean;
   write(container: Container, key: unknown, value: unknown): void;

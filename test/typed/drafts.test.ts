@@ -78,18 +78,6 @@ test('produce() leaves its base alone, also where it freezes its result', () => 
   deepStrictEqual(replica.state(), { ...sample(), list: [{ id: 0 }, { id: 2 }, { id: 4 }] });
 });
 
-test('a query that memoizes by the identity of a Map sees each change', () => {
-  const sizes = new WeakMap<object, number>();
-  const sizeOf = (map: Sample['map']) => sizes.get(map) ?? sizes.set(map, map.size).get(map);
-  const replica = defineStateMachine({
-    name: 'selector',
-    state: () => sample(),
-    commands: { remove: ({ map }) => map.delete(0) },
-    queries: { size: ({ map }) => sizeOf(map) },
-  })();
-  assert.equal([query(replica, 'size'), command(replica, 'remove'), query(replica, 'size')], [3, true, 2]);
-});
-
 test('a failed assertion shows the values of its drafts', () => {
   const failOn = (state: Sample): void => deepStrictEqual(state, sample(2));
   assert.throws(

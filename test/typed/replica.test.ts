@@ -150,20 +150,6 @@ test('a restore follows a new order of the fields, and refuses a new nested fiel
   assert.throws(() => restoredFrom(snapshot, nested), /state\.limits\.high is new.*top level/);
 });
 
-test('a call does not notice that an earlier one has frozen the draft of a Map', () => {
-  const replica = define(
-    () => ({ map: new Map<number, number>() }),
-    ({ map }) => [Object.isFrozen(map), Object.freeze(map).size],
-  )();
-  assert.equal(
-    [command(replica, 'run'), command(replica, 'run')],
-    [
-      [false, 0],
-      [false, 0],
-    ],
-  );
-});
-
 test('an unknown command and a newer format are never skipped', () => {
   for (const name of ['pay', 'toString'])
     assert.throws(() => command(bank(), name), new RegExp(`The log contains the command "${name}"`));
