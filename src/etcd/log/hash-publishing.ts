@@ -7,7 +7,9 @@ import { put, unconditional, type KvFailure, type KvOperation } from './kv.js';
 import { encodeHashes, hashesKey } from './layout.js';
 import type { Outbox } from './outbox.js';
 
-const WITH_APPEND_AFTER_MS = 20;
+/** Counted from the oldest hash. Few appends should carry any, since a further key slows them. */
+const WITH_APPEND_AFTER_MS = 100;
+/** Counted from the newest hash. */
 const ALONE_AFTER_MS = 50;
 /** 64 KiB, which still fit beside the largest batch. */
 const MAX_HASHES = 8_192;
@@ -29,7 +31,8 @@ export interface HashPublishingOptions {
 export class HashPublishing {
   readonly #options: HashPublishingOptions;
   #unsent: ResultHashes[number][] = [];
-  #unsentSince = 0;
+  #oldestAt = 0;
+  #newestAt = 0;
   #inFlight: ResultHashes | null = null;
   #trimmedIndex = 0;
 
@@ -38,17 +41,18 @@ export class HashPublishing {
   }
 
   add(hashes: ResultHashes): void {
-    if (this.#unsent.length === 0) this.#unsentSince = this.#options.now();
+    this.#newestAt = this.#options.now();
+    if (this.#unsent.length === 0) this.#oldestAt = this.#newestAt;
     for (const each of hashes) this.#unsent.push(each);
   }
 
   nextDueAt(): number {
-    return this.#dueAt(ALONE_AFTER_MS);
+    return this.#dueAt(this.#newestAt + ALONE_AFTER_MS);
   }
 
   /** Null if nothing is due. */
   takeForAppend(): Publication | null {
-    return this.#options.now() >= this.#dueAt(WITH_APPEND_AFTER_MS) ? this.#take() : null;
+    return this.#options.now() >= this.#dueAt(this.#oldestAt + WITH_APPEND_AFTER_MS) ? this.#take() : null;
   }
 
   flush(): void {
@@ -67,8 +71,8 @@ export class HashPublishing {
     this.#inFlight = null;
   }
 
-  #dueAt(afterMs: number): number {
-    return this.#inFlight === null && this.#unsent.length > 0 ? this.#unsentSince + afterMs : Number.POSITIVE_INFINITY;
+  #dueAt(at: number): number {
+    return this.#inFlight === null && this.#unsent.length > 0 ? at : Number.POSITIVE_INFINITY;
   }
 
   #send({ operations, confirm }: Publication): void {
