@@ -34,12 +34,23 @@ const SET_PROPERTIES = propertiesOf(Set.prototype);
 const OWN_MAP_PROPERTIES = hidingProperties(Map.prototype);
 const OWN_SET_PROPERTIES = hidingProperties(Set.prototype);
 
+/** Commands mostly look up keys in a larger `Map`, and own properties would double their cost. */
+const MAX_ENTRIES_WITH_OWN_PROPERTIES = 256;
+
+/** It inherits the properties. So the strict equality of Node 20 and 22 finds it unequal to every plain `Map`. */
+class LargeMapDraft extends Map<unknown, unknown> {}
+for (const { name, descriptor } of OWN_MAP_PROPERTIES) Object.defineProperty(LargeMapDraft.prototype, name, descriptor);
+Object.defineProperty(LargeMapDraft.prototype, 'constructor', { value: Map });
+
 export function createCollectionDraft(container: CollectionContainer): object {
   if (container.transaction.format === 1) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
   const isMap = container.content instanceof Map;
-  const draft = isMap ? new Map().set(UNCLONEABLE, null) : new Set().add(UNCLONEABLE);
-  for (const { name, descriptor } of isMap ? OWN_MAP_PROPERTIES : OWN_SET_PROPERTIES)
-    Object.defineProperty(draft, name, descriptor);
+  const isLarge = isMap && container.size > MAX_ENTRIES_WITH_OWN_PROPERTIES;
+  const draft = isMap ? new (isLarge ? LargeMapDraft : Map)() : new Set().add(UNCLONEABLE);
+  if (isMap) Map.prototype.set.call(draft, UNCLONEABLE, null);
+  if (!isLarge)
+    for (const { name, descriptor } of isMap ? OWN_MAP_PROPERTIES : OWN_SET_PROPERTIES)
+      Object.defineProperty(draft, name, descriptor);
   Object.defineProperty(draft, CONTAINER, { value: container });
   // Otherwise `map[key] = value` would be lost in silence.
   return Object.preventExtensions(draft);
