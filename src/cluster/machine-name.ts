@@ -24,5 +24,6 @@ export async function readMachine(module: string, when: string): Promise<NamedMa
   // A definition cannot read the entries of a state machine with bytes, even if it has taken over its name.
   if (isDefinition(create)) return { name: `${create.name} (typed)`, definition: create };
   if (typeof name === 'string' && name !== '') return { name, definition: null };
-  throw invalid(`The stateMachine module ${module} must export its name ${when}.`);
+  const advice = create === undefined ? ' It has no default export either. Export the definition as the default.' : '';
+  throw invalid(`The stateMachine module ${module} must export its name ${when}.${advice}`);
 }

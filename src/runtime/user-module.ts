@@ -1,6 +1,6 @@
 /** Imports a user's module: with Node's own loader if that can, and otherwise, for TypeScript, with jiti. */
 import { existsSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import nodeModule, { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Jiti from 'jiti';
@@ -9,14 +9,24 @@ import { findCacheRoot } from './code-cache-folder.js';
 const TYPESCRIPT = /\.[cm]?tsx?$/;
 
 export async function importUserModule(url: string): Promise<unknown> {
+  const parsed = new URL(url);
+  if (isTypeScriptOfCommonJs(parsed)) return importWithJiti(fileURLToPath(parsed), parsed);
   try {
     return await import(url);
   } catch (error) {
-    const file = findTypeScript(new URL(url), error);
+    const file = findTypeScript(parsed, error);
     if (file === null) throw error;
-    // As with Node's import of CommonJS, the exports become the default export.
-    return { default: await importWithJiti(file, new URL(url)) };
+    return importWithJiti(file, parsed);
   }
+}
+
+/** Before Node fails on the imports of such a file, it warns that the package must change its type. */
+function isTypeScriptOfCommonJs(url: URL): boolean {
+  // Only the versions of Node that load TypeScript have this function.
+  const { findPackageJSON } = nodeModule as { findPackageJSON?: (url: URL) => string | undefined };
+  if (url.protocol !== 'file:' || !url.pathname.endsWith('.ts') || !existsSync(url)) return false;
+  const manifest = findPackageJSON?.(url);
+  return manifest !== undefined && /"type"\s*:\s*"commonjs"/.test(readFileSync(manifest, 'utf8'));
 }
 
 /**
@@ -32,7 +42,7 @@ function findTypeScript(url: URL, error: unknown): string | null {
   return (TYPESCRIPT.test(source) || importsTypeScript) && existsSync(source) ? source : null;
 }
 
-function importWithJiti(file: string, { search, href }: URL): unknown {
+async function importWithJiti(file: string, { search, href }: URL): Promise<unknown> {
   // Node 20 aborts if a thread is ended while it loads an ES module, so this takes the CommonJS build.
   const require = createRequire(import.meta.url);
   const { createJiti } = require('jiti') as typeof Jiti;
@@ -49,5 +59,6 @@ function importWithJiti(file: string, { search, href }: URL): unknown {
   // jiti knows only the file, but a module may read its options from its URL.
   const withUrl =
     search === '' ? source : source.replaceAll(['import', 'meta', 'url'].join('.'), () => JSON.stringify(href));
-  return jiti.evalModule(withUrl, { filename: file, async: true, forceTranspile: true });
+  // As with Node's import of CommonJS, the exports become the default export.
+  return { default: await jiti.evalModule(withUrl, { filename: file, async: true, forceTranspile: true }) };
 }

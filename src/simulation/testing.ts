@@ -178,9 +178,8 @@ function explain(options: SimulationOptions, { check, message }: { check: string
 function adviceOf({ workload }: SimulationOptions, check: string): string {
   const hint = HINTS[check];
   if (!(workload instanceof DefinitionWorkload)) return hint === undefined ? '' : `. ${hint}`;
-  if (check.startsWith('equal ')) return `. ${DEFINITION_HINT}`;
   const calls = workload.explain(check);
-  return calls === null ? '' : `\n${calls}`;
+  return (check.startsWith('equal ') ? `. ${DEFINITION_HINT}` : '') + (calls === null ? '' : `\n${calls}`);
 }
 
 function shrinkWithinLimit(options: SimulationOptions): Shrunk | null {

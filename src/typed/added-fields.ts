@@ -22,6 +22,11 @@ export function withAddedFields(stored: unknown, declared: DeclaredFields, initi
   return Object.assign(Object.create(Reflect.getPrototypeOf(stored)), ordered, stored);
 }
 
+/** A stored top-level field that the definition no longer declares. Its data is probably out of use by mistake. */
+export function findDroppedField(stored: object, declared: DeclaredFields, declaredNow: DeclaredFields): string | null {
+  return Object.keys(stored).find((name) => declared?.has(name) === true && declaredNow?.has(name) === false) ?? null;
+}
+
 /**
  * Commands may have replaced or copied a nested object. So no snapshot shows whether a replica that replays them has a
  * new field there.

@@ -39,7 +39,11 @@ export function notInVersion(
   method: string,
 ): string {
   const inForce = `Version ${version} of the state machine "${name}" is in force`;
-  return limitedBy === 'missingPrevious'
-    ? `${inForce}, and this process lacks it, so it cannot run the ${kind} "${method}". Call upgrade(), or pass version ${version} as previous.`
-    : `${inForce}, and has no ${kind} "${method}". A new ${kind} needs a higher version, and on etcd a call of upgrade().`;
+  if (limitedBy === 'missingPrevious')
+    return `${inForce}, and this process lacks it, so it cannot run the ${kind} "${method}". Call upgrade(), or pass version ${version} as previous.`;
+  const remedy =
+    kind === 'query'
+      ? 'Call upgrade(), or add the query to previous too.'
+      : 'A new command needs a higher version, and on etcd a call of upgrade().';
+  return `${inForce}, and has no ${kind} "${method}". ${remedy}`;
 }

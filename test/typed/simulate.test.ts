@@ -39,6 +39,14 @@ test('a command that reads the real clock is found', () => {
   const stateMachine = defineStateMachine({ name: 'clock', state: () => ({}), commands: { read: () => Date.now() } });
   const { failure } = simulate({ ...short, stateMachine, operations: (_, calls) => calls.read() });
   assert.match(failure?.message ?? '', 'no clock but this.now');
+  assert.match(failure?.message ?? '', /read\(\) returns \d+ on one replica, and returns \d+ on another/);
+});
+
+test('a state that depends on the real clock is reported with its call and its path', () => {
+  const commands = { stamp: (state: { at: number }) => void (state.at = Date.now()) };
+  const stateMachine = defineStateMachine({ name: 'clock', state: () => ({ at: 0 }), commands });
+  const { failure } = simulate({ ...short, stateMachine, operations: (_, calls) => calls.stamp() });
+  assert.match(failure?.message ?? '', 'After stamp(), two replicas differ at state.at.');
 });
 
 test("the callers' time advances, and depends only on the seed", () => {

@@ -104,6 +104,24 @@ test('migrate must return a whole state that can be replicated', () => {
   assert.throws(() => upgraded(returning({ euros: isNaN })), /state\.euros is a function/);
 });
 
+test('a new version that drops a stored field needs migrate', () => {
+  const replica = restoredFrom(snapshotWith(70), defineStateMachine({ ...v2, migrate: undefined }));
+  assert.throws(() => upgrade(replica), /lacks the stored field state\.euros\. Add migrate.*Version 1 stays/);
+});
+
+test('a stored field that the same version has dropped is kept, with a warning', () => {
+  const warningsOf = (definition: () => Replica<object>) => {
+    const warnings: string[] = [];
+    const replica = definition();
+    definedOf(replica).warnWith((_, message) => warnings.push(message));
+    replica.restore(snapshotWith(70));
+    assert.is(Reflect.get(replica.state(), 'euros'), 70);
+    return warnings.join();
+  };
+  assert.match(warningsOf(defineStateMachine({ ...v2, version: 1, previous: undefined, migrate: undefined })), 'euros');
+  assert.equal([warningsOf(v1), warningsOf(v2), warningsOf(v2Alone)], ['', '', '']);
+});
+
 test('the names of a version are recorded once, and any other command is refused alike by all replicas', () => {
   const first = defineStateMachine({ ...v1, version: 1 });
   const forgetful = defineStateMachine({ ...first, commands: { ...v1.commands, reset: () => 0 } });

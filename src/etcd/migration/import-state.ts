@@ -68,7 +68,7 @@ async function demandEmpty(etcd: EtcdKeys): Promise<void> {
   const { found } = await etcd.txn(unconditional(...ranges));
   const [first] = found.flat();
   if (first === undefined) return;
-  throw invalid(`The prefix ${etcd.prefix} is not empty: it holds ${first.key}.`);
+  throw invalid(`The prefix ${etcd.prefix} is not empty: it holds the key ${first.key}. Choose another prefix.`);
 }
 
 async function refuseOverlap(etcd: EtcdKeys): Promise<void> {

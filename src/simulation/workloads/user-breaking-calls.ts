@@ -1,8 +1,10 @@
-/** Finds the few committed commands that break an invariant of a definition, and describes them. */
+/** Finds and describes the committed commands that break an invariant of a definition, or make replicas differ. */
 import { inspect } from 'node:util';
 import type { Replica } from '../../typed/definition.js';
 import { decodeRecord, decodeValue, type Outcome } from '../../typed/format.js';
+import { compareSnapshots } from '../../typed/snapshot.js';
 import { minimize } from '../shrink.js';
+import { createSkewedDate, withReplaced } from './user-globals.js';
 
 export interface CommittedCall {
   readonly index: number;
@@ -34,6 +36,29 @@ export function describeBreakingCalls(
     }),
     `The state is then ${describeState(replica)}`,
   ].join('\n');
+}
+
+/** Runs the calls on two replicas with different clocks, until they differ. Null if they never do. */
+export function describeDivergingCall(
+  calls: readonly CommittedCall[],
+  createReplica: () => Replica<object>,
+): string | null {
+  const one = createReplica();
+  const other = createReplica();
+  const initialPath = compareSnapshots(one.snapshot(), other.snapshot());
+  if (initialPath !== null) return `Two calls of state() differ at ${initialPath}.`;
+  for (const { entry, index } of calls) {
+    const applyOn = (replica: Replica<object>, clock: number): string =>
+      withReplaced(globalThis, { Date: createSkewedDate(clock) }, () =>
+        describeOutcome(replica.apply(entry, { index, term: 1 }) as Outcome),
+      );
+    const first = applyOn(one, 1);
+    const second = applyOn(other, 2);
+    if (first !== second) return `${describeCall(entry)} ${first} on one replica, and ${second} on another.`;
+    const path = compareSnapshots(one.snapshot(), other.snapshot());
+    if (path !== null) return `After ${describeCall(entry)}, two replicas differ at ${path}.`;
+  }
+  return null;
 }
 
 export function describeCall(entry: Uint8Array): string {

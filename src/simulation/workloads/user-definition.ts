@@ -11,7 +11,13 @@ import { DefinedReplica } from '../../typed/replica.js';
 import { describeFailure, Violation } from '../checks/violation.js';
 import { digestValue } from '../digest.js';
 import type { Plan } from '../plan.js';
-import { describeBreakingCalls, describeCall, describeState, type CommittedCall } from './user-breaking-calls.js';
+import {
+  describeBreakingCalls,
+  describeCall,
+  describeDivergingCall,
+  describeState,
+  type CommittedCall,
+} from './user-breaking-calls.js';
 import { CallOutcomes } from './call-outcomes.js';
 import { CallerClock } from './caller-clock.js';
 import { listInvariants, readInvariants, type Draw, type UserOptions } from './user-options.js';
@@ -93,9 +99,10 @@ export class DefinitionWorkload implements Workload {
     ];
   }
 
-  /** For the latest run, which has failed in `check`. Null if no invariant has failed. */
+  /** For the latest run, which has failed in `check`. Null if the calls alone do not explain it. */
   explain(check: string): string | null {
     const { committed, currentIndex } = this.#currentRun();
+    if (check.startsWith('equal ')) return describeDivergingCall(committed, () => this.#createReplica());
     const checkInvariants = readInvariants(this.#bytes.invariants ?? {}, () => undefined);
     const isBroken = (replica: Replica<object>): boolean => {
       try {
