@@ -6,10 +6,8 @@ import { DEFINED, type DefinedMachine } from '../consensus/state-machine/state-m
 import type { NamedMachine } from '../cluster/machine-name.js';
 import { clearTimeout, setTimeout } from '../time/real-time.js';
 import type { EtcdAccess } from './etcd-access.js';
-import { MAX_BATCH_ENTRIES } from './log/appender.js';
-import { get, unconditional } from './log/kv.js';
-import { decodeBatch, logKey } from './log/layout.js';
 import { withEtcdKeys } from './migration/etcd-keys.js';
+import { readBatchFrom } from './migration/state-in-etcd.js';
 
 const INTERVAL_MS = 250;
 
@@ -53,11 +51,7 @@ export class MachineStall {
 
 function readCommand(access: EtcdAccess, stateMachine: string, index: number): Promise<Uint8Array | null> {
   return withEtcdKeys(access, async (etcd) => {
-    const candidates = get(logKey(Math.max(0, index - MAX_BATCH_ENTRIES)), { to: logKey(index + 1), keysOnly: true });
-    const key = (await etcd.txn(unconditional(candidates))).found[0]?.at(-1)?.key;
-    const stored = key === undefined ? undefined : (await etcd.txn(unconditional(get(key)))).found[0]?.[0];
-    if (stored === undefined) return null;
-    const batch = decodeBatch(stored, stateMachine);
-    return openEnvelope(payloadAt(batch, index - batch.firstIndex))?.command ?? null;
+    const batch = await readBatchFrom(etcd, index, stateMachine);
+    return batch && (openEnvelope(payloadAt(batch, 0))?.command ?? null);
   });
 }

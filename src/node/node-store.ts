@@ -155,7 +155,7 @@ export class NodeStore {
   receiveFromNode(message: StoreInput): void {
     switch (message.kind) {
       case 'committed':
-        for (const runs of this.#partsOf(message)) this.#apply(runs, message);
+        this.#applyCommitted(message);
         return;
       case 'resultHashes':
         this.#resultCheck?.acknowledged(message.hashes, this.#state.appliedIndex);
@@ -195,6 +195,12 @@ export class NodeStore {
     }
   }
 
+  /** A snapshot begins only after the last part, since the log in etcd is read and trimmed by whole batches. */
+  #applyCommitted(committed: Committed): void {
+    for (const runs of this.#partsOf(committed)) this.#apply(runs, committed);
+    this.snapshots.applied(bytesOf(committed.runs));
+  }
+
   /**
    * Callers that wait for their results tend to gather in one batch, so that only one thread at a time would work. With
    * two halves, they prepare their next writes while the second half is applied.
@@ -216,8 +222,7 @@ export class NodeStore {
       this.#tracer?.resultsSent(results);
       this.#postResults(toResultRuns(results));
     }
-    const bytes = runs.reduce((sum, run) => sum + payloadBytes(run), 0);
-    this.#consumedBytes += bytes;
+    this.#consumedBytes += bytesOf(runs);
     if (this.#consumedBytes >= this.#pullAgainBytes) {
       this.#shell.postNode({ kind: 'pull', bytes: this.#consumedBytes, appliedIndex: this.#state.appliedIndex });
       this.#consumedBytes = 0;
@@ -225,7 +230,6 @@ export class NodeStore {
     // A replay is no write, so that a start with the wrong code does not make its state permanent.
     const writeIndex = this.#machine.definition?.lastWriteIndex() ?? 0;
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
-    this.snapshots.applied(bytes);
     for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();
   }
@@ -355,4 +359,8 @@ export class NodeStore {
 /** The leader would send the same snapshot again and again, and the user's `restore` would never take it. */
 function endNode(error: Error): never {
   throw error;
+}
+
+function bytesOf(runs: readonly EntryRun[]): number {
+  return runs.reduce((sum, run) => sum + payloadBytes(run), 0);
 }

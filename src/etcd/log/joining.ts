@@ -4,6 +4,7 @@
  * read is one transaction, so that head, log and snapshot match.
  */
 import type { SnapshotWrite } from '../../consensus/raft/messages.js';
+import { batchFrom, listBatchesUpTo } from './containing-batch.js';
 import type { EtcdLogConfig } from './inputs.js';
 import type { KeyValue, KvFailure, KvOperation, TxnResult } from './kv.js';
 import { get, unconditional } from './kv.js';
@@ -188,9 +189,34 @@ export class Joining {
       joined(read);
     } else if (isAtEnd || tail.head.index > before) {
       this.#due = true;
+    } else if (snapshot?.index === before) {
+      this.#takeRestOfBatch(before + 1);
     } else {
       this.#load(snapshot);
     }
+  }
+
+  /** For a snapshot within a batch. If a later snapshot replaces it meanwhile, the next read finds that. */
+  #takeRestOfBatch(index: number): void {
+    const { outbox, tail, stateMachine, failed } = this.#options;
+    const take = ({ found }: TxnResult): void => {
+      const stored = found[0]?.[0];
+      if (stored !== undefined) {
+        const rest = batchFrom(decodeBatch(stored, stateMachine), index);
+        if (rest === null) throw missingEntry(index);
+        tail.accept(rest);
+      }
+      this.#due = true;
+    };
+    outbox.request(unconditional(listBatchesUpTo(index), get(keys.snapshot)), {
+      answered: ({ found: [batches, snapshots] }) => {
+        const key = batches?.at(-1)?.key;
+        if (decodeSnapshotRecord(snapshots)?.index !== index - 1) this.#due = true;
+        else if (key === undefined) throw missingEntry(index);
+        else outbox.request(unconditional(get(key)), { answered: take, failed });
+      },
+      failed,
+    });
   }
 
   /** Returns true if more may follow. */
@@ -214,7 +240,7 @@ export class Joining {
   /** Loads the snapshot in place of the missing entries. */
   #load(snapshot: SnapshotRecord | null): void {
     const next = this.#options.tail.head.index + 1;
-    if (snapshot === null || snapshot.index < next) throw new UnreadableLog(`entry ${next} is missing from the log`);
+    if (snapshot === null || snapshot.index < next) throw missingEntry(next);
     if (!this.#options.backlog.empty) {
       this.#needsSnapshot = true;
       this.#due = true;
@@ -266,6 +292,10 @@ export class Joining {
     this.#hashesFrom = hashesKey(index + 1);
     this.#due = true;
   }
+}
+
+function missingEntry(index: number): UnreadableLog {
+  return new UnreadableLog(`entry ${index} is missing from the log`);
 }
 
 function toRead({ found, revision }: TxnResult, stateMachine: string | undefined): Read {

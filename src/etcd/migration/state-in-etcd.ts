@@ -7,6 +7,7 @@ import type { HostedStateMachine } from '../../consensus/state-machine/state-mac
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
 import { refuseState } from '../../offline/stored-state.js';
 import type { EtcdKeys } from './etcd-keys.js';
+import { batchFrom, listBatchesUpTo } from '../log/containing-batch.js';
 import type { KeyValue, KvOperation } from '../log/kv.js';
 import { get, unconditional } from '../log/kv.js';
 import {
@@ -20,6 +21,7 @@ import {
   noMembers,
   UnreadableLog,
   type Head,
+  type LogBatch,
   type SnapshotRecord,
 } from '../log/layout.js';
 
@@ -105,6 +107,8 @@ async function readChunks(etcd: EtcdKeys, snapshot: SnapshotRecord): Promise<Uin
 
 /** Returns false if entries are missing. */
 async function applyUpTo(etcd: EtcdKeys, state: ReplicatedState, last: number, name?: string): Promise<boolean> {
+  const rest = state.appliedIndex < last ? await readBatchFrom(etcd, state.appliedIndex + 1, name) : null;
+  if (rest !== null) state.applyRuns([rest]);
   while (state.appliedIndex < last) {
     const next = state.appliedIndex + 1;
     const [found = []] = await find(etcd, get(logKey(next), { to: logKey(last + 1), limit: BATCHES_PER_READ }));
@@ -116,6 +120,13 @@ async function applyUpTo(etcd: EtcdKeys, state: ReplicatedState, last: number, n
     if (batches.length === 0) return false;
   }
   return true;
+}
+
+/** The entries from `index` to the end of their batch. Null if that was trimmed. */
+export async function readBatchFrom(etcd: EtcdKeys, index: number, name?: string): Promise<LogBatch | null> {
+  const key = (await find(etcd, listBatchesUpTo(index)))[0]?.at(-1)?.key;
+  const stored = key === undefined ? undefined : (await find(etcd, get(key)))[0]?.[0];
+  return stored === undefined ? null : batchFrom(decodeBatch(stored, name), index);
 }
 
 async function find(etcd: EtcdKeys, ...gets: KvOperation[]): Promise<readonly (readonly KeyValue[])[]> {

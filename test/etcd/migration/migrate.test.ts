@@ -17,8 +17,9 @@ import {
   type MetadataStore,
   type TopicInfo,
 } from '../../../src/index.js';
-import { put, type Txn } from '../../../src/etcd/log/kv.js';
-import { chunkKey, encodeHead, keys } from '../../../src/etcd/log/layout.js';
+import { packPayloads, payloadAt } from '../../../src/consensus/raft/entries.js';
+import { get, put, unconditional, type Txn } from '../../../src/etcd/log/kv.js';
+import { chunkKey, decodeBatch, encodeBatch, encodeHead, keys, logKey } from '../../../src/etcd/log/layout.js';
 import { resolveAccess } from '../../../src/etcd/connect-options.js';
 import { withEtcdKeys, type EtcdKeys } from '../../../src/etcd/migration/etcd-keys.js';
 import { importState } from '../../../src/etcd/migration/import-state.js';
@@ -129,6 +130,35 @@ withEtcd('a source in use is read at one moment, and its controller is reported'
     });
   }),
 );
+
+/** Makes one batch of the last entry of a snapshot and the next entry. */
+async function mergeBatches(etcd: EtcdKeys, index: number): Promise<void> {
+  const { found } = await etcd.txn(unconditional(get(logKey(index), { to: logKey(index + 2) })));
+  const [first, second] = found.flat().map((stored) => decodeBatch(stored));
+  assert.ok(first?.count === 1 && second?.count === 1);
+  const payloads = packPayloads([first, second].map((batch) => payloadAt(batch, 0)));
+  const merged = encodeBatch({ ...second, ...payloads, firstIndex: index, previous: first.previous });
+  await etcd.txn(unconditional(put(logKey(index), merged), { kind: 'delete', key: logKey(index + 1) }));
+}
+
+withEtcd('a snapshot that an earlier release has taken within a batch opens', async (etcd) => {
+  const place = at(etcd, '/within-a-batch');
+  const snapshotIndex = await withStore(place, { snapshotEntries: 10 }, async (store) => {
+    await registerBrokers(store, 3);
+    for (let count = 0; count < 12; count += 1) await create(store, `topic-${count}`);
+    await eventually(async () => (await store.status()).snapshotIndex > 0, 'a snapshot');
+    return (await store.status()).snapshotIndex;
+  });
+  const read = async () => (await onKeys(place, (etcdKeys) => readStateInEtcd(etcdKeys, METADATA))).state.digest();
+  const before = await read();
+  await onKeys(place, (etcdKeys) => mergeBatches(etcdKeys, snapshotIndex));
+  const topics = await withStore(place, {}, async (store) => {
+    assert.is(await read(), before);
+    await create(store, 'later');
+    return store.listTopics();
+  });
+  assert.is(topics.length, 13);
+});
 
 withEtcd('a target that is not empty is refused, and stays as it was', (etcd) =>
   withDataDir(async (dataDir) => {
