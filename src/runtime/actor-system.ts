@@ -178,9 +178,11 @@ function spawnActor<Type extends ActorType>(
     return end;
   });
   const remote = wrap<ActorControl>(endpointOf(control.port1));
-  control.port1.on('message', (message: ActorWarning | { readonly kind?: undefined }) => {
+  const warnOnce = (message: ActorWarning | { readonly kind?: undefined }): void => {
     if (message.kind === 'warning') system.warnOnce(message.cause, message.message);
-  });
+  };
+  // comlink keeps the port for as long as its proxy lives, so a listener that stays would keep both for ever.
+  control.port1.on('message', warnOnce).once('close', () => control.port1.off('message', warnOnce));
   system.hold(control.port1);
   const unlessGone = unlessEnded(name, ended);
   const methods: unknown = remote.control;

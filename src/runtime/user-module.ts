@@ -1,6 +1,6 @@
 /** Imports a user's module: with Node's own loader if that can, and otherwise, for TypeScript, with jiti. */
 import { existsSync, readFileSync } from 'node:fs';
-import nodeModule, { createRequire } from 'node:module';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Jiti from 'jiti';
@@ -23,7 +23,9 @@ export async function importUserModule(url: string): Promise<unknown> {
 /** Before Node fails on the imports of such a file, it warns that the package must change its type. */
 function isTypeScriptOfCommonJs(url: URL): boolean {
   // Only the versions of Node that load TypeScript have this function.
-  const { findPackageJSON } = nodeModule as { findPackageJSON?: (url: URL) => string | undefined };
+  const { findPackageJSON } = process.getBuiltinModule('node:module') as {
+    findPackageJSON?: (url: URL) => string | undefined;
+  };
   if (url.protocol !== 'file:' || !url.pathname.endsWith('.ts') || !existsSync(url)) return false;
   const manifest = findPackageJSON?.(url);
   return manifest !== undefined && /"type"\s*:\s*"commonjs"/.test(readFileSync(manifest, 'utf8'));
