@@ -310,7 +310,8 @@ export class EtcdHost {
 
   /** A process that is too short-lived to become the controller must still save what is due. */
   async #saveLast(timeoutMs: number): Promise<void> {
-    if ((this.#machine?.definition ?? null) !== null) await saveLastSnapshot(this.#store, this.#system, timeoutMs);
+    const record = this.#stall?.record;
+    if (record?.isDefinition === true) await saveLastSnapshot(this.#store, record, this.#system, timeoutMs);
     else if (await this.#log.within(RESIGN_TIMEOUT_MS).hasUnsavedSnapshot())
       await this.#store.within(timeoutMs).saveTaken();
   }

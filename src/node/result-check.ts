@@ -87,7 +87,7 @@ export class ResultCheck {
   /** A definition's result is an object only if its command threw. Versions of Node word their errors differently. */
   #comparedPart(result: unknown): unknown {
     const isFailure = this.#options.definition !== undefined && typeof result === 'object';
-    return isFailure ? { ...result, message: undefined } : result;
+    return isFailure ? { ...result, message: undefined, fields: undefined } : result;
   }
 
   #keep(runs: readonly EntryRun[]): void {

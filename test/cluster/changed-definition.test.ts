@@ -67,7 +67,7 @@ test('a write is saved without a stop, and the replay of the wrong code is not',
   assert.equal(await run('buggy', 1, balancesOf), [100]);
 });
 
-test('a last snapshot that takes too long only warns', async () => {
+test('a stop does not wait for a command that never returns, and warns', async () => {
   const warnings = await warningsOf(() =>
     run('buggy', 1, async (cluster) => {
       const marker = join(dataDir, 'hanging');
@@ -78,7 +78,7 @@ test('a last snapshot that takes too long only warns', async () => {
       await eventually(() => existsSync(marker), 'the command to hang');
     }),
   );
-  assert.match(warnings.join(), /without a snapshot of its last writes.*8000 ms/);
+  assert.match(warnings.join(), /without a snapshot of its last writes.*apply\(\) has not returned/);
 });
 
 test.run();

@@ -15,7 +15,7 @@ const bank = defineStateMachine({
     withdraw({ balances }, account: string, amount: number) {
       const balance = (balances.get(account) ?? 0) - amount;
       balances.set(account, balance);
-      if (balance < 0) throw Object.assign(new RangeError(`${account} has too little`), { code: 'OVERDRAWN' });
+      if (balance < 0) throw Object.assign(new RangeError(`${account} has too little`), OVERDRAWN);
     },
     note({ notes }, value: unknown) {
       return { position: notes.push(value) - 1, index: this.index, now: this.now };
@@ -31,5 +31,8 @@ const bank = defineStateMachine({
   },
 });
 Reflect.deleteProperty(bank.commands, searchParams.get('without') ?? '');
+
+/** `incident` differs between replicas, which must not count as a difference. */
+const OVERDRAWN = { code: 'OVERDRAWN', incident: Math.random() };
 
 export default bank;

@@ -52,6 +52,7 @@ test("a throw rejects with the command's line and the caller's, and the nodes st
     await rejects(client.balance('bob'), ({ cause }: Error) => Reflect.get(cause as object, 'account') === 'bob');
     assert.is(await codeOf(onFollower.deposit('ann', 1)), 'NotLeader');
     await equalState(cluster);
+    await cluster.waitForHealthy();
   }));
 
 test('the first call finds the next leader if the known one is paused', () =>

@@ -280,7 +280,7 @@ export class NodeHost {
   async saveWrites(): Promise<void> {
     const instance = this.#instance;
     if (instance?.record?.isDefinition !== true || !this.#isOnDisk || this.#endingAs === 'killed') return;
-    await saveLastSnapshot(instance.store, this.#options.system);
+    await saveLastSnapshot(instance.store, instance.record, this.#options.system);
   }
 
   async kill(reason: 'killed' | 'stopped'): Promise<void> {

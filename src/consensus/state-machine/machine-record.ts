@@ -3,6 +3,7 @@
  * counter. The machine's thread writes it, and the host reads it. It is in shared memory, so that it costs no messages
  * and can be read while the thread is blocked, paused or dead.
  */
+import { withoutErrorFields } from './outcome.js';
 import { hashResult } from './result-hash.js';
 import type { HostedStateMachine, StateMachine } from './state-machine.js';
 
@@ -130,7 +131,7 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord): 
       record.noteProgress(Method.apply);
       const result = machine.apply(command, context);
       record.noteProgress();
-      record.addResult(context.index, hashResult(result));
+      record.addResult(context.index, hashResult(withoutErrorFields(result)));
       return result;
     },
     query: (request) => run(Method.query, () => machine.query(request)),

@@ -29,7 +29,14 @@ export function outcomeToJson(outcome: Outcome): unknown {
  * restored a snapshot keeps the wording of the program that wrote it.
  */
 export function outcomeToDigest(outcome: Outcome): unknown {
-  return withoutMessages(outcomeToJson(outcome));
+  return withoutMessages(outcomeToJson({ ...outcome, result: withoutErrorFields(outcome.result) }));
+}
+
+/** The own fields of a definition's error, such as a time or a random id, may differ between equal replicas. */
+export function withoutErrorFields(result: unknown): unknown {
+  if (typeof result !== 'object' || result === null || !('fields' in result && 'message' in result)) return result;
+  const { fields, ...others } = result;
+  return typeof fields === 'string' ? others : result;
 }
 
 /** Removes error messages. Errors are found in the `error` field of a result or of one of its items. */

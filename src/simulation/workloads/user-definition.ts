@@ -1,6 +1,7 @@
 /** Turns the options for a defined state machine into those of the byte interface. */
 import { isUint8Array } from 'node:util/types';
 import { freeze } from 'immer';
+import { withoutErrorFields } from '../../consensus/state-machine/outcome.js';
 import { DEFINED } from '../../consensus/state-machine/state-machine.js';
 import { must } from '../../errors/assert.js';
 import { invalid } from '../../errors/errors.js';
@@ -185,19 +186,19 @@ export class DefinitionWorkload implements Workload {
         this.#lastCalls.set(watched, entry);
         const outcome = replica.apply(entry, context) as Outcome;
         run.currentIndex = index;
-        if (index <= (run.committed.at(-1)?.index ?? 0)) return outcome;
+        if (index <= (run.committed.at(-1)?.index ?? 0)) return withoutErrorFields(outcome);
         run.committed.push({ index, entry });
         Object.assign(run, { furthest: replica, recentState: null });
         const command = String(decodeRecord(entry).values[0]);
         this.outcomes.count(command, outcome);
         this.outcomes.note(command, outcome, () => replica.query(encodeCall(BuiltInQuery.framesAt, [index])) as string);
-        return outcome;
+        return withoutErrorFields(outcome);
       },
       query: (request) => {
         const outcome = replica.query(request) as Outcome;
         const [name] = decodeRecord(request).values;
         if (typeof name === 'string') this.outcomes.note(name, outcome, ({ frames }) => frames);
-        return withoutFrames(outcome);
+        return withoutErrorFields(withoutFrames(outcome));
       },
       snapshot: () => replica.snapshot(),
       restore: (bytes) => {
