@@ -52,6 +52,7 @@ function withProject(type: string, body: (url: (name: string) => URL, folder: st
 for (const [type, file] of [
   ['module', 'counter.ts'],
   ['commonjs', 'counter.js'],
+  ['commonjs', 'counter.ts'],
 ] as const) {
   test(`in a project of type ${type}, named as ${file}, it runs with its options and its lines`, () =>
     withProject(type, (url, folder) => {
