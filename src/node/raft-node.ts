@@ -190,7 +190,7 @@ export class RaftNode {
     this.#cancel('deferredProposals');
     this.#meters?.turn(inputs.length);
     if (timer !== undefined) inputs.push({ kind: 'timer', timer });
-    for (const command of this.#quiescence.onInputs(inputs)) this.#setTimer(command);
+    for (const command of this.#quiescence.onInputs(inputs, this.state.term)) this.#setTimer(command);
     this.#turn = performTurn(this.state, inputs, this.#step);
   }
 

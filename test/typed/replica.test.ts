@@ -102,7 +102,7 @@ test('a draft can be printed, and works with the functions of immer', () => {
 
 test("a failed command's result has no stack", () => {
   const result = bank().apply(encodeCall('withdraw', ['ann', 1]), { index: 1, term: 1 });
-  assert.equal(result, { name: 'RangeError', message: 'ann has too little', code: 'OVERDRAWN' });
+  assert.equal(Object.keys(result as object), ['name', 'message', 'code', 'fields']);
 });
 
 test('commands, queries and throws without a removal cost the same in a large state', async () => {

@@ -39,9 +39,11 @@ export class Quiescence {
   }
 
   /** Returns the timers to restart if the inputs end quiescence. Call it before the core processes the inputs. */
-  onInputs(inputs: readonly Input[]): readonly StartTimer[] {
+  onInputs(inputs: readonly Input[], term: number): readonly StartTimer[] {
     let ends = false;
     for (const input of inputs) {
+      // A delayed heartbeat of an earlier leader must not make this node take itself for that leader's follower.
+      if (input.kind === 'message' && input.message.kind === 'heartbeat' && input.message.term < term) continue;
       if (input.kind === 'timer') this.#slow.delete(input.timer);
       if (this.#isBeat(input)) this.#quietBeats += 1;
       else ends ||= this.#endsQuiescence(input);

@@ -100,10 +100,14 @@ const LEADER_BEAT: Input = { kind: 'timer', timer: 'heartbeat' };
 const fromLeader = (kind: RaftMessage['kind']): Input =>
   ({ kind: 'message', message: { kind, from: leader, to: self, term: 1 } }) as Input;
 const FOLLOWER_BEAT = fromLeader('heartbeat');
+const payloads = { count: 0, data: new Uint8Array() };
 
 function quiescenceAfter(beat: Input, count: number): Quiescence {
   const quiescence = new Quiescence(usual, createRandom(1));
-  quiescence.onInputs(Array.from({ length: count }, () => beat));
+  quiescence.onInputs(
+    Array.from({ length: count }, () => beat),
+    1,
+  );
   return quiescence;
 }
 
@@ -122,7 +126,10 @@ test('a follower rests after ten quiet heartbeats, and a leader after twenty', (
 
 test('longer times of the options stay as they are', () => {
   const quiescence = new Quiescence({ electionTimeoutMs: 5_000, heartbeatIntervalMs: 1_000 }, createRandom(1));
-  quiescence.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
+  quiescence.onInputs(
+    Array.from({ length: 20 }, () => LEADER_BEAT),
+    1,
+  );
   assert.equal([quiescence.delayMs(begin('checkQuorum')), quiescence.delayMs(begin('heartbeat'))], [5_000, 1_000]);
 });
 
@@ -130,9 +137,9 @@ test('the end of a rest starts exactly the slow timers again that still run', ()
   const quiescence = quiescenceAfter(LEADER_BEAT, 20);
   for (const timer of ['heartbeat', 'checkQuorum', 'transfer'] as const) quiescence.delayMs(begin(timer));
   assert.is(quiescence.delayMs({ action: 'stop', timer: 'transfer' }), null);
-  quiescence.onInputs([{ kind: 'timer', timer: 'checkQuorum' }]);
-  assert.equal(quiescence.onInputs([{ kind: 'campaign' }]), [begin('heartbeat')]);
-  assert.equal(quiescence.onInputs([{ kind: 'campaign' }]), []);
+  quiescence.onInputs([{ kind: 'timer', timer: 'checkQuorum' }], 1);
+  assert.equal(quiescence.onInputs([{ kind: 'campaign' }], 1), [begin('heartbeat')]);
+  assert.equal(quiescence.onInputs([{ kind: 'campaign' }], 1), []);
   assert.is(quiescence.delayMs(begin('heartbeat')), 100);
 });
 
@@ -140,12 +147,25 @@ test('heartbeats count only from when a rest is allowed, since a follower may ha
   const quiescence = quiescenceAfter(LEADER_BEAT, 20);
   quiescence.delayMs(begin('heartbeat'));
   assert.equal(quiescence.allowQuiescence(false), [begin('heartbeat')]);
-  quiescence.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
+  quiescence.onInputs(
+    Array.from({ length: 20 }, () => LEADER_BEAT),
+    1,
+  );
   assert.is(quiescence.delayMs(begin('heartbeat')), 100);
   assert.equal(quiescence.allowQuiescence(true), []);
   assert.is(quiescence.delayMs(begin('heartbeat')), 100);
-  quiescence.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
+  quiescence.onInputs(
+    Array.from({ length: 20 }, () => LEADER_BEAT),
+    1,
+  );
   assert.is(quiescence.delayMs(begin('heartbeat')), 800);
+});
+
+test('a write ends the rest of a leader that has received a heartbeat of an earlier term', () => {
+  const quiescence = quiescenceAfter(LEADER_BEAT, 20);
+  quiescence.delayMs(begin('heartbeat'));
+  assert.equal(quiescence.onInputs([FOLLOWER_BEAT], 2), []);
+  assert.equal(quiescence.onInputs([{ kind: 'propose', admission: 1, payloads }], 2), [begin('heartbeat')]);
 });
 
 /** Whether the input ends the rest of a leader, and that of a follower. */
@@ -153,12 +173,11 @@ function endsQuiescence(input: Input): [leader: boolean, follower: boolean] {
   const ends = (beat: Input, timer: TimerName): boolean => {
     const quiescence = quiescenceAfter(beat, 20);
     quiescence.delayMs(begin(timer));
-    return quiescence.onInputs([input]).length > 0;
+    return quiescence.onInputs([input], 1).length > 0;
   };
   return [ends(LEADER_BEAT, 'heartbeat'), ends(FOLLOWER_BEAT, 'leaderLease')];
 }
 
-const payloads = { count: 0, data: new Uint8Array() };
 const INPUTS: readonly (readonly [what: string, input: Input, ends: [leader: boolean, follower: boolean]])[] = [
   ['a write', { kind: 'propose', admission: 1, payloads }, [true, false]],
   [

@@ -199,7 +199,7 @@ export function start(cluster: Cluster, id: number, text: string): number | null
 }
 
 function input(cluster: Cluster, server: Server, what: Input): void {
-  setAlarms(cluster, server, must(server.quiescence, 'a pace').onInputs([what]));
+  setAlarms(cluster, server, must(server.quiescence, 'a pace').onInputs([what], stateOf(cluster, server.id).term));
   follow(cluster, server, turn(cluster.network, server.id, what));
 }
 
