@@ -22,7 +22,7 @@ export default function etcdLog(task: ActorTask<EtcdActors['etcd-log']>): Promis
   return serveActor(task, (context) => new EtcdLogShell(context));
 }
 
-/** How often the log is told that a download continues. */
+/** The interval at which the progress of a download is reported to the log. */
 const DOWNLOAD_INTERVAL_MS = 100;
 
 class EtcdLogShell implements EtcdLogControl {

@@ -172,7 +172,7 @@ export class EtcdClient {
     try {
       return await call(metadata);
     } catch (error) {
-      // Authentication may have been switched on since this user was told that it is off.
+      // Authentication may have been switched on since etcd last reported it as off.
       const lacksToken = this.#access.username !== null && !('token' in metadata);
       const isOutdated = needsAuthentication(error as Error) || (lacksToken && toFailure(error).kind === 'refused');
       if (!isOutdated) throw error;

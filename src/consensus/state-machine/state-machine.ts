@@ -32,7 +32,7 @@ export const DEFINED = Symbol.for('conclave.definedMachine');
 export interface DefinedMachine {
   /** Whether a command that reads the clock or a random source gets a warning. */
   readonly checksDeterminism: boolean;
-  /** Sets who is told of probable mistakes. `cause` is equal for warnings that repeat each other. */
+  /** Sets the callback for warnings. `cause` is equal for warnings that repeat each other. */
   warnWith(warn: (cause: string, message: string) => void): void;
   /** The version in force. */
   version(): number;
