@@ -9,7 +9,7 @@ import type { Replica } from '../../src/typed/definition.js';
 import { decodeValue, encodeCall, type Failure } from '../../src/typed/format.js';
 import { defineStateMachine, type StateMachineClient } from '../../src/typed/state-machine.js';
 import { assertGrowth } from '../support/work.js';
-import { command, query } from './replicas.js';
+import { command, query, restoredFrom } from './replicas.js';
 
 const test = suite('the drafts of a definition');
 
@@ -28,8 +28,22 @@ function replicaOf(run: (state: Sample) => unknown, size?: number): Replica<Samp
   return defineStateMachine({ name: 'test', state: () => sample(size), commands: { run }, queries: { read: run } })();
 }
 
-const applyIn = (format: 1 | 2, replica: Replica<Sample>): unknown =>
+const applyIn = (format: 1 | 2, replica: Replica<object>): unknown =>
   replica.apply(encodeCall('run', [], 0, format), { index: 1, term: 1 });
+
+test('a command may copy a part of the state with dates, bytes and object keys that it has not read', () => {
+  const order = () => ({ lines: [{ at: new Date(5), bytes: Buffer.of(1), tags: new Set([{ id: 1 }]) }] });
+  const definition = defineStateMachine({
+    name: 'orders',
+    state: () => ({ current: order(), history: [] as ReturnType<typeof order>[] }),
+    commands: { run: (state) => state.history.push(state.current) },
+  });
+  for (const format of [1, 2] as const) {
+    const replica = definition();
+    applyIn(format, replica);
+    deepStrictEqual(restoredFrom(replica.snapshot(), definition).state(), { current: order(), history: [order()] });
+  }
+});
 
 test('collections are deeply equal only to those with the same entries, also in a query under format 1', () => {
   const replica = replicaOf(({ map, set }) => [

@@ -147,6 +147,14 @@ function idiomsOf(target: object, value: unknown, pick: Pick): Step[] {
   ];
 }
 
+/** Stores a part of the state without a look into it, so that the commit is the first to read its values. */
+function storeUnread(state: object, pick: Pick): void {
+  const key = pick(...KEYS.slice(0, 3));
+  const part: unknown = Reflect.get(state, key);
+  Reflect.set(state, 'unread', pick<unknown>(part, [part, part], { part }));
+  if (pick(true, false, false, false)) Reflect.deleteProperty(state, key);
+}
+
 /** Objects stay known after their removal, so later steps change them or put them back. */
 export function change(state: object, seed: number, moreSteps: MoreSteps = () => []): unknown[] {
   const random = createRandom(seed);
@@ -163,6 +171,7 @@ export function change(state: object, seed: number, moreSteps: MoreSteps = () =>
     const stepsOf = pick(changesOf, changesOf, changesOf, idiomsOf);
     results.push(pick(...stepsOf(target, value, pick), ...moreSteps(target, value, pick))());
   }
+  if (pick(true, false, false)) storeUnread(state, pick);
   if (pick(true, false, false, false)) throw new Error('refused');
   return results;
 }
