@@ -66,7 +66,8 @@ export class MachineClients {
       if (isQuery) return await this.#query(client, name, bytes);
       // A retry gets its stored result even after an upgrade has removed its command. Without one, the log refuses it.
       const mayBeRetry = options.requestId !== undefined && (definition.version ?? 1) < running.version;
-      if (running.commands.includes(name) || mayBeRetry) return await this.#command(client, name, bytes);
+      const isHarmless = mayBeRetry && running.recorded?.includes(name) === false;
+      if (running.commands.includes(name) || isHarmless) return await this.#command(client, name, bytes);
       throw invalid(describeUnknownCommand(running, name));
     };
     const methods = createMethods(handlers, (name, args) => {

@@ -34,7 +34,7 @@ export function createMethods(handlers: object, call: (name: string, args: unkno
 
 /** The refusal of a call that the version in force lacks. It is a logged result too, so it names nothing local. */
 export function notInVersion(
-  { name, version, limitedBy }: Omit<Description, 'commands'>,
+  { name, version, limitedBy }: Pick<Description, 'name' | 'version' | 'limitedBy'>,
   kind: 'command' | 'query',
   method: string,
 ): string {

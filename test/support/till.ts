@@ -41,10 +41,11 @@ export const v3 = defineStateMachine({
 });
 
 export const v2Alone = defineStateMachine({ ...v2, previous: undefined });
+export const v2WithoutPay = defineStateMachine({ ...v2Alone, commands: { refund: v2.commands.refund } });
 
 /** A module's URL names its default export, as in `till.js?v2`. */
-export default { v1, v2, v3, v2Alone }[new URL(import.meta.url).search.slice(1)];
+export default { v1, v2, v3, v2Alone, v2WithoutPay }[new URL(import.meta.url).search.slice(1)];
 
-export function moduleOf(name: 'v1' | 'v2' | 'v3' | 'v2Alone'): URL {
+export function moduleOf(name: 'v1' | 'v2' | 'v3' | 'v2Alone' | 'v2WithoutPay'): URL {
   return new URL(`?${name}`, import.meta.url);
 }

@@ -34,6 +34,16 @@ test('a data folder switches at its start, keeps its request ids, and then refus
     );
   }));
 
+test('a request id does not let a command into the log that the version has but its code lacks', () =>
+  withDataDir(async (dataDir) => {
+    const options = { stateMachine: moduleOf('v2'), dataDir, nodes: 1 };
+    await withCluster('first', options, (cluster) => cluster.client(v2).refund());
+    await withCluster('second', { ...options, stateMachine: moduleOf('v2WithoutPay') }, async (cluster) => {
+      await rejects(cluster.client(v1, { requestId: 'new' }).pay(1), { code: 'InvalidArgument' });
+      assert.is(await cluster.client(v2).refund(), -2);
+    });
+  }));
+
 test('a migrate that throws fails the start with its line, and leaves the folder to the older code', () =>
   withDataDir(async (dataDir) => {
     const options = { stateMachine: moduleOf('v1'), dataDir, nodes: 1 };
