@@ -36,7 +36,7 @@ const NOT_TEXT: ReadonlySet<string> = new Set(
   ['int', 'float', 'bool', 'timestamp'].map((name) => `tag:yaml.org,2002:${name}`),
 );
 
-const FLOAT = /^[-+]?(\d+(\.\d*)?[eE][-+]?\d+|\d+\.0*)$/;
+const WITH_EXPONENT = /^[-+]?\d+(\.\d*)?[eE][-+]?\d+$/;
 /** `value` is that of a Template's parameter, which may become a name. */
 const NAME_FIELDS = ['name', 'topicName', 'value'];
 
@@ -166,8 +166,8 @@ function resourcesIn(document: Document): Resource[] {
 function spellOutIntegers(document: Document): void {
   visit(document, {
     Pair(_, { key, value }) {
-      if (!isScalar(value) || value.type !== 'PLAIN' || value.tag !== undefined || !FLOAT.test(String(value.value)))
-        return;
+      const isPlain = isScalar(value) && value.type === 'PLAIN' && value.tag === undefined;
+      if (!isPlain || !WITH_EXPONENT.test(String(value.value))) return;
       const isName = isScalar(key) && NAME_FIELDS.includes(String(key.value));
       const number = Number(value.value);
       // The largest long, which Kafka has as a default, is rounded up in a double.

@@ -292,4 +292,9 @@ test('an unquoted number with an exponent is an integer, except in a name', () =
   assert.match(refusal(kafkaTopic('a', ['config:', '  retention.ms: "6.048e+08"'])), 'retention.ms');
 });
 
+test('an unquoted version keeps its dot', () => {
+  const withVersion = (version: string) => kafkaTopic('a', ['config:', `  message.format.version: ${version}`]);
+  assert.equal(parseKafkaTopics(withVersion('3.0')), parseKafkaTopics(withVersion('"3.0"')));
+});
+
 test.run();
