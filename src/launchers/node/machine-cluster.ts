@@ -9,8 +9,9 @@ import { warnWithFrames } from '../../errors/user-frames.js';
 import { warn } from '../../errors/warn.js';
 import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore } from '../../index.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
+import type { StateMachineDefinition } from '../../typed/definition.js';
 import type { Format } from '../../typed/format.js';
-import { createMethods, FORMAT, handlersOf, queriesOf } from '../../typed/methods.js';
+import { createMethods, formatOf, handlersOf, queriesOf } from '../../typed/methods.js';
 import { createFollowingStore } from './following-store.js';
 import type { Hooks } from './isolation.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
@@ -120,7 +121,7 @@ export class MachineCluster implements ManagedCluster {
   }
 
   async empty(): Promise<void> {
-    if (!this.#wasUsed || this.#options.betweenTests === 'keep') return;
+    if (!this.#mayHaveChanged() || this.#options.betweenTests === 'keep') return;
     if (this.#setUp === 'written') {
       this.#setUp = 'warned';
       warn(DISCARDED_SET_UP);
@@ -179,7 +180,7 @@ export class MachineCluster implements ManagedCluster {
     const call = (name: string, args: unknown[]): unknown =>
       this.#current().unseen.observe('client', current()[name]?.(...args));
     const handlers = handlersOf(given[0]);
-    this.#format = Reflect.get(given[0] as object, FORMAT) as Format;
+    this.#format = formatOf(given[0] as StateMachineDefinition);
     return createMethods(handlers, (name, args) => this.#whenStarted(() => call(name, args)));
   }
 
@@ -209,6 +210,12 @@ export class MachineCluster implements ManagedCluster {
     pointElsewhere(methods, methodNamesOf(TestCluster), ofKafka);
     pointElsewhere(methods, STORE_METHODS, () => 'It belongs to the store of testStore().');
     return methods;
+  }
+
+  /** Clients of the brokers and of the schema registry bypass the handle. */
+  #mayHaveChanged(): boolean {
+    const cluster = this.#started?.cluster;
+    return this.#wasUsed || cluster?.hasHadClients() === true || cluster?.schemaRegistryUrl !== undefined;
   }
 
   #current(): Started {

@@ -8,6 +8,7 @@ import { methodNamesOf } from '../../../../src/launchers/node/misplaced-methods.
 import { GroupCalls } from '../../../../src/store/group-calls.js';
 import { RoutedStore } from '../../../../src/store/routed-store.js';
 import { runAsTest, withTestStore } from '../../../support/fixtures.js';
+import * as kafka from '../../../support/kafka-client.js';
 import { warningsOf } from '../../../support/warnings.js';
 
 const test = suite('testStore()');
@@ -25,6 +26,16 @@ test("a test's store ends with it, and that of a file follows the tests", () =>
       await rejects(own.registerBroker(BROKER), { code: 'Stopped', message: /belongs to an earlier test/ });
       assert.equal([await shared.listBrokers(), await shared.groups.list()], [[], []]);
     });
+  }));
+
+test('a test that only reaches the brokers through a Kafka client leaves nothing behind', () =>
+  withTestStore({ nodes: 1, brokers: 1 }, async (fixture) => {
+    await runAsTest(fixture, async () => {
+      const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
+      const created = await kafka.ask(fixture.cluster.bootstrapServers[0], kafka.createTopics, { topics });
+      assert.is(created.topics[0]?.errorCode, 0);
+    });
+    await runAsTest(fixture, async () => assert.equal(await fixture.cluster.store().listTopics(), []));
   }));
 
 test('only a write of a set-up that is discarded gets a warning, once', async () => {
