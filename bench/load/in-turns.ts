@@ -2,6 +2,7 @@
  * Contenders measured in turns, each several times, so that a drift of the machine affects all of them alike. Also the
  * figures made of such turns: a rate with its spread and percentiles, and a ratio taken turn by turn.
  */
+import { must } from '../../src/errors/assert.js';
 import { runClosedLoop, type LoopResult } from './closed-loop.js';
 import { median, quantity, type Figure } from '../report/figure.js';
 import { percentilesOf } from './latency.js';
@@ -44,19 +45,36 @@ export async function warmUp(run: Contender, clients: number): Promise<boolean> 
 export async function inTurns<Name extends string>(
   contenders: Readonly<Record<Name, Contender>>,
   clients: number,
-  { rounds, runMs }: Turns,
+  turns: Turns,
 ): Promise<Record<Name, LoopResult[]>> {
+  const results = await inTurnsByClients(contenders, [clients], turns);
+  return must(results.get(clients), 'it was measured');
+}
+
+/**
+ * Each round has all numbers of clients, so that the turns of one figure are spread over the whole measurement. A shared
+ * machine can favour one side for a minute, and consecutive turns would hide that.
+ */
+export async function inTurnsByClients<Name extends string>(
+  contenders: Readonly<Record<Name, Contender>>,
+  counts: readonly number[],
+  { rounds, runMs }: Turns,
+): Promise<Map<number, Record<Name, LoopResult[]>>> {
   const names = Object.keys(contenders) as Name[];
-  const results = Object.fromEntries(names.map((name) => [name, []])) as unknown as Record<Name, LoopResult[]>;
-  const level = new Set<Name>();
-  for (const name of names) if (await warmUp(contenders[name], clients)) level.add(name);
+  const noResults = (): Record<Name, LoopResult[]> => Object.fromEntries(names.map((name) => [name, []])) as never;
+  const loads = counts.map((clients) => ({ clients, level: new Set<Name>(), results: noResults() }));
+  for (const { clients, level } of loads) {
+    for (const name of names) if (await warmUp(contenders[name], clients)) level.add(name);
+  }
   for (let round = 0; round < rounds; round += 1) {
-    for (const name of names) {
-      if (names.length > 1) await contenders[name](clients, runMs * settleShare);
-      results[name].push({ ...(await contenders[name](clients, runMs)), isLevel: level.has(name) });
+    for (const { clients, level, results } of loads) {
+      for (const name of names) {
+        if (names.length > 1) await contenders[name](clients, runMs * settleShare);
+        results[name].push({ ...(await contenders[name](clients, runMs)), isLevel: level.has(name) });
+      }
     }
   }
-  return results;
+  return new Map(loads.map(({ clients, results }) => [clients, results]));
 }
 
 export function rateFigure(name: string, results: readonly LoopResult[], more: Partial<Figure> = {}): Figure {

@@ -7,7 +7,7 @@ import { must } from '../../src/errors/assert.js';
 import { startCluster } from '../../src/index.js';
 import { withDataDir } from '../load/data-dir.js';
 import { median, quantity, type Figure } from '../report/figure.js';
-import { contender, countText, inTurns, turnsBesidePeer, type Contender } from '../load/in-turns.js';
+import { contender, countText, inTurns, inTurnsByClients, turnsBesidePeer, type Contender } from '../load/in-turns.js';
 import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import { findProgram, importInstalled, notInstalled } from './availability.js';
@@ -114,13 +114,14 @@ async function compareWrites({ name: peer, put }: Peer, dataDir: string, quick: 
   const chart = 'throughput-by-clients';
   const figures: Figure[] = [];
   // The most clients come first, since they warm the code up soonest.
-  for (const clients of quick ? [manyClients, 1] : [manyClients, 256, 1]) {
+  const counts = quick ? [manyClients, 1] : [manyClients, 256, 1];
+  for (const [clients, results] of await inTurnsByClients(sides, counts, turnsBesidePeer(quick))) {
     const timesAtLeast = goals.opaque[clients];
     figures.push(
       ...compareRates({
         work: `writes of 128 bytes, fsync, ${countText(clients)}`,
         peer,
-        ...(await inTurns(sides, clients, turnsBesidePeer(quick))),
+        ...results,
         ...(timesAtLeast === undefined ? {} : { timesAtLeast }),
         charts: {
           ofConclave: { chart, series: 'Conclave, fsync', at: clients },

@@ -7,7 +7,7 @@ import { withDataDir } from '../load/data-dir.js';
 import {
   contender,
   countText,
-  inTurns,
+  inTurnsByClients,
   rateFigure,
   rateOf,
   ratios,
@@ -39,8 +39,7 @@ export function measureRaftLibraries({ quick }: { readonly quick: boolean }): Pr
         'hashicorp/raft': hashicorp.contender(operation),
       };
       const figures: Figure[] = [];
-      for (const clients of CLIENT_COUNTS) {
-        const results = await inTurns(sides, clients, turns);
+      for (const [clients, results] of await inTurnsByClients(sides, CLIENT_COUNTS, turns)) {
         const work = `${load}, memory, ${countText(clients)}`;
         figures.push(rateFigure(`${work}: Conclave`, results.Conclave));
         for (const library of LIBRARIES) {
