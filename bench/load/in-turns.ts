@@ -52,8 +52,8 @@ export async function inTurns<Name extends string>(
 }
 
 /**
- * Each round has all numbers of clients, so that the turns of one figure are spread over the whole measurement. A shared
- * machine can favour one side for a minute, and consecutive turns would hide that.
+ * Each round has all numbers of clients, so that the turns of one figure are spread over the whole measurement. A
+ * shared machine can favour one side for a minute, and consecutive turns would hide that.
  */
 export async function inTurnsByClients<Name extends string>(
   contenders: Readonly<Record<Name, Contender>>,

@@ -31,7 +31,7 @@ test("a test's store ends with it, and that of a file follows the tests", () =>
 test('a test that only reaches the brokers through a Kafka client leaves nothing behind', () =>
   withTestStore({ nodes: 1, brokers: 1 }, async (fixture) => {
     await runAsTest(fixture, async () => {
-      const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
+      const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }];
       const created = await kafka.ask(fixture.cluster.bootstrapServers[0], kafka.createTopics, { topics });
       assert.is(created.topics[0]?.errorCode, 0);
     });
