@@ -9,7 +9,6 @@ import { warnWithFrames } from '../../errors/user-frames.js';
 import { warn } from '../../errors/warn.js';
 import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore } from '../../index.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
-import type { StateMachineDefinition } from '../../typed/definition.js';
 import type { Format } from '../../typed/format.js';
 import { createMethods, formatOf, handlersOf, queriesOf } from '../../typed/methods.js';
 import { createFollowingStore } from './following-store.js';
@@ -180,7 +179,7 @@ export class MachineCluster implements ManagedCluster {
     const call = (name: string, args: unknown[]): unknown =>
       this.#current().unseen.observe('client', current()[name]?.(...args));
     const handlers = handlersOf(given[0]);
-    this.#format = formatOf(given[0] as StateMachineDefinition);
+    this.#format = formatOf(given[0] as never);
     return createMethods(handlers, (name, args) => this.#whenStarted(() => call(name, args)));
   }
 
