@@ -102,8 +102,9 @@ export class NondeterminismCheck {
     if (this.#warnedCommands.has(command)) return;
     this.#warnedCommands.add(command);
     const who = command === null ? 'migrate()' : `The command ${command}()`;
+    const remedy = command === null ? 'Compute the new state from the old state alone.' : REMEDIES[source];
     const message =
-      `${who} calls ${call}, so replicas and replays can get different results. ${REMEDIES[source]} ` +
+      `${who} calls ${call}, so replicas and replays can get different results. ${remedy} ` +
       'If the value only goes into a log line, set checkDeterminism: false in the definition.';
     this.#warn(`nondeterminism in ${who}`, [message, ...userFramesOf(captureSite())].join('\n'));
   }

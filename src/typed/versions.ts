@@ -1,7 +1,6 @@
 /** The versions of a definition: which one runs an entry, and how an upgrade leads from one to another. */
 import { UnsupportedVersion } from '../consensus/state-machine/state-machine.js';
-import { isPlainObject } from '../input/objects.js';
-import { declaredFields, findDroppedField, withAddedFields, type DeclaredFields } from './added-fields.js';
+import { declaredFields, withAddedFields, type DeclaredFields } from './added-fields.js';
 import type { AnyDefinition } from './definition.js';
 import { copyValue, isPrimitive, kindOf, rootPath } from './values.js';
 
@@ -104,24 +103,4 @@ function versionsBetween(from: number, definition: AnyDefinition): number[] {
     step = previous;
   }
   return versions;
-}
-
-/** Turns a state of the previous version into one of this definition. It may change `before`. */
-export function migrateTo(definition: AnyDefinition, before: DeclaredState, isTrial: boolean): DeclaredState {
-  const { migrate } = definition;
-  if (migrate === undefined) {
-    const adopted = adopt(definition, before);
-    const dropped = isTrial ? findDroppedField(before.state, before.declared, adopted.declared) : null;
-    if (dropped === null) return adopted;
-    throw new TypeError(`Its state() lacks the stored field state.${dropped}. Add migrate, to convert or drop it`);
-  }
-  const oldFields = Object.keys(before.state);
-  const migrated = migrate(before.state);
-  if (!isPlainObject(migrated)) throw new TypeError('It must return the new state, as a plain object');
-  const { declared, state: initial } = initialState(definition);
-  // Only a trial may refuse this, since state() can gain fields after the upgrade is logged.
-  const lost = oldFields.find((name) => isTrial && Object.hasOwn(initial, name) && !Object.hasOwn(migrated, name));
-  if (lost !== undefined)
-    throw new TypeError(`Its result lacks state.${lost}, which both versions have. Return that field too`);
-  return { declared, state: copyValue({ ...initial, ...migrated }, STATE) as object };
 }

@@ -57,6 +57,40 @@ test("a new log starts with its version's own state, unless other processes may 
   assert.is(definedOf(v1()).prepareUpgrade(false), null);
 });
 
+function warningsOfUpgrade(migrate: (state: object) => { cents: number }): string[] {
+  const replica = defineStateMachine({ ...v2, migrate })();
+  const warnings: string[] = [];
+  definedOf(replica).warnWith((_, message) => warnings.push(message));
+  assert.ok(definedOf(replica).prepareUpgrade(true));
+  return warnings;
+}
+
+test('a migration whose two trials differ gets a warning before it is logged, and is not refused', () => {
+  let runs = 0;
+  assert.equal(
+    warningsOfUpgrade(() => ({ cents: 5 })),
+    [],
+  );
+  assert.match(warningsOfUpgrade(() => ({ cents: (runs += 1) })).join(), /migrate\(\) twice.*differ at state\.cents/);
+  const throwsLater = () => ({ cents: (runs += 1) === 3 ? 0 : Number(BigInt(0.5)) });
+  assert.match(warningsOfUpgrade(throwsLater).join(), /only the second run threw/);
+});
+
+test('the hash of a migration covers what migrate returns, but no field that state() adds', () => {
+  function hashOf(returned: unknown, added = {}): unknown {
+    const state = () => ({ cents: 0, ...added });
+    const replica = defineStateMachine({ ...v2, state, migrate: () => ({ cents: 0, returned }) })();
+    upgrade(replica);
+    return definedOf(replica).lastMigration();
+  }
+  const stored = () => new Map<unknown, unknown>([[1n, { at: new Date(1), tags: new Set([Buffer.of(1), null]) }]]);
+  // Processes of different releases compare it.
+  assert.equal(hashOf(stored()), { index: AT.index, hash: 192_049_351 });
+  assert.equal(hashOf(stored(), { later: 1 }), hashOf(stored()));
+  const values = [new Date(1), new Date(2), [1], new Set([1]), new Map([[1, 1]]), new Map([[1, 2]]), {}, { a: 1 }];
+  assert.is(new Set(values.map((value) => JSON.stringify(hashOf(value)))).size, values.length);
+});
+
 test('older code refuses the upgrade and later snapshots, and names both versions', () => {
   const replica = v3();
   const entry = upgrade(replica);

@@ -38,6 +38,8 @@ export interface DefinedMachine {
   version(): number;
   /** The log index of the last command or upgrade that this replica has run, whether or not it threw. 0 if none. */
   lastWriteIndex(): number;
+  /** The latest upgrade that this replica has applied, if it ran `migrate`. An upgrade's result is only the version. */
+  lastMigration(): MigrationHash | null;
   /** The name of the command in an entry. Null for other bytes. */
   commandIn(entry: Uint8Array): string | null;
   /**
@@ -49,6 +51,12 @@ export interface DefinedMachine {
   capture(): CapturedState;
   /** The slices of `snapshot()`. Read them all before the next entry is applied. */
   serialize(): Iterable<Uint8Array>;
+}
+
+/** The log index of an upgrade, and a 32-bit hash of what `migrate` returned there. */
+export interface MigrationHash {
+  readonly index: number;
+  readonly hash: number;
 }
 
 /** A definition cannot run the version that its log is at. The message has the remedy. */

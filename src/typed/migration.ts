@@ -1,0 +1,101 @@
+/** Runs the migrations of an upgrade: twice as a trial before it is logged, and then on every replica. */
+import { hashResult } from '../consensus/state-machine/result-hash.js';
+import { messageOf } from '../errors/errors.js';
+import { isPlainObject } from '../input/objects.js';
+import { asSentence } from '../text/words.js';
+import { findDroppedField } from './added-fields.js';
+import type { AnyDefinition } from './definition.js';
+import { findDifference } from './difference.js';
+import { compositeOf, hasItems, itemsOf } from './items.js';
+import { copyValue, rootPath } from './values.js';
+import { adopt, initialState, requireVersion, versionOf, type DeclaredState, type Upgrade } from './versions.js';
+
+const STATE = rootPath('state');
+
+export interface MigratedState extends DeclaredState {
+  /**
+   * Of all that `migrate` has returned. It leaves out the fields that `state()` has added, since a definition may gain
+   * some later. Null if no version has `migrate`. Processes on etcd store and compare it, so it must never change.
+   */
+  readonly hash: number | null;
+}
+
+/**
+ * Throws if a migration does. Returns a warning if two runs give different states, and otherwise null. `copyState`
+ * returns a new copy of the present state at each call.
+ */
+export function tryMigration(
+  definition: AnyDefinition,
+  upgrade: Upgrade,
+  copyState: () => DeclaredState,
+): string | null {
+  const first = migrate(definition, upgrade, copyState(), true);
+  if (first.hash === null) return null;
+  let difference: string;
+  try {
+    const path = findDifference(first.state, migrate(definition, upgrade, copyState(), true).state, STATE);
+    if (path === null) return null;
+    difference = `their results differ at ${path}`;
+  } catch {
+    difference = 'only the second run threw';
+  }
+  return (
+    `The upgrade of "${definition.name}" to version ${upgrade.to} ran migrate() twice on the same state, and ${difference}. ` +
+    'So replicas and replays can get different states. Compute the new state from the old state alone.'
+  );
+}
+
+/**
+ * A throw outside a trial ends the replica. If the upgrade were skipped, a later replay with a corrected `migrate` would
+ * run the following commands on another version. It may change `before`.
+ */
+export function migrate(
+  definition: AnyDefinition,
+  { from, through, to }: Upgrade,
+  before: DeclaredState,
+  isTrial: boolean,
+): MigratedState {
+  // The target comes first, so that an error names it.
+  const target = requireVersion(definition, to);
+  const steps = [...through.map((version) => requireVersion(target, version)), target];
+  let current: MigratedState = { ...before, hash: null };
+  for (const step of steps) {
+    try {
+      current = migrateTo(step, current, isTrial);
+    } catch (cause) {
+      const what = `${step.migrate === undefined ? 'The upgrade to' : 'migrate() of'} version ${versionOf(step)}`;
+      const effect = isTrial
+        ? `Version ${String(from)} stays in force.`
+        : 'The upgrade is in the log, and nothing is lost. Correct migrate(), and start again.';
+      throw new Error(`${what} of "${step.name}" failed: ${asSentence(messageOf(cause))} ${effect}`, { cause });
+    }
+  }
+  return current;
+}
+
+/** Turns a state of the previous version into one of this definition. */
+function migrateTo(definition: AnyDefinition, before: MigratedState, isTrial: boolean): MigratedState {
+  const { migrate: convert } = definition;
+  if (convert === undefined) {
+    const adopted = adopt(definition, before);
+    const dropped = isTrial ? findDroppedField(before.state, before.declared, adopted.declared) : null;
+    if (dropped === null) return { ...adopted, hash: before.hash };
+    throw new TypeError(`Its state() lacks the stored field state.${dropped}. Add migrate, to convert or drop it`);
+  }
+  const oldFields = Object.keys(before.state);
+  const migrated = convert(before.state);
+  if (!isPlainObject(migrated)) throw new TypeError('It must return the new state, as a plain object');
+  const { declared, state: initial } = initialState(definition);
+  // Only a trial may refuse this, since state() can gain fields after the upgrade is logged.
+  const lost = oldFields.find((name) => isTrial && Object.hasOwn(initial, name) && !Object.hasOwn(migrated, name));
+  if (lost !== undefined)
+    throw new TypeError(`Its result lacks state.${lost}, which both versions have. Return that field too`);
+  const state = copyValue({ ...initial, ...migrated }, STATE) as Record<string, unknown>;
+  const returned = Object.keys(migrated).map((name) => [name, hashValue(state[name])]);
+  return { declared, state, hash: hashResult([before.hash, Object.fromEntries(returned)]) };
+}
+
+function hashValue(stored: unknown): number {
+  if (stored instanceof Date) return hashResult(['Date', stored.getTime()]);
+  return hashResult(hasItems(stored) ? [compositeOf(stored), itemsOf(stored).map(hashValue)] : stored);
+}
