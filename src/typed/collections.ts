@@ -43,7 +43,7 @@ for (const { name, descriptor } of OWN_MAP_PROPERTIES) Object.defineProperty(Lar
 Object.defineProperty(LargeMapDraft.prototype, 'constructor', { value: Map });
 
 export function createCollectionDraft(container: CollectionContainer): object {
-  if (container.transaction.format === 1) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
+  if (!container.transaction.rules.hasRealCollections) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
   const isMap = container.content instanceof Map;
   const isLarge = isMap && container.size > MAX_ENTRIES_WITH_OWN_PROPERTIES;
   const draft = isMap ? new (isLarge ? LargeMapDraft : Map)() : new Set().add(UNCLONEABLE);
@@ -104,7 +104,7 @@ function insert(container: CollectionContainer, key: unknown, value: unknown): u
 }
 
 function iterate(container: CollectionContainer, map: (key: unknown) => unknown): IterableIterator<unknown> {
-  if (container.transaction.format === 1) return iterateInFormat1(container, map);
+  if (!container.transaction.rules.hasRealCollections) return iterateInFormat1(container, map);
   return new DraftIterator(container, container.keys(), map);
 }
 

@@ -2,7 +2,7 @@
  * The objects, arrays, Maps and Sets of the state that a call has reached. Their methods change the content in place,
  * and return the step that undoes the change.
  */
-import type { FormatVersion } from './format.js';
+import type { FormatRules } from './format-rules.js';
 import { itemsOf, refill, setChild } from './items.js';
 import { isPrimitive, type Path } from './values.js';
 
@@ -12,7 +12,7 @@ type Fields = Record<string, unknown>;
 
 /** What containers and their drafts use of the call's transaction. */
 export interface StateAccess {
-  readonly format: FormatVersion;
+  readonly rules: FormatRules;
   read(container: Container, key: unknown): unknown;
   needsCopy(container: Container, key: unknown): boolean;
   write(container: Container, key: unknown, value: unknown): void;
@@ -34,7 +34,7 @@ export class Write {
   order: number;
   /** What the commit stores. */
   checked: unknown = undefined;
-  /** Format 1 checks the values that a `Map` had when an object became a key, even if they are removed later. */
+  /** See `checksRemovedEntries` of the format's rules. */
   isAlwaysChecked = false;
 
   constructor(container: Container, key: unknown, value: unknown, order: number) {

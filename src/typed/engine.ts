@@ -4,7 +4,8 @@ import { createCollectionDraft } from './collections.js';
 import { CollectionContainer, type ArrayContainer, type Container, type ObjectContainer } from './containers.js';
 import type { CommandContext, QueryContext } from './definition.js';
 import { toFailure } from './failure.js';
-import { encodeResult, encodeValue, NEWEST_FORMAT, type FormatVersion, type Outcome } from './format.js';
+import { FORMAT_RULES, type FormatRules } from './format-rules.js';
+import { encodeResult, encodeValue, NEWEST_FORMAT, type Outcome } from './format.js';
 import { History, type Moment } from './history.js';
 import { withCloneableDrafts } from './libraries.js';
 import { createProxy } from './proxies.js';
@@ -26,11 +27,11 @@ export class Engine {
     this.state = state;
   }
 
-  command(handler: Handler, context: CommandContext, args: unknown[], format: FormatVersion): Outcome {
-    const transaction = new Transaction(this.state, { format, history: this.#history, createDraft });
+  command(handler: Handler, context: CommandContext, args: unknown[], rules: FormatRules): Outcome {
+    const transaction = new Transaction(this.state, { rules, history: this.#history, createDraft });
     return run(transaction, () => {
       const result = callDefinedHandler(handler, context, [transaction.root, ...args]);
-      const encode = format > 1 ? encodeResult : encodeValue;
+      const encode = rules.hasJsonResults ? encodeResult : encodeValue;
       const encoded = encode(copyDrafts(result, RESULT));
       transaction.commit();
       return encoded;
@@ -38,7 +39,7 @@ export class Engine {
   }
 
   query(handler: Handler, context: QueryContext, args: unknown[]): Outcome {
-    const transaction = new Transaction(this.state, { format: NEWEST_FORMAT, history: null, createDraft });
+    const transaction = new Transaction(this.state, { rules: FORMAT_RULES[NEWEST_FORMAT], history: null, createDraft });
     return run(transaction, () => {
       const result = callDefinedHandler(handler, context, [transaction.root, ...args]);
       return encodeResult(copyDrafts(result, RESULT));
@@ -62,11 +63,11 @@ function createDraft(container: Container): object {
 }
 
 function run(transaction: Transaction, call: () => string): Outcome {
-  const { format } = transaction;
+  const { rules } = transaction;
   try {
-    return format > 1 ? withCloneableDrafts(call) : call();
+    return rules.clonesDrafts ? withCloneableDrafts(call) : call();
   } catch (thrown) {
-    const failure = toFailure(thrown, format);
+    const failure = toFailure(thrown, rules);
     transaction.undo();
     return failure;
   } finally {

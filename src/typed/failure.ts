@@ -1,6 +1,7 @@
 /** Turns what a command or query has thrown into plain data. */
 import { isNativeError } from 'node:util/types';
-import { encodeQuickly, type Failure, type FormatVersion } from './format.js';
+import type { FormatRules } from './format-rules.js';
+import { encodeQuickly, type Failure } from './format.js';
 import { withoutDrafts } from './libraries.js';
 import { copyDrafts } from './transaction.js';
 import { isPrimitive, rootPath } from './values.js';
@@ -14,16 +15,16 @@ const STANDARD_FIELDS = new Set(['name', 'message', 'code', 'stack', '__proto__'
 const MAX_FIELD_LENGTH = 16_384;
 
 /** Call it before the undo, since the error may contain drafts. */
-export function toFailure(thrown: unknown, format: FormatVersion = 1): Failure {
+export function toFailure(thrown: unknown, { hasDetailedFailures }: FormatRules): Failure {
   if (isPrimitive(thrown)) return { name: 'Error', message: String(thrown) };
   const error = thrown as Record<string, unknown>;
   const { name, code } = error;
-  const message = format > 1 && code === 'ERR_ASSERTION' ? assertionMessageOf(error) : error['message'];
+  const message = hasDetailedFailures && code === 'ERR_ASSERTION' ? assertionMessageOf(error) : error['message'];
   return {
     name: typeof name === 'string' ? name : 'Error',
     message: typeof message === 'string' ? message : 'A value without a message was thrown. Throw an Error instead.',
     ...((typeof code === 'string' || typeof code === 'number') && { code }),
-    ...(format > 1 && fieldsOf(error)),
+    ...(hasDetailedFailures && fieldsOf(error)),
     frames: isNativeError(thrown) ? userFramesOf(thrown) : '',
   };
 }

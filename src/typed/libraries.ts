@@ -20,7 +20,7 @@ export function immerStateOf(container: Container): object {
   const copy = (): unknown => copyDrafts(container.draft, container);
   const type = immerTypeOf(container.content);
   // In format 1, `produce()` changes its base.
-  if (container.transaction.format === 1) return { type_: type, modified_: false, copy_: null, base_: copy() };
+  if (!container.transaction.rules.guardsImmer) return { type_: type, modified_: false, copy_: null, base_: copy() };
   return {
     type_: type,
     modified_: false,
@@ -39,7 +39,9 @@ function immerTypeOf(content: object): number {
 
 export function inspectDraft(this: object): unknown {
   try {
-    return containerOf(this)?.transaction.format === 1 ? copyDrafts(this, rootPath('value')) : withoutDrafts(this);
+    return containerOf(this)?.transaction.rules.clonesDrafts === false
+      ? copyDrafts(this, rootPath('value'))
+      : withoutDrafts(this);
   } catch (error) {
     return `[${String(error)}]`;
   }

@@ -46,8 +46,8 @@ export function tryMigration(
 }
 
 /**
- * A throw outside a trial ends the replica. If the upgrade were skipped, a later replay with a corrected `migrate` would
- * run the following commands on another version. It may change `before`.
+ * A throw outside a trial ends the replica. If the upgrade were skipped, a later replay with a corrected `migrate`
+ * would run the following commands on another version. It may change `before`.
  */
 export function migrate(
   definition: AnyDefinition,

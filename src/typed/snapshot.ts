@@ -8,6 +8,7 @@ import { constants } from 'node:buffer';
 import type { DeclaredFields } from './added-fields.js';
 import { decodeLines, encodeLines } from './chunks.js';
 import { findDifference } from './difference.js';
+import { FORMAT_RULES } from './format-rules.js';
 import { decodeRecord, encodeRecord, unlessTooLong } from './format.js';
 import type { Moment } from './history.js';
 import { rootPath } from './values.js';
@@ -26,7 +27,8 @@ const CHUNKED_HEADER = Buffer.from('conclave/2 snapshot\n');
 /** Makes each slice on demand. All of them show the state at `moment`. */
 export function* encodeSnapshot(snapshot: Snapshot, moment: Moment): Generator<Uint8Array, void, void> {
   const { inForce, declared, state } = snapshot;
-  const record = inForce.format === 1 && state !== null ? encodeInOneString([declared, moment.read(state)]) : null;
+  const isChunked = FORMAT_RULES[inForce.format].hasChunkedSnapshots || state === null;
+  const record = isChunked ? null : encodeInOneString([declared, moment.read(state)]);
   if (record !== null) {
     yield record;
     return;

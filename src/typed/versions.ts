@@ -2,10 +2,8 @@
 import { UnsupportedVersion } from '../consensus/state-machine/state-machine.js';
 import { declaredFields, withAddedFields, type DeclaredFields } from './added-fields.js';
 import type { AnyDefinition } from './definition.js';
+import { FORMAT_RULES, type FormatVersion } from './format-rules.js';
 import { copyValue, isPrimitive, kindOf, rootPath } from './values.js';
-
-/** The format in force decides how commands behave, and how a snapshot is encoded. */
-export type FormatVersion = 1 | 2;
 
 /** What the log has put in force. It is replicated, and stored in snapshots as JSON. */
 export interface InForce {
@@ -84,7 +82,7 @@ export function firstUpgrade(definition: AnyDefinition): Upgrade {
 export function planUpgrade(definition: AnyDefinition, { format, version, commands }: InForce): Upgrade | null {
   const upgrade = { ...firstUpgrade(definition), from: version, through: versionsBetween(version, definition) };
   const recordsCommands = commands === null && upgrade.commands !== null;
-  return upgrade.to > version || recordsCommands || format === 1 ? upgrade : null;
+  return upgrade.to > version || recordsCommands || !FORMAT_RULES[format].hasUpgrades ? upgrade : null;
 }
 
 /** Each `migrate` must get a state of the version that it was written for. */

@@ -1,0 +1,70 @@
+/**
+ * All that differs between the formats. A replay must give each entry its old result, including each refusal and its
+ * message, so format 1 keeps the behaviour of the release that wrote it.
+ */
+
+/** The format in force decides how commands behave, and how a snapshot is encoded. */
+export type FormatVersion = 1 | 2;
+
+export interface FormatRules {
+  /** The draft of a `Map` or `Set` is a real one. Otherwise it is a proxy, whose iterators end at a `break`. */
+  readonly hasRealCollections: boolean;
+  /** `structuredClone()` takes drafts, and `console.log()` shows those that contain unsupported values. */
+  readonly clonesDrafts: boolean;
+  /** immer's `produce()` leaves its base alone, and a build of immer that cannot read a draft gets an error. */
+  readonly guardsImmer: boolean;
+  /** A write to an object that inherits from a draft goes to that object. Otherwise it changes the draft. */
+  readonly writesToReceiver: boolean;
+  /** A field's descriptor has its value. Otherwise it has a getter. */
+  readonly hasValueDescriptors: boolean;
+  /** Otherwise `shift()`, `unshift()` and `splice()` rewrite each later element, which decides an error's index. */
+  readonly splicesAtOnce: boolean;
+  /** A command with more writes is refused. */
+  readonly maxWrites: number;
+  /** The commit checks values in the order of their last write. That decides which wrong value an error names. */
+  readonly checksByLastWrite: boolean;
+  /** The commit checks the values that a `Map` had when an object became a key, even if they are removed later. */
+  readonly checksRemovedEntries: boolean;
+  /** A result may be encoded as JSON, and has a limit. */
+  readonly hasJsonResults: boolean;
+  /** A failure has its error's other fields, and a failed assertion shows the values of its drafts. */
+  readonly hasDetailedFailures: boolean;
+  /** An entry can switch the version. */
+  readonly hasUpgrades: boolean;
+  /** Otherwise a snapshot is one string, if it fits into one. */
+  readonly hasChunkedSnapshots: boolean;
+}
+
+export const FORMAT_RULES: Readonly<Record<FormatVersion, FormatRules>> = {
+  1: {
+    hasRealCollections: false,
+    clonesDrafts: false,
+    guardsImmer: false,
+    writesToReceiver: false,
+    hasValueDescriptors: false,
+    splicesAtOnce: false,
+    // Each write was an entry of one `Map`.
+    maxWrites: 2 ** 24,
+    checksByLastWrite: true,
+    checksRemovedEntries: true,
+    hasJsonResults: false,
+    hasDetailedFailures: false,
+    hasUpgrades: false,
+    hasChunkedSnapshots: false,
+  },
+  2: {
+    hasRealCollections: true,
+    clonesDrafts: true,
+    guardsImmer: true,
+    writesToReceiver: true,
+    hasValueDescriptors: true,
+    splicesAtOnce: true,
+    maxWrites: Number.POSITIVE_INFINITY,
+    checksByLastWrite: false,
+    checksRemovedEntries: false,
+    hasJsonResults: true,
+    hasDetailedFailures: true,
+    hasUpgrades: true,
+    hasChunkedSnapshots: true,
+  },
+};
