@@ -18,7 +18,7 @@ const parts = {
   'consensus/storage': { may: ['consensus/raft'] },
   'consensus/transport': { may: ['consensus/raft'] },
   'consensus/state-machine': { may: ['consensus/raft', 'consensus/engine'] },
-  typed: { may: ['consensus/state-machine/state-machine'] },
+  typed: { may: ['consensus/state-machine/state-machine', 'consensus/state-machine/result-hash'] },
   metrics: { types: ['consensus/raft'] },
   metadata: { may: ['consensus/state-machine'], types: ['kafka/protocol'] },
   ports: { types: ['consensus', 'metadata', 'metrics'] },

@@ -3,16 +3,21 @@
  * So a draft is a real `Map` or `Set`, whose own properties hide all built-in methods. In format 1 it is a proxy.
  */
 import type { CollectionContainer } from './containers.js';
-import { IMMER_STATE, immerStateOf, INSPECT, inspectDraft } from './libraries.js';
+import { IMMER_STATE, immerStateOf } from './immer-state.js';
+import { INSPECT, inspectDraft } from './libraries.js';
 import { DraftHandler, OBJECT_TARGET } from './proxies.js';
-import { CONTAINER } from './transaction.js';
-import { isPrimitive } from './values.js';
+import { CONTAINER, type MaybeDraft } from './transaction.js';
+import { isPrimitive, UNCLONEABLE } from './values.js';
 
 type Property = (container: CollectionContainer) => unknown;
+type Method = (...args: unknown[]) => unknown;
 type Keys = IterableIterator<unknown, undefined>;
 
-/** The only real key of a draft. Native code that copies the entries fails on it, instead of finding none. */
-const UNCLONEABLE = Symbol('A draft of the state, which current() of immer can copy,');
+interface OwnProperty {
+  readonly name: string | symbol;
+  readonly descriptor: PropertyDescriptor;
+}
+
 /** Each is bound to its draft, so that it can be passed to `filter` or `map`. */
 const METHODS: Readonly<Partial<Record<string, Property>>> = {
   has: (container) => (key: unknown) => opened(container).has(key),
@@ -28,63 +33,85 @@ const METHODS: Readonly<Partial<Record<string, Property>>> = {
     for (const key of iterate(container, (each) => each))
       visit.call(self, valueAt(container, key), key, container.draft);
   },
+  getOrInsert: (container) => (key: unknown, value: unknown) => getOrInsert(container, key, () => value),
+  getOrInsertComputed: (container) => (key: unknown, compute: unknown) => getOrInsert(container, key, compute),
 };
-const MAP_PROPERTIES = propertiesOf(Map.prototype);
-const SET_PROPERTIES = propertiesOf(Set.prototype);
 const OWN_MAP_PROPERTIES = hidingProperties(Map.prototype);
 const OWN_SET_PROPERTIES = hidingProperties(Set.prototype);
 
-/** Commands mostly look up keys in a larger `Map`, and own properties would double their cost. */
-const MAX_ENTRIES_WITH_OWN_PROPERTIES = 256;
+/** The drafts of the collections that one run of a command or query reaches. */
+export class CollectionDrafts {
+  readonly #acceptsFields: boolean;
+  readonly #extensible: CollectionContainer[] = [];
 
-/** It inherits the properties. So the strict equality of Node 20 and 22 finds it unequal to every plain `Map`. */
-class LargeMapDraft extends Map<unknown, unknown> {}
-for (const { name, descriptor } of OWN_MAP_PROPERTIES) Object.defineProperty(LargeMapDraft.prototype, name, descriptor);
-Object.defineProperty(LargeMapDraft.prototype, 'constructor', { value: Map });
+  constructor(acceptsFields: boolean) {
+    this.#acceptsFields = acceptsFields;
+  }
 
-export function createCollectionDraft(container: CollectionContainer): object {
-  if (!container.transaction.rules.hasRealCollections) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
-  const isMap = container.content instanceof Map;
-  const isLarge = isMap && container.size > MAX_ENTRIES_WITH_OWN_PROPERTIES;
-  const draft = isMap ? new (isLarge ? LargeMapDraft : Map)() : new Set().add(UNCLONEABLE);
-  if (isMap) Map.prototype.set.call(draft, UNCLONEABLE, null);
-  if (!isLarge)
-    for (const { name, descriptor } of isMap ? OWN_MAP_PROPERTIES : OWN_SET_PROPERTIES)
-      Object.defineProperty(draft, name, descriptor);
-  Object.defineProperty(draft, CONTAINER, { value: container });
-  // Otherwise `map[key] = value` would be lost in silence.
-  return Object.preventExtensions(draft);
+  create(container: CollectionContainer): object {
+    if (!container.transaction.rules.hasRealCollections) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
+    const draft = container.content instanceof Map ? new Map().set(UNCLONEABLE, null) : new Set().add(UNCLONEABLE);
+    for (const { name, descriptor } of ownPropertiesOf(container)) Object.defineProperty(draft, name, descriptor);
+    Object.defineProperty(draft, CONTAINER, { value: () => container });
+    if (!this.#acceptsFields) return Object.preventExtensions(draft);
+    this.#extensible.push(container);
+    return draft;
+  }
+
+  /** A field that the user's code has added to one of the drafts. */
+  findField(): { readonly container: CollectionContainer; readonly name: string | symbol } | null {
+    for (const container of this.#extensible) {
+      const own = ownPropertiesOf(container);
+      const names = Reflect.ownKeys(container.draft as object);
+      if (names.length === own.length + 1) continue;
+      const name = names.find((each) => each !== CONTAINER && !own.some((property) => property.name === each));
+      if (name !== undefined) return { container, name };
+    }
+    return null;
+  }
+}
+
+function ownPropertiesOf({ content }: CollectionContainer): readonly OwnProperty[] {
+  return content instanceof Map ? OWN_MAP_PROPERTIES : OWN_SET_PROPERTIES;
 }
 
 /** A library may copy these properties to a collection of its own, where they must act like the built-in ones. */
-function hidingProperties(prototype: object): { name: string | symbol; descriptor: PropertyDescriptor }[] {
+function hidingProperties(prototype: object): OwnProperty[] {
   const properties = new Map<string | symbol, Property>([
     ...propertiesOf(prototype),
     [IMMER_STATE, immerStateOf],
     [INSPECT, () => inspectDraft],
   ]);
   return Array.from(properties, ([name, property]) => {
-    function get(this: { readonly [CONTAINER]?: CollectionContainer }): unknown {
-      const container = this[CONTAINER];
-      return container?.draft === this ? property(opened(container)) : Reflect.get(prototype, name, this);
+    function get(this: MaybeDraft): unknown {
+      const container = this[CONTAINER]?.() as CollectionContainer | undefined;
+      if (container?.draft !== this) return Reflect.get(prototype, name, this);
+      // immer's `isDraft()` must not throw, even after the call.
+      return property(name === IMMER_STATE ? container : opened(container));
     }
     return { name, descriptor: { get, configurable: true } };
   });
 }
 
-/** Further methods of a `Set`, such as `union`, only read. Those of a `Map` write, so they throw. */
 function propertiesOf(prototype: object): Map<string | symbol, Property> {
   const names = [...Object.getOwnPropertyNames(prototype), Symbol.iterator].filter((name) => name !== 'constructor');
   return new Map(
     names.map((name): [string | symbol, Property] => {
       if (name === 'size') return [name, ({ size }) => size];
-      const builtIn = Reflect.get(prototype, name) as () => unknown;
-      const onCopy: Property = (container) =>
-        builtIn.bind(container.content instanceof Set ? new Set(container.keys()) : {});
+      const builtIn = Reflect.get(prototype, name) as Method;
       // Only its own name tells whether the default iterator is `entries` or `values`.
-      return [name, METHODS[name === Symbol.iterator ? builtIn.name : String(name)] ?? onCopy];
+      return [name, METHODS[name === Symbol.iterator ? builtIn.name : String(name)] ?? furtherMethod(builtIn)];
     }),
   );
+}
+
+/** Further methods of a `Set`, such as `union`, only read. Those of a `Map` may write, so they throw. */
+function furtherMethod(builtIn: Method): Property {
+  return (container) => {
+    if (container.content instanceof Map) return builtIn.bind({});
+    return (...args: unknown[]) =>
+      builtIn.apply(opened(container).isContentCurrent ? container.content : new Set(container.keys()), args);
+  };
 }
 
 function opened(container: CollectionContainer): CollectionContainer {
@@ -94,6 +121,12 @@ function opened(container: CollectionContainer): CollectionContainer {
 
 function valueAt(container: CollectionContainer, key: unknown): unknown {
   return opened(container).content instanceof Map ? container.transaction.read(container, key) : key;
+}
+
+function getOrInsert(container: CollectionContainer, key: unknown, compute: unknown): unknown {
+  if (typeof compute !== 'function') throw new TypeError('getOrInsertComputed() takes a key and a function.');
+  if (!opened(container).has(key)) insert(container, key, (compute as Method)(key === 0 ? 0 : key));
+  return valueAt(container, key);
 }
 
 function insert(container: CollectionContainer, key: unknown, value: unknown): unknown {
@@ -154,10 +187,16 @@ function* iterateInFormat1(container: CollectionContainer, map: (key: unknown) =
   }
 }
 
+const FORMAT_1_SET_PROPERTIES = propertiesOf(Set.prototype);
+/** The built-in forms of the methods that Node 26 has added throw on a proxy. */
+const FORMAT_1_MAP_PROPERTIES = new Map(
+  [...propertiesOf(Map.prototype)].filter(([name]) => !String(name).startsWith('getOrInsert')),
+);
+
 class Format1Handler extends DraftHandler<CollectionContainer> implements ProxyHandler<object> {
   protected getProperty(name: string | symbol): unknown {
     const { container } = this;
-    const property = (container.content instanceof Map ? MAP_PROPERTIES : SET_PROPERTIES).get(name);
+    const property = (container.content instanceof Map ? FORMAT_1_MAP_PROPERTIES : FORMAT_1_SET_PROPERTIES).get(name);
     return property === undefined ? Reflect.get(this.getPrototypeOf(), name) : property(container);
   }
 

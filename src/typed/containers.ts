@@ -2,6 +2,7 @@
  * The objects, arrays, Maps and Sets of the state that a call has reached. Their methods change the content in place,
  * and return the step that undoes the change.
  */
+import type { Warn } from '../consensus/state-machine/state-machine.js';
 import type { FormatRules } from './format-rules.js';
 import { itemsOf, refill, setChild } from './items.js';
 import { isPrimitive, type Path } from './values.js';
@@ -13,6 +14,7 @@ type Fields = Record<string, unknown>;
 /** What containers and their drafts use of the call's transaction. */
 export interface StateAccess {
   readonly rules: FormatRules;
+  readonly warn: Warn;
   read(container: Container, key: unknown): unknown;
   needsCopy(container: Container, key: unknown): boolean;
   write(container: Container, key: unknown, value: unknown): void;
@@ -282,6 +284,11 @@ export class CollectionContainer extends KeyedContainer<Collection> {
   get size(): number {
     const { content, pending } = this;
     return pending === null ? content.size : content.size - pending.removed.size + pending.added.size;
+  }
+
+  /** Whether the content has exactly the keys that the draft shows. */
+  get isContentCurrent(): boolean {
+    return this.pending === null;
   }
 
   /** Like the iterator of a `Map` or `Set`, it sees the changes that are made meanwhile. */

@@ -1,10 +1,11 @@
 /** Turns what a command or query has thrown into plain data. */
-import { isNativeError } from 'node:util/types';
+import { isMap, isNativeError, isSet, isUint8Array } from 'node:util/types';
+import { ObjectContainer } from './containers.js';
 import type { FormatRules } from './format-rules.js';
 import { encodeQuickly, type Failure } from './format.js';
 import { withoutDrafts } from './libraries.js';
-import { copyDrafts } from './transaction.js';
-import { isPrimitive, rootPath } from './values.js';
+import { containerOf } from './transaction.js';
+import { copyValue, isPrimitive, rootPath, type Copy } from './values.js';
 
 type FormatStack = (error: Error, sites: NodeJS.CallSite[]) => unknown;
 
@@ -15,7 +16,16 @@ const STANDARD_FIELDS = new Set(['name', 'message', 'code', 'stack', '__proto__'
 const MAX_FIELD_LENGTH = 16_384;
 
 /** Call it before the undo, since the error may contain drafts. */
-export function toFailure(thrown: unknown, { hasDetailedFailures }: FormatRules): Failure {
+export function toFailure(thrown: unknown, rules: FormatRules): Failure {
+  try {
+    return readFailure(thrown, rules);
+  } catch {
+    return { name: 'Error', message: 'A value was thrown whose name, message or code cannot be read.' };
+  }
+}
+
+/** Runs the user's getters. */
+function readFailure(thrown: unknown, { hasDetailedFailures }: FormatRules): Failure {
   if (isPrimitive(thrown)) return { name: 'Error', message: String(thrown) };
   const error = thrown as Record<string, unknown>;
   const { name, code } = error;
@@ -74,7 +84,7 @@ function fieldsOf(error: Record<string, unknown>): Pick<Failure, 'fields'> {
     .filter((name) => !STANDARD_FIELDS.has(name))
     .flatMap((name) => {
       try {
-        const value = copyDrafts(error[name], rootPath(name));
+        const value = copyUnlessLong(error[name], name);
         return encodeQuickly(value).length <= MAX_FIELD_LENGTH ? [[name, value] as const] : [];
       } catch {
         // The field cannot be replicated, and the error matters more.
@@ -82,4 +92,23 @@ function fieldsOf(error: Record<string, unknown>): Pick<Failure, 'fields'> {
       }
     });
   return entries.length === 0 ? {} : { fields: encodeQuickly(Object.fromEntries(entries)) };
+}
+
+/** Throws before it copies more items than a field may have characters, so a large part of the state costs little. */
+function copyUnlessLong(field: unknown, name: string): unknown {
+  let room = MAX_FIELD_LENGTH;
+  const copy: Copy = (value, path) => {
+    room -= countItems(value);
+    if (room < 0) throw new RangeError(`The field ${name} is too long.`);
+    return copyValue(value, path, copy);
+  };
+  return copy(field, rootPath(name));
+}
+
+function countItems(value: unknown): number {
+  if (isPrimitive(value)) return 0;
+  if (Array.isArray(value) || isUint8Array(value)) return value.length;
+  if (isMap(value) || isSet(value)) return value.size;
+  const container = containerOf(value);
+  return (container instanceof ObjectContainer ? container.names() : Object.keys(value)).length;
 }

@@ -1,41 +1,12 @@
-/** What immer, `console.log` and `structuredClone` need to work on a draft. */
+/** What `console.log` and `structuredClone` need to work on a draft. */
 import { isMap, isSet } from 'node:util/types';
 import { isPlainObject } from '../input/objects.js';
-import type { Container } from './containers.js';
 import { containerOf, copyDrafts } from './transaction.js';
 import { rootPath } from './values.js';
 
-export const IMMER_STATE = Symbol.for('immer-state');
 export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 
 const PLAIN_FIELD = { writable: true, enumerable: true, configurable: true };
-/** immer's numbers for the kinds of drafts. */
-const ImmerType = { object: 0, array: 1, map: 2, set: 3 } as const;
-
-/**
- * Makes a draft look like an unmodified one of immer. `isDraft()` only asks whether this exists, and `current()`
- * returns `base_`. `produce()` drafts a field of its base only if `copy_`, or else `base_`, has the same object there.
- */
-export function immerStateOf(container: Container): object {
-  const copy = (): unknown => copyDrafts(container.draft, container);
-  const type = immerTypeOf(container.content);
-  // In format 1, `produce()` changes its base.
-  if (!container.transaction.rules.guardsImmer) return { type_: type, modified_: false, copy_: null, base_: copy() };
-  return {
-    type_: type,
-    modified_: false,
-    copy_: container.draft,
-    get base_() {
-      return copy();
-    },
-  };
-}
-
-function immerTypeOf(content: object): number {
-  if (Array.isArray(content)) return ImmerType.array;
-  if (content instanceof Map) return ImmerType.map;
-  return content instanceof Set ? ImmerType.set : ImmerType.object;
-}
 
 export function inspectDraft(this: object): unknown {
   try {

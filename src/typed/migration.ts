@@ -1,5 +1,6 @@
 /** Runs the migrations of an upgrade: twice as a trial before it is logged, and then on every replica. */
 import { hashResult } from '../consensus/state-machine/result-hash.js';
+import type { Warn } from '../consensus/state-machine/state-machine.js';
 import { messageOf } from '../errors/errors.js';
 import { isPlainObject } from '../input/objects.js';
 import { asSentence } from '../text/words.js';
@@ -7,7 +8,8 @@ import { findDroppedField } from './added-fields.js';
 import type { AnyDefinition } from './definition.js';
 import { findDifference } from './difference.js';
 import { compositeOf, hasItems, itemsOf } from './items.js';
-import { copyValue, rootPath } from './values.js';
+import { copyToStore, warnOfLostFields } from './lost-fields.js';
+import { rootPath } from './values.js';
 import { adopt, initialState, requireVersion, versionOf, type DeclaredState, type Upgrade } from './versions.js';
 
 const STATE = rootPath('state');
@@ -20,48 +22,48 @@ export interface MigratedState extends DeclaredState {
   readonly hash: number | null;
 }
 
-/**
- * Throws if a migration does. Returns a warning if two runs give different states, and otherwise null. `copyState`
- * returns a new copy of the present state at each call.
- */
-export function tryMigration(
-  definition: AnyDefinition,
-  upgrade: Upgrade,
-  copyState: () => DeclaredState,
-): string | null {
-  const first = migrate(definition, upgrade, copyState(), true);
-  if (first.hash === null) return null;
+export interface MigrationOptions {
+  readonly definition: AnyDefinition;
+  /** Returns a new copy of the present state at each call. */
+  readonly copyState: () => DeclaredState;
+  readonly warn: Warn;
+}
+
+/** Throws if a migration does, and warns if two runs give different states. */
+export function tryMigration(upgrade: Upgrade, options: MigrationOptions): void {
+  const first = migrate(upgrade, options, true);
+  if (first.hash === null) return;
   let difference: string;
   try {
-    const path = findDifference(first.state, migrate(definition, upgrade, copyState(), true).state, STATE);
-    if (path === null) return null;
+    const path = findDifference(first.state, migrate(upgrade, options, true).state, STATE);
+    if (path === null) return;
     difference = `their results differ at ${path}`;
   } catch {
     difference = 'only the second run threw';
   }
-  return (
-    `The upgrade of "${definition.name}" to version ${upgrade.to} ran migrate() twice on the same state, and ${difference}. ` +
-    'So replicas and replays can get different states. Compute the new state from the old state alone.'
+  options.warn(
+    'two trials that differ',
+    `The upgrade of "${options.definition.name}" to version ${upgrade.to} ran migrate() twice on the same state, and ${difference}. ` +
+      'So replicas and replays can get different states. Compute the new state from the old state alone.',
   );
 }
 
 /**
  * A throw outside a trial ends the replica. If the upgrade were skipped, a later replay with a corrected `migrate`
- * would run the following commands on another version. It may change `before`.
+ * would run the following commands on another version.
  */
 export function migrate(
-  definition: AnyDefinition,
   { from, through, to }: Upgrade,
-  before: DeclaredState,
+  { definition, copyState, warn }: MigrationOptions,
   isTrial: boolean,
 ): MigratedState {
   // The target comes first, so that an error names it.
   const target = requireVersion(definition, to);
   const steps = [...through.map((version) => requireVersion(target, version)), target];
-  let current: MigratedState = { ...before, hash: null };
+  let current: MigratedState = { ...copyState(), hash: null };
   for (const step of steps) {
     try {
-      current = migrateTo(step, current, isTrial);
+      current = migrateTo(step, current, isTrial, warn);
     } catch (cause) {
       const what = `${step.migrate === undefined ? 'The upgrade to' : 'migrate() of'} version ${versionOf(step)}`;
       const effect = isTrial
@@ -74,7 +76,7 @@ export function migrate(
 }
 
 /** Turns a state of the previous version into one of this definition. */
-function migrateTo(definition: AnyDefinition, before: MigratedState, isTrial: boolean): MigratedState {
+function migrateTo(definition: AnyDefinition, before: MigratedState, isTrial: boolean, warn: Warn): MigratedState {
   const { migrate: convert } = definition;
   if (convert === undefined) {
     const adopted = adopt(definition, before);
@@ -90,7 +92,8 @@ function migrateTo(definition: AnyDefinition, before: MigratedState, isTrial: bo
   const lost = oldFields.find((name) => isTrial && Object.hasOwn(initial, name) && !Object.hasOwn(migrated, name));
   if (lost !== undefined)
     throw new TypeError(`Its result lacks state.${lost}, which both versions have. Return that field too`);
-  const state = copyValue({ ...initial, ...migrated }, STATE) as Record<string, unknown>;
+  warnOfLostFields(migrated, STATE, warn);
+  const state = copyToStore({ ...initial, ...migrated }, STATE, warn) as Record<string, unknown>;
   const returned = Object.keys(migrated).map((name) => [name, hashValue(state[name])]);
   return { declared, state, hash: hashResult([before.hash, Object.fromEntries(returned)]) };
 }

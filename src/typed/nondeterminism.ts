@@ -3,7 +3,7 @@
  * machine, and leaves their values as they are: a command may spin on the clock, and loggers read it.
  */
 import { syncBuiltinESMExports } from 'node:module';
-import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
+import type { HostedStateMachine, Warn } from '../consensus/state-machine/state-machine.js';
 import { captureSite, userFramesOf } from '../errors/user-frames.js';
 
 // An import would give a copy of the exports in a bundle.
@@ -26,14 +26,16 @@ const REMEDIES: Readonly<Record<Source, string>> = {
 };
 
 export class NondeterminismCheck {
-  readonly #warn: (cause: string, message: string) => void;
-  readonly #restoreSteps: (() => void)[] = [];
+  readonly #warn: Warn;
   readonly #warnedCommands = new Set<string | null>();
   /** Names the command that is running. Null between commands, and after a command's first read. */
   #running: (() => string | null) | null = null;
 
-  /** Create it before the user's module is loaded, which may keep references to the functions. */
-  constructor(warn: (cause: string, message: string) => void) {
+  /**
+   * Create it before the user's module is loaded. The wrappers stay even if no check is needed, since that module may
+   * keep references to them, and compare those with `Date`. A property that the runtime has frozen is not wrapped.
+   */
+  constructor(warn: Warn) {
     this.#warn = warn;
     this.#wrapDate();
     this.#wrap(Math, 'random', 'Math.random()', 'random');
@@ -43,14 +45,10 @@ export class NondeterminismCheck {
     syncBuiltinESMExports();
   }
 
-  /** Returns the machine with its commands checked. For a machine that needs no check, it removes the wrappers. */
+  /** Returns the machine with its commands checked, if it needs that. */
   watch(machine: HostedStateMachine): HostedStateMachine {
     const { definition } = machine;
-    if (definition?.checksDeterminism !== true) {
-      for (const restore of this.#restoreSteps) restore();
-      syncBuiltinESMExports();
-      return machine;
-    }
+    if (definition?.checksDeterminism !== true) return machine;
     return {
       ...machine,
       apply: (entry, context) => {
@@ -75,8 +73,8 @@ export class NondeterminismCheck {
         return Reflect.construct(target, args, subclass === wrapped ? target : subclass) as Date;
       },
     });
-    this.#replace(Date.prototype, 'constructor', wrapped);
-    this.#replace(globalThis, 'Date', wrapped);
+    Reflect.set(Date.prototype, 'constructor', wrapped);
+    Reflect.set(globalThis, 'Date', wrapped);
   }
 
   #wrap(owner: object, name: string, call: string, source: Source): void {
@@ -84,14 +82,7 @@ export class NondeterminismCheck {
       this.#noteRead(call, source);
       return Reflect.apply(target, self, args);
     };
-    this.#replace(owner, name, new Proxy(Reflect.get(owner, name) as Callable, { apply }));
-  }
-
-  /** Does nothing where the runtime has frozen the property. A replacement by the user's module is not undone. */
-  #replace(owner: object, name: string, wrapper: unknown): void {
-    const original: unknown = Reflect.get(owner, name);
-    Reflect.set(owner, name, wrapper);
-    this.#restoreSteps.push(() => Reflect.get(owner, name) === wrapper && Reflect.set(owner, name, original));
+    Reflect.set(owner, name, new Proxy(Reflect.get(owner, name) as Callable, { apply }));
   }
 
   #noteRead(call: string, source: Source): void {

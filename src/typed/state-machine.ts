@@ -26,6 +26,7 @@ export type {
   StateMachineDefinition,
   StateMachineWatcher,
 } from './definition.js';
+export { copy } from './copy.js';
 export { currentNodeId } from './node-id.js';
 
 const OPTIONS = ['name', 'state', 'commands', 'queries', 'version', 'previous', 'migrate', 'checkDeterminism'];

@@ -1,8 +1,9 @@
 /** The versions of a definition: which one runs an entry, and how an upgrade leads from one to another. */
-import { UnsupportedVersion } from '../consensus/state-machine/state-machine.js';
+import { UnsupportedVersion, type Warn } from '../consensus/state-machine/state-machine.js';
 import { declaredFields, withAddedFields, type DeclaredFields } from './added-fields.js';
 import type { AnyDefinition } from './definition.js';
 import { FORMAT_RULES, type FormatVersion } from './format-rules.js';
+import { copyToStore } from './lost-fields.js';
 import { copyValue, isPrimitive, kindOf, rootPath } from './values.js';
 
 /** What the log has put in force. It is replicated, and stored in snapshots as JSON. */
@@ -59,11 +60,12 @@ export function missingVersion(definition: AnyDefinition, version: number): Unsu
   );
 }
 
-export function initialState(definition: AnyDefinition): DeclaredState {
+export function initialState(definition: AnyDefinition, warn?: Warn): DeclaredState {
   const initial: unknown = definition.state();
   if (isPrimitive(initial) || kindOf(initial, STATE) !== 'Object')
     throw new TypeError('state() must return a plain object, as in: state: () => ({ items: new Map() })');
-  return { declared: declaredFields(initial), state: copyValue(initial, STATE) as object };
+  const state = warn === undefined ? copyValue(initial, STATE) : copyToStore(initial, STATE, warn);
+  return { declared: declaredFields(initial), state: state as object };
 }
 
 /** Gives a stored state the top-level fields that its definition has gained. */

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 
 const { random } = Math;
+const LoadedDate = Date;
 
 export default defineStateMachine({
   name: 'impure',
@@ -19,7 +20,12 @@ export default defineStateMachine({
     pure() {
       class Deadline extends Date {}
       const date = new Date(this.now);
-      return [date instanceof Date, date.constructor === Date, new Deadline(0) instanceof Deadline, Date.UTC(1970)];
+      return [
+        date instanceof Date,
+        date.constructor === LoadedDate && Date === LoadedDate,
+        new Deadline(0) instanceof Deadline,
+        Date.UTC(1970),
+      ];
     },
   },
   queries: { clock: () => Date.now() },

@@ -2,12 +2,13 @@
 import { deepStrictEqual } from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
 import { serialize } from 'node:v8';
-import { isDraft, produce } from 'immer';
+import { current, isDraft, produce } from 'immer';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.js';
 import type { Replica } from '../../src/typed/definition.js';
 import { decodeValue, encodeCall, type Failure } from '../../src/typed/format.js';
-import { defineStateMachine, type StateMachineClient } from '../../src/typed/state-machine.js';
+import { copy, defineStateMachine, type StateMachineClient } from '../../src/typed/state-machine.js';
 import { assertGrowth } from '../support/work.js';
 import { command, query, restoredFrom } from './replicas.js';
 
@@ -52,6 +53,62 @@ test('collections are deeply equal only to those with the same entries, also in 
   ]);
   assert.equal(query(replica, 'read'), [true, false]);
   assert.equal(command(replica, 'run'), [true, false]);
+});
+
+test('a Map of 100,000 entries is deeply equal to a plain one, and current() copies it', () => {
+  const state = () => ({ map: new Map(Array.from({ length: 100_000 }, (_, id) => [id, id])) });
+  const run = ({ map }: ReturnType<typeof state>) => [isDeepStrictEqual(map, state().map), current(map) === map];
+  assert.equal(command(defineStateMachine({ name: 'large', state, commands: { run } })(), 'run'), [true, false]);
+});
+
+test('isDraft() does not throw for a draft whose call has returned, but copy() does', () => {
+  const kept: object[] = [];
+  command(
+    replicaOf((state) => void kept.push(state, state.map, state.list)),
+    'run',
+  );
+  assert.equal(kept.map(isDraft), [true, true, true]);
+  for (const draft of kept) assert.throws(() => copy(draft), /^state.* was used after its command/);
+});
+
+test('a query may change a copy(), which refuses what a state cannot contain', () => {
+  const replica = replicaOf(({ list }) => copy(list).reverse());
+  assert.equal(query(replica, 'read'), sample().list.reverse());
+  assert.throws(() => copy({ run: isNaN }), /^value.run is a function/);
+});
+
+test('a getter in state() or in the result of migrate() gets a warning with its path', () => {
+  const withGetter = () => ({
+    room: {
+      get isFull() {
+        return false;
+      },
+    },
+  });
+  const previous = defineStateMachine({ name: 'rooms', state: () => ({}), commands: {} });
+  const migrate = () => Object.defineProperty(withGetter(), 'size', { get: () => 1, enumerable: true });
+  const replica = defineStateMachine({
+    name: 'rooms',
+    version: 2,
+    previous,
+    state: withGetter,
+    migrate,
+    commands: {},
+  })();
+  const definition = Reflect.get(replica, DEFINED) as DefinedMachine;
+  const warnings: string[] = [];
+  definition.warnWith((_, message) => warnings.push(message.replace(/ is a getter.*/, '')));
+  definition.prepareUpgrade(true);
+  assert.equal(warnings, ['In state(): state.room.isFull', 'In migrate(): state.size']);
+});
+
+test('a throw undoes splices of more elements than one spread may have', () => {
+  const replica = replicaOf(({ list }) => {
+    list.splice(1, 4_500, ...sample(4_200).list);
+    throw new Error('refused');
+  }, 5_000);
+  assert.is(command(replica, 'run'), 'threw: refused');
+  deepStrictEqual(replica.state().list, sample(5_000).list);
 });
 
 test('native code that cannot see the entries of a draft throws, and a field on a Map is refused', () => {
@@ -139,6 +196,8 @@ const CONSTANT: Record<string, (state: Sample) => unknown> = {
     throw new Error(String([map.delete(1), set.delete(1), list.pop()?.id, delete fields['k1']]));
   },
   'push() and shift()': ({ list }) => list.push(list.shift() ?? { id: 0 }),
+  'isSupersetOf(), where Node has it': ({ set }) =>
+    (set as { isSupersetOf?: (other: unknown) => boolean }).isSupersetOf?.(new Set([1])),
   'isDraft()': (state) => [state, state.map, state.list].every(isDraft),
 };
 for (const [name, run] of Object.entries(CONSTANT))
@@ -150,6 +209,17 @@ for (const [name, run] of Object.entries(CONSTANT))
     }
     await assertGrowth(callsOn(50), callsOn(5_000), 2);
   });
+
+test('an error whose fields are large parts of the state costs no copy of them', async () => {
+  function callOn(size: number): () => void {
+    const replica = replicaOf(({ map, set, list }) => {
+      throw Object.assign(new Error('refused'), { map, set, list });
+    }, size);
+    command(replica, 'run');
+    return () => void command(replica, 'run');
+  }
+  await assertGrowth(callOn(20), callOn(17_000), 2);
+});
 
 test('a command that drains collections from their start takes linear time, and can still be undone', async () => {
   const drain = ({ map, list }: Sample): never => {

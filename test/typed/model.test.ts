@@ -8,7 +8,7 @@ import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { copyValue, rootPath } from '../../src/typed/values.js';
 import { isInFull } from '../support/in-full.js';
-import { change, initial, show } from './random-commands.js';
+import { change, initial, show, type MoreSteps } from './random-commands.js';
 import { command, query, restoredFrom } from './replicas.js';
 
 const test = suite('a defined state machine against a model');
@@ -17,23 +17,52 @@ const COMMANDS_A_RUN = 40;
 const RUNS = isInFull ? 100_000 / COMMANDS_A_RUN : 20;
 const copy = <Value>(value: Value): Value => copyValue(value, rootPath('state')) as Value;
 
-const definition = defineStateMachine({
-  name: 'random',
-  state: initial,
-  commands: { change: (state, seed: number) => change(state, seed) },
-  queries: { all: (state) => state },
-});
+/** Above the arguments of one spread, the keys that are searched at each call, and the items of a snapshot's line. */
+const LARGE_SIZE = 16_500;
+const many = (size: number): number[] => Array.from({ length: size }, (_, position) => position + 10);
 
-function checkRun(run: number): void {
-  let model = initial();
+interface Workload {
+  readonly state: () => object;
+  readonly moreSteps?: MoreSteps;
+  readonly commands: number;
+}
+
+const SMALL: Workload = { state: initial, commands: COMMANDS_A_RUN };
+
+/** Each run has one kind of large value. A string is also longer than one piece of a snapshot. */
+function large(run: number): Workload {
+  const values = [
+    () => [...many(LARGE_SIZE), { a: 1 }],
+    () => new Map<unknown, unknown>([['a', [1]], ...many(LARGE_SIZE).entries()]),
+    () => new Set(many(LARGE_SIZE)),
+    () => ({ ...Object.fromEntries(many(LARGE_SIZE).entries()), a: [1] }),
+    () => ({ a: '\u{1F600}a'.repeat(200_000) }),
+  ];
+  const moreSteps: MoreSteps = (target, _, pick) =>
+    Array.isArray(target) ? many(4).map(() => () => target.splice(1, pick(0, 4_100), ...many(4_097)).length) : [];
+  return {
+    state: () => ({ ...initial(), a: values[run % values.length]?.() }),
+    moreSteps,
+    commands: isInFull ? 10 : 4,
+  };
+}
+
+function checkRun(run: number, { state: initialState, moreSteps, commands }: Workload): void {
+  const definition = defineStateMachine({
+    name: 'random',
+    state: initialState,
+    commands: { change: (state, seed: number) => change(state, seed, moreSteps) },
+    queries: { all: (state) => state },
+  });
+  let model = initialState();
   const replayed = definition();
   const restored = [definition(), definition()];
   const captures = [];
-  for (let seed = run * 100; seed < run * 100 + COMMANDS_A_RUN; seed += 1) {
+  for (let seed = run * 100; seed < run * 100 + commands; seed += 1) {
     let expected: unknown;
     try {
       const next = copy(model);
-      expected = copy(change(next, seed));
+      expected = copy(change(next, seed, moreSteps));
       model = copy(next);
     } catch (error) {
       expected = `threw: ${(error as Error).message}`;
@@ -45,7 +74,8 @@ function checkRun(run: number): void {
     if (seed % ((run % 7) + 1) === 0) restored[seed % 2] = restoredFrom(replayed.snapshot(), definition);
     if (seed % 9 === run % 9) captures.push({ captured: hostUserMachine(replayed).capture(), state: show(model) });
   }
-  for (const replica of restored) assert.equal(replica.snapshot(), replayed.snapshot());
+  assert.is(show(replayed.state()), show(model), `the last state, run ${run}`);
+  for (const replica of restored) assert.is(Buffer.compare(replica.snapshot(), replayed.snapshot()), 0);
   for (const { captured, state } of captures) {
     const snapshot = Buffer.concat([...captured.serialize()]);
     assert.is(show(restoredFrom(snapshot, definition).state()), state, `a capture, run ${run}`);
@@ -53,7 +83,11 @@ function checkRun(run: number): void {
 }
 
 test('replicas have the results, the state and the key order of the model, and so have their captures', () => {
-  for (let run = 1; run <= RUNS; run += 1) checkRun(run);
+  for (let run = 1; run <= RUNS; run += 1) checkRun(run, SMALL);
+});
+
+test('that also holds for values above each threshold of the drafts and of a snapshot', () => {
+  for (let run = 1; run <= (isInFull ? 100 : 5); run += 1) checkRun(run, large(run));
 });
 
 test.run();

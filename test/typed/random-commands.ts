@@ -31,7 +31,7 @@ export const initial = () => ({
 });
 
 export const show = (value: unknown): string =>
-  inspect(value, { depth: null, maxArrayLength: null, breakLength: Infinity, compact: true });
+  inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity, compact: true });
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 const isCollection = (value: unknown): value is Collection => value instanceof Map || value instanceof Set;

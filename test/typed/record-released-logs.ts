@@ -1,13 +1,20 @@
-/** Writes `released-logs.json`. Usage: `node dist/test/typed/record-released-logs.js BUILT_RELEASE [LOGS]`. */
-import { writeFileSync } from 'node:fs';
+/**
+ * Writes one format's digests into `released-logs.json`.
+ * Usage: `node dist/test/typed/record-released-logs.js FORMAT BUILT_RELEASE [LOGS]`.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { FormatVersion } from '../../src/typed/format.js';
 import type * as Release from '../../src/typed/state-machine.js';
 import { digestOfLog, RECORDED } from './released-logs.js';
 
-const [checkout = '.', logs = '40'] = process.argv.slice(2);
+const [format = '1', checkout = '.', logs = '40'] = process.argv.slice(2);
 const release = (await import(
   pathToFileURL(resolve(checkout, 'dist/src/typed/state-machine.js')).href
 )) as typeof Release;
-const digests = Array.from({ length: Number(logs) }, (_, log) => digestOfLog(release.defineStateMachine, log + 1));
-writeFileSync(RECORDED, `${JSON.stringify(digests, null, 2)}\n`);
+const digests = Array.from({ length: Number(logs) }, (_, log) =>
+  digestOfLog(release.defineStateMachine, Number(format) as FormatVersion, log + 1),
+);
+const recorded = JSON.parse(readFileSync(RECORDED, 'utf8')) as object;
+writeFileSync(RECORDED, `${JSON.stringify({ ...recorded, [format]: digests }, null, 2)}\n`);

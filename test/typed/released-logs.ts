@@ -1,13 +1,13 @@
 /**
- * Generates logs of format 1, and applies them. Besides the model test's steps, their commands store wrong values and
- * cycles, so that the messages of refusals count too.
+ * Generates logs of each format, and applies them. Besides the model test's steps, their commands store wrong values
+ * and cycles, so that the messages of refusals count too.
  */
 import type { defineStateMachine } from '../../src/typed/state-machine.js';
 import { digestOf } from '../../src/consensus/state-machine/digest.js';
-import { encodeCall } from '../../src/typed/format.js';
+import { encodeCall, type FormatVersion } from '../../src/typed/format.js';
 import { change, initial, type MoreSteps } from './random-commands.js';
 
-/** The digest of each log as f8f6ac33 applies it, the last release that knows only format 1. */
+/** For each format, the digest of each log as that format's first release applies it: f8f6ac33, and e3119a39. */
 export const RECORDED = new URL('../../../test/typed/released-logs.json', import.meta.url);
 const ENTRIES_A_LOG = 40;
 
@@ -20,18 +20,20 @@ const wrongSteps: MoreSteps = (target, value, pick) => {
 };
 
 /** The result of each entry, and then the snapshot. `define` may be that of another build. */
-function applyLog(define: typeof defineStateMachine, log: number): string[] {
+function applyLog(define: typeof defineStateMachine, format: FormatVersion, log: number): string[] {
   const commands = { change: (state: object, seed: number) => change(state, seed, wrongSteps) };
   const replica = define({ name: 'random', state: initial, commands })();
   const results = Array.from({ length: ENTRIES_A_LOG }, (_, position) => {
-    const entry = encodeCall('change', [log * 100 + position], 0, 1);
+    const entry = encodeCall('change', [log * 100 + position], 0, format);
     return JSON.stringify(replica.apply(entry, { index: position + 1, term: 1 }));
   });
   return [...results, Buffer.from(replica.snapshot()).toString()];
 }
 
 /** The engine words some errors, and differently in each version of Node. */
-export function digestOfLog(define: typeof defineStateMachine, log: number): string {
-  const lines = applyLog(define, log).map((line) => (line.includes('DataCloneError') ? 'DataCloneError' : line));
+export function digestOfLog(define: typeof defineStateMachine, format: FormatVersion, log: number): string {
+  const lines = applyLog(define, format, log).map((line) =>
+    line.includes('DataCloneError') ? 'DataCloneError' : line,
+  );
   return digestOf(lines).slice(0, 16);
 }

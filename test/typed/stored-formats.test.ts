@@ -25,12 +25,13 @@ test('a data folder in the first format opens whole', () =>
     return withCluster('format 1', { stateMachine, dataDir }, checkStoredBank);
   }));
 
-test('generated logs of format 1 give the results and the snapshot that they gave in its last release', () => {
-  const digests = JSON.parse(readFileSync(RECORDED, 'utf8')) as string[];
-  assert.ok(digests.length > 0);
-  for (const [position, digest] of digests.entries())
-    assert.is(digestOfLog(defineStateMachine, position + 1), digest, `log ${position + 1}`);
-});
+for (const format of [1, 2] as const)
+  test(`generated logs of format ${format} give the results and the snapshot that they gave in its first release`, () => {
+    const digests = (JSON.parse(readFileSync(RECORDED, 'utf8')) as Record<typeof format, string[]>)[format];
+    assert.ok(digests.length > 0);
+    for (const [position, digest] of digests.entries())
+      assert.is(digestOfLog(defineStateMachine, format, position + 1), digest, `log ${position + 1}`);
+  });
 
 test('an upgrade entry and snapshots of format 2 stay readable', () => {
   const stored = JSON.parse(readProjectFile('test/typed/format-2.json') ?? '') as {

@@ -81,7 +81,13 @@ test('each command that reads the clock or a random source gets one warning with
   assert.match(warnings[0] ?? '', /Date\.now\(\).*Use this\.now/);
 
   const silent = { stateMachine: new URL('?silent', stateMachine), nodes: 1 };
-  assert.equal(await warningsOf(() => withCluster('silent', silent, (cluster) => cluster.client(impure).now())), []);
+  const silentWarnings = await warningsOf(() =>
+    withCluster('silent', silent, async (cluster) => {
+      await cluster.client(impure).now();
+      assert.equal(await cluster.client(impure).pure(), [true, true, true, 0]);
+    }),
+  );
+  assert.equal(silentWarnings, []);
 });
 
 test.run();

@@ -28,12 +28,15 @@ export interface StateMachine {
  */
 export const DEFINED = Symbol.for('conclave.definedMachine');
 
+/** `cause` is equal for warnings that repeat each other. */
+export type Warn = (cause: string, message: string) => void;
+
 /** What the replica of a `defineStateMachine()` offers beyond the byte interface. */
 export interface DefinedMachine {
   /** Whether a command that reads the clock or a random source gets a warning. */
   readonly checksDeterminism: boolean;
-  /** Sets the callback for warnings. `cause` is equal for warnings that repeat each other. */
-  warnWith(warn: (cause: string, message: string) => void): void;
+  /** Sets the callback for warnings. It also gets those that came before it. */
+  warnWith(warn: Warn): void;
   /** The version in force. */
   version(): number;
   /** The log index of the last command or upgrade that this replica has run, whether or not it threw. 0 if none. */
