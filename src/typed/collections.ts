@@ -3,10 +3,10 @@
  * So a draft is a real `Map` or `Set`, whose own properties hide all built-in methods. In format 1 it is a proxy.
  */
 import type { CollectionContainer } from './containers.js';
+import { CollectionLink } from './draft-containers.js';
 import { IMMER_STATE, immerStateOf } from './immer-state.js';
 import { INSPECT, inspectDraft } from './libraries.js';
 import { DraftHandler, OBJECT_TARGET } from './proxies.js';
-import { CONTAINER, type MaybeDraft } from './transaction.js';
 import { isPrimitive, UNCLONEABLE } from './values.js';
 
 type Property = (container: CollectionContainer) => unknown;
@@ -50,9 +50,9 @@ export class CollectionDrafts {
 
   create(container: CollectionContainer): object {
     if (!container.transaction.rules.hasRealCollections) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
-    const draft = container.content instanceof Map ? new Map().set(UNCLONEABLE, null) : new Set().add(UNCLONEABLE);
+    const real = container.content instanceof Map ? new Map().set(UNCLONEABLE, null) : new Set().add(UNCLONEABLE);
+    const draft = new CollectionLink(real, container);
     for (const { name, descriptor } of ownPropertiesOf(container)) Object.defineProperty(draft, name, descriptor);
-    Object.defineProperty(draft, CONTAINER, { value: () => container });
     if (!this.#acceptsFields) return Object.preventExtensions(draft);
     this.#extensible.push(container);
     return draft;
@@ -63,8 +63,8 @@ export class CollectionDrafts {
     for (const container of this.#extensible) {
       const own = ownPropertiesOf(container);
       const names = Reflect.ownKeys(container.draft as object);
-      if (names.length === own.length + 1) continue;
-      const name = names.find((each) => each !== CONTAINER && !own.some((property) => property.name === each));
+      if (names.length === own.length) continue;
+      const name = names.find((each) => !own.some((property) => property.name === each));
       if (name !== undefined) return { container, name };
     }
     return null;
@@ -83,9 +83,9 @@ function hidingProperties(prototype: object): OwnProperty[] {
     [INSPECT, () => inspectDraft],
   ]);
   return Array.from(properties, ([name, property]) => {
-    function get(this: MaybeDraft): unknown {
-      const container = this[CONTAINER]?.() as CollectionContainer | undefined;
-      if (container?.draft !== this) return Reflect.get(prototype, name, this);
+    function get(this: object): unknown {
+      const container = CollectionLink.get(this) as CollectionContainer | undefined;
+      if (container === undefined) return Reflect.get(prototype, name, this);
       // immer's `isDraft()` must not throw, even after the call.
       return property(name === IMMER_STATE ? container : opened(container));
     }

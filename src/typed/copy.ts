@@ -1,5 +1,6 @@
 /** The deep copy that users call. */
-import { containerOf, copyDrafts } from './transaction.js';
+import { containerOf } from './draft-containers.js';
+import { copyDrafts } from './transaction.js';
 import { rootPath } from './values.js';
 
 /**

@@ -1,10 +1,10 @@
 /** Turns what a command or query has thrown into plain data. */
 import { isMap, isNativeError, isSet, isUint8Array } from 'node:util/types';
 import { ObjectContainer } from './containers.js';
+import { containerOf } from './draft-containers.js';
 import type { FormatRules } from './format-rules.js';
 import { encodeQuickly, type Failure } from './format.js';
 import { withoutDrafts } from './libraries.js';
-import { containerOf } from './transaction.js';
 import { copyValue, isPrimitive, rootPath, type Copy } from './values.js';
 
 type FormatStack = (error: Error, sites: NodeJS.CallSite[]) => unknown;

@@ -1,7 +1,8 @@
 /** What `console.log` and `structuredClone` need to work on a draft. */
 import { isMap, isSet } from 'node:util/types';
 import { isPlainObject } from '../input/objects.js';
-import { containerOf, copyDrafts } from './transaction.js';
+import { containerOf } from './draft-containers.js';
+import { copyDrafts } from './transaction.js';
 import { rootPath } from './values.js';
 
 export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
