@@ -152,7 +152,7 @@ function propose(world: World, clients: Clients, action: Action): void {
   noteAction(world, action, () => `${payloads.length} entries are proposed to node ${node.member.id}`);
   log(world, () => `client proposes up to ${clients.proposals} to node ${node.member.id} under ${admission}`);
   deliver(world, node, (raft) => {
-    if (isDeferrable) watchDeferred(world, node, raft.state, admission);
+    if (isDeferrable && world.checksProgress) watchDeferred(world, node, raft.state, admission);
     raft.receiveFromClient(
       { kind: 'propose', admission, payloads: packPayloads(payloads), isDeferrable },
       clientOf(node),

@@ -6,6 +6,7 @@
  */
 import { drawChance, drawInteger, type Random } from '../random/random.js';
 import { includesMember } from '../consensus/raft/configuration.js';
+import { lastLogIndex } from '../consensus/raft/log.js';
 import type { Member } from '../consensus/raft/messages.js';
 import { demand } from './checks/violation.js';
 import { lastSyncedIndex } from './disk/disk.js';
@@ -22,7 +23,7 @@ import { happened, log, type World } from './world.js';
  * do not count, since that depends on the length of the log and the size of messages.
  */
 const MAJORITY_LIMIT_TIMEOUTS = 10;
-/** The limit, without faults, until all members have applied everything. */
+/** The limit, without faults, until all members have applied everything. The transfer of a snapshot does not count. */
 const PEACE_LIMIT_TIMEOUTS = 100;
 const PEACE_LIMIT_EVENTS = 60_000;
 
@@ -32,7 +33,7 @@ export interface MajorityReport {
   readonly timeouts: number;
 }
 
-/** Null if no majority is possible without the lost members. */
+/** Null if no majority is possible without the lost members, or if it has not committed and need not. */
 export function runMajority(world: World, random: Random): MajorityReport | null {
   const majority = drawMajority(world, random);
   if (majority === null) return null;
@@ -60,6 +61,7 @@ export function runMajority(world: World, random: Random): MajorityReport | null
   };
   while (!isDone()) {
     const goesOn = queue.nowMs < deadlineMs && happenNext(queue);
+    if (!goesOn && !world.checksProgress) return null;
     demand(goesOn, 'liveness of a majority', () => {
       const healed = majority.map(({ member }) => member.id).join(', ');
       return `of ${healed}, no commit in ${MAJORITY_LIMIT_TIMEOUTS} election time-outs; ${describeNodes(world)}`;
@@ -124,12 +126,35 @@ export function startPeace(world: World): void {
 
 export function runUntil(world: World, condition: () => boolean, aim: string): void {
   const { queue, plan } = world;
-  const deadlineMs = queue.nowMs + PEACE_LIMIT_TIMEOUTS * plan.electionTimeoutMs;
-  const eventLimit = world.events + PEACE_LIMIT_EVENTS;
+  const limitsFromNow = (): [deadlineMs: number, eventLimit: number] => [
+    queue.nowMs + PEACE_LIMIT_TIMEOUTS * plan.electionTimeoutMs,
+    world.events + PEACE_LIMIT_EVENTS,
+  ];
+  let [deadlineMs, eventLimit] = limitsFromNow();
+  const hasTransferAdvanced = createTransferMeter(world.nodes);
   while (!condition()) {
+    // A large state takes any number of small chunks. A run that need not settle does not wait for all of them.
+    if (world.checksProgress && hasTransferAdvanced()) [deadlineMs, eventLimit] = limitsFromNow();
     const goesOn = queue.nowMs < deadlineMs && world.events < eventLimit && happenNext(queue);
+    if (!goesOn && !world.checksProgress) return;
     demand(goesOn, 'liveness', () => `no progress in peace: ${aim}; ${describeNodes(world)}`);
   }
+}
+
+/** Returns whether a node has received more of a snapshot than ever since it last applied an entry. */
+function createTransferMeter(nodes: readonly SimulatedNode[]): () => boolean {
+  const furthest = new Map<string, number>();
+  return () => {
+    let hasAdvanced = false;
+    for (const { position, state, machine } of nodes) {
+      if (!state?.receiving) continue;
+      const key = `${position} ${machine.appliedIndex}`;
+      if (state.receiving.offset <= (furthest.get(key) ?? 0)) continue;
+      furthest.set(key, state.receiving.offset);
+      hasAdvanced = true;
+    }
+    return hasAdvanced;
+  };
 }
 
 /** Whether the leader has committed its whole log, and every member of its configuration has applied it. */
@@ -140,14 +165,17 @@ export function isSettled(world: World): boolean {
   return members.length > 0 && members.every(({ machine }) => machine.appliedIndex === end);
 }
 
-/** Compares the states of all nodes. Call it once `isSettled` is true. */
+/** Compares the states of all members, or of all running nodes if the cluster has not settled. */
 export function compareAllStates(world: World): void {
-  for (const { machine } of membersInForce(world)) compareStates(machine, world.history.outcomes);
+  const nodes = isSettled(world) ? membersInForce(world) : world.nodes.filter(({ state }) => state !== null);
+  for (const { machine } of nodes) compareStates(machine, world.history.outcomes);
 }
 
 function membersInForce({ nodes, history }: World): SimulatedNode[] {
   const end = history.committed.length;
-  const leader = nodes.find(({ state }) => state?.role === 'leader' && state.commitIndex === end);
+  const leader = nodes.find(
+    ({ state }) => state?.role === 'leader' && state.commitIndex === end && lastLogIndex(state.log) === end,
+  );
   const configuration = leader?.watch.configurations.at(-1)?.configuration;
   if (configuration === undefined || leader?.disk.unsynced !== null) return [];
   const { voters, learners } = configuration;

@@ -56,6 +56,11 @@ export interface SimulationOptions {
   readonly workload?: Workload;
   /** The average duration of the faults, in events. Each seed draws its own. */
   readonly meanEvents?: number;
+  /**
+   * Whether a delay or a lack of progress is a failure. Those checks judge the nodes, and not a state machine. Default:
+   * true.
+   */
+  readonly checksProgress?: boolean;
   /** While faults occur, only the actions with these numbers happen. */
   readonly only?: ReadonlySet<number>;
   /** Receives a description of each action, by number. */
@@ -110,7 +115,7 @@ export function simulate(options: SimulationOptions): SimulationResult {
     startLastWriter(cast.world, cast.clients);
     majority = runMajority(cast.world, randomOf(options.seed, MAJORITY_PURPOSE));
     runPeace(cast);
-    runIdle(cast.world, cast.clients);
+    if (cast.world.checksProgress) runIdle(cast.world, cast.clients);
     checkAcknowledged(cast.world, cast.clients);
   } catch (error) {
     failure = describeFailure(error);
@@ -145,7 +150,7 @@ function rangeOf(nodes: number | NodeRange | undefined): NodeRange {
 }
 
 function createCast(options: SimulationOptions): Cast {
-  const { seed, workload = digestWorkload, log = null, only = null, taken = null } = options;
+  const { seed, workload = digestWorkload, log = null, only = null, taken = null, checksProgress = true } = options;
   const random = createRandom(seed);
   const plan = drawPlan(random, rangeOf(options.nodes), options.meanEvents ?? MEAN_EVENTS);
   const queue = createEventQueue();
@@ -187,6 +192,7 @@ function createCast(options: SimulationOptions): Cast {
       advanceStore: (node) => advanceStore(world, node),
       resume: (node) => resume(world, node),
     },
+    checksProgress,
     events: 0,
     traceDigest: EMPTY_DIGEST,
     snapshotsInstalled: 0,

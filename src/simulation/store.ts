@@ -97,7 +97,7 @@ export class SimulatedStore implements StoreThread {
       checkReceivedSnapshot(this.#world.history, node, message.write.snapshot);
     }
     this.#store.receiveFromNode(message);
-    checkWaitingReads(node, this.#waitingReads);
+    if (this.#world.checksProgress) checkWaitingReads(node, this.#waitingReads);
     demand(
       this.#owedResults === 0,
       'result reaches its client',

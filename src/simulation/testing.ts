@@ -15,10 +15,11 @@ import { addResult, checksRun, createTotals, type Totals } from './totals.js';
 import type { CommandCounts } from './workloads/call-outcomes.js';
 import { DefinitionWorkload, type DefinitionWorkloadOptions } from './workloads/user-definition.js';
 import type { Draw, UserOptions } from './workloads/user-options.js';
+import type { CommittedCall } from './workloads/user-postconditions.js';
 import { UserWorkload } from './workloads/user-workload.js';
 import type { Workload } from './workloads/workload.js';
 
-export type { CommandCounts, Draw, StateMachine };
+export type { CommandCounts, CommittedCall, Draw, StateMachine };
 
 export interface SimulateOptions<Machine extends StateMachine = StateMachine>
   extends UserOptions<Machine>, RunOptions {}
@@ -33,6 +34,7 @@ interface UntypedSimulateOptions extends RunOptions, Pick<SimulateOptions, 'comp
   readonly operations: (random: Draw, commands: any) => Uint8Array;
   readonly queries?: (random: Draw, queries: any) => Uint8Array;
   readonly invariants?: Readonly<Record<string, (machineOrState: any) => boolean>>;
+  readonly postconditions?: Readonly<Record<string, (call: any) => boolean>>;
 }
 /* oxlint-enable typescript/no-explicit-any */
 
@@ -66,7 +68,7 @@ export interface SimulateReport {
 
 export interface SimulateFailure {
   readonly seed: number;
-  /** The failed check: `equal states`, `equal answers`, `equal query results`, `invariant: <name>` and others. */
+  /** The failed check: `invariant: <name>`, `postcondition: <name>`, `equal states`, `equal answers` and others. */
   readonly check: string;
   readonly message: string;
   /** The actions that reproduce the failure, as few as a limited search has found. */
@@ -81,6 +83,7 @@ const NAMES = Object.keys({
   operations: true,
   queries: true,
   invariants: true,
+  postconditions: true,
   compareSnapshots: true,
   seeds: true,
   from: true,
@@ -114,10 +117,11 @@ export function simulate(given: object): SimulateReport {
   checkOptions(options);
   const { seeds = DEFAULT_SEEDS, from = 1, log } = options;
   const workload = hasDefinition(options) ? new DefinitionWorkload(options) : new UserWorkload(options);
-  const common = { workload, ...runOptionsOf(options) };
+  const common = { workload, checksProgress: false, ...runOptionsOf(options) };
   const totals = createTotals();
   let last: SimulationResult | undefined;
   for (let seed = from; seed < from + seeds && last?.failure === undefined; seed += 1) {
+    if (workload instanceof DefinitionWorkload) workload.seed = seed;
     last = simulateOne({ ...common, seed, ...(log === undefined ? {} : { log }) });
     addResult(totals, last);
   }
@@ -151,6 +155,7 @@ function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): voi
   if (from !== undefined) checkNumber('from', from, 0);
   if (nodes !== undefined) checkNumber('nodes', nodes, 1, MAXIMUM_NODES);
   if ('maxClockStepMs' in options) checkClockStep(options);
+  if ('postconditions' in options) checkPostconditions(options);
   if (typeof compareSnapshots !== 'boolean')
     throw new ClusterError(
       'InvalidArgument',
@@ -162,6 +167,11 @@ function checkClockStep({ stateMachine, maxClockStepMs }: SimulateDefinitionOpti
   if (maxClockStepMs === undefined) return;
   if (!isDefinition(stateMachine)) throw invalid('maxClockStepMs needs a stateMachine from defineStateMachine().');
   checkNumber('maxClockStepMs', maxClockStepMs, 0, MAX_CLOCK_STEP_MS);
+}
+
+function checkPostconditions({ stateMachine, postconditions }: SimulateDefinitionOptions): void {
+  if (postconditions !== undefined && !isDefinition(stateMachine))
+    throw invalid('postconditions need a stateMachine from defineStateMachine(). Use invariants instead.');
 }
 
 function explain(options: SimulationOptions, { check, message }: { check: string; message: string }): SimulateFailure {

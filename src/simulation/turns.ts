@@ -70,6 +70,7 @@ function proceed(world: World, node: SimulatedNode): void {
   }
   node.isBusy = false;
   checkConfiguration(node);
+  if (!world.checksProgress) return;
   watchDelays(world, node, raft.state);
   checkHeldReads(node, raft.state);
   checkAwake(world, node, raft.state);

@@ -75,6 +75,8 @@ export interface World extends Stage {
   readonly history: History;
   readonly client: Client;
   readonly turns: Turns;
+  /** Whether a delay or a lack of progress is a failure. */
+  readonly checksProgress: boolean;
   snapshotsInstalled: number;
 }
 

@@ -160,4 +160,99 @@ test('a failed invariant shows only the calls that break it, also if it throws',
   }
 });
 
+const queue = defineStateMachine({
+  name: 'queue',
+  state: () => ({ waiting: [] as string[] }),
+  commands: {
+    join: ({ waiting }, name: string) => (waiting.includes(name) ? 0 : waiting.push(name)),
+    // The bug: a stranger removes the last person.
+    leave: ({ waiting }, name: string) => void waiting.splice(waiting.indexOf(name), 1),
+    refuse(_, code: number) {
+      throw Object.assign(new RangeError('refused'), { code, retry: true });
+    },
+    checkAlone: ({ waiting }, name: string) => ok(waiting.length < 2, `${name} is one of ${waiting.length}`),
+  },
+});
+const ofQueue: SimulateDefinitionOptions<ReturnType<typeof queue.state>, typeof queue.commands> = {
+  ...short,
+  stateMachine: queue,
+  operations: (random, calls) => calls[random.pick(['join', 'leave'] as const)](random.pick(['ann', 'bob', 'cem'])),
+};
+const callsIn = (message = ''): string[] => message.match(/(?<=^ {2}index .*: )\w+/gm) ?? [];
+
+test('a postcondition finds what no invariant sees, and shows the fewest calls', () => {
+  const { failure } = simulate({
+    ...ofQueue,
+    postconditions: {
+      'only the leaver leaves': ({ before, after, command, args }) =>
+        command !== 'leave' || before.waiting.every((name) => name === args[0] || after.waiting.includes(name)),
+    },
+  });
+  assert.is(failure?.check, 'postcondition: only the leaver leaves');
+  assert.match(
+    failure?.message ?? '',
+    /does not hold\nThe call leave\('\w+'\) returns undefined.*\nBefore: .*\nAfter: /,
+  );
+  assert.equal(callsIn(failure?.message), ['join', 'leave']);
+});
+
+test('each postcondition sees each committed call once, with its outcome and its own copies', () => {
+  const indexes: number[] = [];
+  const { failure, commands = {} } = simulate({
+    ...ofQueue,
+    operations: (random, calls) => (random.chance(0.5) ? calls.refuse(7) : calls.join(`${random.fraction()}`)),
+    postconditions: {
+      empties: ({ before, after, args }) =>
+        [before.waiting, after.waiting, args].every((list) => list.splice(0).length >= list.length),
+      outcome({ command, args, result, error, before, after, now, index }) {
+        indexes.push(index);
+        ok(now >= Date.UTC(2030, 0, 1));
+        if (command === 'refuse')
+          return (
+            error instanceof Error &&
+            error.name === 'RangeError' &&
+            error.code === (args[0] satisfies number) &&
+            error['retry'] === true
+          );
+        if (command !== 'join' || error !== undefined) return false;
+        return (
+          (result satisfies number) === before.waiting.length + 1 && after.waiting.at(-1) === (args[0] satisfies string)
+        );
+      },
+    },
+  });
+  assert.is(failure?.message, undefined);
+  assert.is(new Set(indexes).size, indexes.length);
+  assert.is(indexes.length, (commands['join']?.successes ?? 0) + (commands['refuse']?.throws ?? 0));
+});
+
+test('a postcondition that throws, returns nothing or is no function does not pass', () => {
+  const messageOf = (holds: () => unknown): string =>
+    simulate({ ...ofQueue, postconditions: { holds: holds as () => boolean } }).failure?.message ?? '';
+  assert.match(
+    messageOf(() => ok(false, 'on purpose')),
+    /^postcondition: holds: has thrown .*on purpose[^]*This call breaks it/,
+  );
+  assert.match(
+    messageOf(() => undefined),
+    'it returned nothing',
+  );
+  assert.match(
+    messageOf(() => Promise.resolve(false)),
+    'does not hold',
+  );
+  for (const postconditions of [{ holds: true }, 7] as never[])
+    assert.throws(() => simulate({ ...ofQueue, postconditions }), /must be an object of functions/);
+  const ofBytes = { stateMachine: () => queue(), operations: () => Uint8Array.of(1), postconditions: {} };
+  assert.throws(() => simulate(ofBytes as never), /postconditions need a stateMachine from defineStateMachine/);
+});
+
+test('the warning of a failed assertion has its seed and the fewest calls', async () => {
+  const operations: typeof ofQueue.operations = (random, calls, state) =>
+    random.chance(0.2) ? calls.checkAlone('dee') : ofQueue.operations(random, calls, state);
+  const [warning = ''] = await warningsOf(() => simulate({ ...ofQueue, operations, from: 3 }));
+  assert.match(warning, /\nIt happened with seed 3\. [^]*checkAlone\('dee'\) throws 'dee is one of 2'/);
+  assert.equal(callsIn(warning), ['join', 'join', 'checkAlone']);
+});
+
 test.run();

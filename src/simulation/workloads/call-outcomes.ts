@@ -10,12 +10,20 @@ export interface CommandCounts {
 /** These errors are rarely thrown on purpose. The assertions are those of Node, Chai and Vitest, and of uvu. */
 const BUG_NAMES = new Set(['TypeError', 'ReferenceError', 'AssertionError', 'Assertion']);
 
+/** Where a failed call has come from. */
+interface Origin {
+  /** Its stack frames, which a command's outcome lacks. */
+  readonly frames: string;
+  /** Says how to repeat the failure. It may take long. */
+  readonly explain: () => string;
+}
+
 export class CallOutcomes {
   readonly #counts: Map<string, { successes: number; throws: number }>;
   /** By command or query: its first error, or null once it has succeeded. */
   readonly #errors = new Map<string, string | null>();
-  /** By command or query: its first error of those in `BUG_NAMES`. */
-  readonly #bugs = new Map<string, string>();
+  /** By command or query: describes its first error of those in `BUG_NAMES`. */
+  readonly #bugs = new Map<string, () => string>();
 
   constructor(commands: readonly string[]) {
     this.#counts = new Map(commands.map((name) => [name, { successes: 0, throws: 0 }]));
@@ -27,16 +35,18 @@ export class CallOutcomes {
     if (counts !== undefined) counts[typeof outcome === 'string' ? 'successes' : 'throws'] += 1;
   }
 
-  /** `framesOf`: the stack frames of a failure, which a command's outcome lacks. */
-  note(name: string, outcome: Outcome, framesOf: (failure: Failure) => string | undefined): void {
+  note(name: string, outcome: Outcome, originOf: (failure: Failure) => Origin): void {
     if (typeof outcome === 'string') {
       this.#errors.set(name, null);
       return;
     }
-    const errors = BUG_NAMES.has(outcome.name) ? this.#bugs : this.#errors;
-    if (errors.has(name)) return;
-    const error = Object.assign(new Error(), { stack: `\n${framesOf(outcome) ?? ''}` });
-    errors.set(name, [`${outcome.name}: ${outcome.message}`, ...userFramesOf(error)].join('\n'));
+    const isBug = BUG_NAMES.has(outcome.name);
+    if ((isBug ? this.#bugs : this.#errors).has(name)) return;
+    const { frames, explain } = originOf(outcome);
+    const error = Object.assign(new Error(), { stack: `\n${frames}` });
+    const description = [`${outcome.name}: ${outcome.message}`, ...userFramesOf(error)].join('\n');
+    if (isBug) this.#bugs.set(name, () => `${description}\n${explain()}`);
+    else this.#errors.set(name, description);
   }
 
   counts(): Record<string, CommandCounts> {
@@ -49,7 +59,7 @@ export class CallOutcomes {
         ? []
         : `Every simulated call of ${name}() has thrown. The first error: ${error}`,
     );
-    const bugs = [...this.#bugs].map(([name, error]) => `A simulated call of ${name}() has thrown ${error}`);
+    const bugs = [...this.#bugs].map(([name, describe]) => `A simulated call of ${name}() has thrown ${describe()}`);
     return [...neverWorked, ...bugs];
   }
 }

@@ -6,22 +6,32 @@ import { DEFINED } from '../../consensus/state-machine/state-machine.js';
 import { must } from '../../errors/assert.js';
 import { invalid } from '../../errors/errors.js';
 import type { ArgumentsOf, QueryContext, Replica, StateMachineDefinition } from '../../typed/definition.js';
-import { BuiltInQuery, decodeRecord, encodeCall, encodeFirstEntry, type Outcome } from '../../typed/format.js';
+import {
+  BuiltInQuery,
+  decodeRecord,
+  encodeCall,
+  encodeFirstEntry,
+  type Failure,
+  type Outcome,
+} from '../../typed/format.js';
 import { createMethods } from '../../typed/methods.js';
 import { DefinedReplica } from '../../typed/replica.js';
 import { describeFailure, Violation } from '../checks/violation.js';
 import { digestValue } from '../digest.js';
 import type { Plan } from '../plan.js';
 import {
+  applyCall,
   describeBreakingCalls,
   describeCall,
   describeDivergingCall,
   describeState,
-  type CommittedCall,
+  type CommandEntry,
+  type IsBroken,
 } from './user-breaking-calls.js';
 import { CallOutcomes } from './call-outcomes.js';
 import { CallerClock } from './caller-clock.js';
 import { listInvariants, readInvariants, type Draw, type UserOptions } from './user-options.js';
+import { Postconditions, type CommittedCall } from './user-postconditions.js';
 import { UserWorkload } from './user-workload.js';
 import type { Workload, WorkloadMachine } from './workload.js';
 
@@ -40,6 +50,8 @@ export interface DefinitionWorkloadOptions<State, Commands, Queries> {
   readonly queries?: (random: Draw, queries: Calls<Queries>, state: Readonly<State>) => Uint8Array;
   /** Conditions that must always hold, by name. Checked after each command and after a snapshot is restored. */
   readonly invariants?: Readonly<Record<string, (state: State) => boolean>>;
+  /** Conditions that must hold for each committed call of a command, by name. */
+  readonly postconditions?: Readonly<Record<string, (call: CommittedCall<State, Commands>) => boolean>>;
   /** The largest step of `this.now` between two commands. Set it above your longest lease. Default: under a second. */
   readonly maxClockStepMs?: number;
 }
@@ -51,19 +63,26 @@ interface Run {
   readonly plan: Plan;
   readonly clock: CallerClock;
   /** In the order of the log. */
-  readonly committed: CommittedCall[];
+  readonly committed: CommandEntry[];
   /** The replica that was the first to apply the last of those. */
   furthest: Replica<object> | null;
   /** A copy of its state, until the next command. */
   recentState: object | null;
   /** The log index of the last command that any replica has applied, which after a failure is the failing one. */
   currentIndex: number;
+  /** Checks the postconditions of the command that was just committed. */
+  checkLastCall: (() => Violation | null) | null;
 }
+
+const NOT_REPEATED = 'The same commands do not break it on one replica. Check that they are deterministic.';
 
 export class DefinitionWorkload implements Workload {
   readonly operation: Workload['operation'];
   readonly outcomes: CallOutcomes;
+  /** The seed of the present run, for warnings. */
+  seed = 0;
   readonly #options: Options;
+  readonly #postconditions: Postconditions;
   readonly #bytes: UserOptions<Replica<object>>;
   readonly #workload: UserWorkload<Replica<object>>;
   /** The last command of each replica, unless a restore has followed it. */
@@ -74,6 +93,7 @@ export class DefinitionWorkload implements Workload {
 
   constructor(options: Options) {
     this.#options = options;
+    this.#postconditions = new Postconditions(options.postconditions ?? {});
     this.outcomes = new CallOutcomes(Object.keys(options.stateMachine.commands));
     this.#bytes = this.#withBytes(options);
     this.#workload = new UserWorkload(this.#bytes);
@@ -84,9 +104,27 @@ export class DefinitionWorkload implements Workload {
     // Each run starts at the same time, so that a seed can be replayed alone.
     if (plan !== this.#run?.plan) {
       const clock = new CallerClock(this.#options.maxClockStepMs, digestValue(plan));
-      this.#run = { plan, clock, committed: [], furthest: null, recentState: null, currentIndex: 0 };
+      this.#run = {
+        plan,
+        clock,
+        committed: [],
+        furthest: null,
+        recentState: null,
+        currentIndex: 0,
+        checkLastCall: null,
+      };
     }
-    return this.#workload.createMachine(plan);
+    const run = this.#run;
+    const machine = this.#workload.createMachine(plan);
+    // Postconditions run outside the state machine, where they see the real clock and cannot fail its command.
+    const apply: WorkloadMachine['hosted']['apply'] = (entry, context) => {
+      run.checkLastCall = null as Run['checkLastCall'];
+      const result = machine.hosted.apply(entry, context);
+      const violation = run.checkLastCall?.() ?? null;
+      if (violation !== null) throw violation;
+      return result;
+    };
+    return { ...machine, hosted: { ...machine.hosted, apply } };
   }
 
   warnings(hasFailed: boolean): string[] {
@@ -104,8 +142,23 @@ export class DefinitionWorkload implements Workload {
   explain(check: string): string | null {
     const { committed, currentIndex } = this.#currentRun();
     if (check.startsWith('equal ')) return describeDivergingCall(committed, () => this.#createReplica());
+    const isBroken = check.startsWith('postcondition: ')
+      ? this.#breaksPostcondition(check)
+      : this.#breaksInvariant(check);
+    const calls = committed.filter(({ index }) => index <= currentIndex);
+    const found = describeBreakingCalls(calls, () => this.#createReplica(), isBroken);
+    return found !== null || !/^(invariant|postcondition): /.test(check) ? found : NOT_REPEATED;
+  }
+
+  #breaksPostcondition(check: string): IsBroken {
+    return (replica, last) =>
+      last !== undefined && this.#postconditions.watch(replica, last)(applyCall(replica, last))?.check === check;
+  }
+
+  #breaksInvariant(check: string): IsBroken {
     const checkInvariants = readInvariants(this.#bytes.invariants ?? {}, () => undefined);
-    const isBroken = (replica: Replica<object>): boolean => {
+    return (replica, last) => {
+      if (last !== undefined) applyCall(replica, last);
       try {
         checkInvariants(replica);
         return false;
@@ -113,10 +166,19 @@ export class DefinitionWorkload implements Workload {
         return describeFailure(error).check === check;
       }
     };
-    const calls = committed.filter(({ index }) => index <= currentIndex);
-    const found = describeBreakingCalls(calls, () => this.#createReplica(), isBroken);
-    if (found !== null || !check.startsWith('invariant: ')) return found;
-    return 'The same commands do not break it on one replica. Check that they are deterministic.';
+  }
+
+  /** Explains the failure of the command that was just committed. Its message may vary with the calls before it. */
+  #explainThrow(command: string, { name }: Failure, frames: string): () => string {
+    const calls = [...this.#currentRun().committed];
+    const { seed } = this;
+    const throwsThere: IsBroken = (replica, last) => {
+      if (last === undefined || commandOf(last.entry) !== command) return false;
+      const outcome = applyCall(replica, last);
+      return typeof outcome !== 'string' && outcome.name === name && framesAt(replica, last.index) === frames;
+    };
+    return () =>
+      `It happened with seed ${seed}. ${describeBreakingCalls(calls, () => this.#createReplica(), throwsThere) ?? NOT_REPEATED}`;
   }
 
   #currentRun(): Run {
@@ -174,7 +236,7 @@ export class DefinitionWorkload implements Workload {
     if (result !== false) return result as boolean;
     const call = this.#lastCalls.get(replica);
     const when = call === undefined ? '' : ` after ${describeCall(call)}`;
-    throw new Violation(`invariant: ${name}`, `does not hold${when}, in the state ${describeState(replica)}`);
+    throw new Violation(`invariant: ${name}`, `does not hold${when}, in the state ${describeState(replica.state())}`);
   }
 
   #watch(replica: Replica<object>): Replica<object> {
@@ -184,20 +246,29 @@ export class DefinitionWorkload implements Workload {
       apply: (entry, context) => {
         const { index } = context;
         this.#lastCalls.set(watched, entry);
+        const isFirst = index > (run.committed.at(-1)?.index ?? 0);
+        const judge = isFirst ? this.#postconditions.watch(replica, { index, entry }) : null;
         const outcome = replica.apply(entry, context) as Outcome;
         run.currentIndex = index;
-        if (index <= (run.committed.at(-1)?.index ?? 0)) return withoutErrorFields(outcome);
+        if (judge === null) return withoutErrorFields(outcome);
         run.committed.push({ index, entry });
-        Object.assign(run, { furthest: replica, recentState: null });
-        const command = String(decodeRecord(entry).values[0]);
+        Object.assign(run, { furthest: replica, recentState: null, checkLastCall: () => judge(outcome) });
+        const command = commandOf(entry);
         this.outcomes.count(command, outcome);
-        this.outcomes.note(command, outcome, () => replica.query(encodeCall(BuiltInQuery.framesAt, [index])) as string);
+        this.outcomes.note(command, outcome, (failure) => {
+          const frames = framesAt(replica, index);
+          return { frames, explain: this.#explainThrow(command, failure, frames) };
+        });
         return withoutErrorFields(outcome);
       },
       query: (request) => {
         const outcome = replica.query(request) as Outcome;
         const [name] = decodeRecord(request).values;
-        if (typeof name === 'string') this.outcomes.note(name, outcome, ({ frames }) => frames);
+        if (typeof name === 'string')
+          this.outcomes.note(name, outcome, ({ frames = '' }) => {
+            const facts = `It happened with seed ${this.seed}, for ${describeCall(request)} in the state ${describeState(replica.state())}`;
+            return { frames, explain: () => facts };
+          });
         return withoutErrorFields(withoutFrames(outcome));
       },
       snapshot: () => replica.snapshot(),
@@ -210,6 +281,14 @@ export class DefinitionWorkload implements Workload {
     };
     return watched;
   }
+}
+
+function commandOf(entry: Uint8Array): string {
+  return String(decodeRecord(entry).values[0]);
+}
+
+function framesAt(replica: Replica<object>, index: number): string {
+  return (replica.query(encodeCall(BuiltInQuery.framesAt, [index])) as string | undefined) ?? '';
 }
 
 function withWatchedTime(handlers: object, onRead: () => void): object {

@@ -82,7 +82,7 @@ export function readInvariants(given: unknown, warn: Warn): (machine: StateMachi
     warn('The option "invariants" contains no invariant. Pass an object of functions, by name.');
   return (machine) => {
     for (const [name, invariant] of invariants) {
-      const problem = problemOf(invariant, machine);
+      const problem = problemOf(invariant(machine));
       if (problem !== null) throw new Violation(`invariant: ${name}`, problem);
     }
   };
@@ -93,8 +93,8 @@ export function listInvariants<Subject>(given: unknown): [name: string, invarian
   return (isMap(given) ? [...given] : Object.entries(given as object)) as [string, Invariant<Subject>][];
 }
 
-function problemOf(invariant: Invariant, machine: StateMachine): string | null {
-  const result = invariant(machine);
+/** Null if the result of a user's condition means that it holds. */
+export function problemOf(result: unknown): string | null {
   if (result === undefined) return 'does not hold: it returned nothing, but must return true';
   if (!isPromise(result)) return result ? null : 'does not hold';
   result.catch(() => undefined);
