@@ -2,7 +2,7 @@
  * Warns of groups whose consumers have left with messages that they had received and not committed. kafkajs does that
  * when a handler keeps throwing, and restarts later. No broker can tell whether a consumer will return.
  */
-import type { ConnectionRecord } from '../../broker/clients/activity.js';
+import type { ConnectionRecord, Delivery } from '../../broker/clients/activity.js';
 import { partitionId } from '../../metadata/model.js';
 import { printableJson } from '../../text/printable.js';
 import { fits } from '../../text/wildcards.js';
@@ -42,18 +42,35 @@ interface Unhandled {
   readonly offset: number;
 }
 
-/** A fetch names no group, so this takes what the members' client ids have received before the last of them left. */
+/**
+ * A fetch names no group, so this takes what the members' client ids have received before the last of them left. A
+ * delivery counts only if no other group with that client id can have received it.
+ */
 function findUnhandled({ group, topics, offsets }: KnownGroup, connections: readonly ConnectionRecord[]): Unhandled[] {
   const leftAt = new Map<string, number>();
   for (const { clientId, lastMembership, closedAt } of connections)
     if (lastMembership?.groupId === group.groupId)
       leftAt.set(clientId, Math.max(closedAt ?? lastMembership.at, leftAt.get(clientId) ?? 0));
+  const sharedUntil = findSharedClientIds(group.groupId, connections);
+  const isOwn = (clientId: string, { firstAt }: Delivery): boolean =>
+    firstAt <= (leftAt.get(clientId) ?? -1) && firstAt > (sharedUntil.get(clientId) ?? -1);
   return connections.flatMap(({ clientId, partitions }) =>
     partitions.flatMap(({ topic, partition, delivered }) => {
       if (topics.size > 0 && !topics.has(topic)) return [];
       const committed = offsets.get(partitionId(topic, partition))?.offset ?? 0;
-      const first = delivered.find(({ to, firstAt }) => to > committed && firstAt <= (leftAt.get(clientId) ?? -1));
+      const first = delivered.find((each) => each.to > committed && isOwn(clientId, each));
       return first === undefined ? [] : { topic, partition, offset: Math.max(committed, first.from) };
     }),
   );
+}
+
+/** By client id: until when a group other than `groupId` has used it, in Unix ms. */
+function findSharedClientIds(groupId: string, connections: readonly ConnectionRecord[]): Map<string, number> {
+  const until = new Map<string, number>();
+  for (const { clientId, closedAt, lastMembership, memberships, partitions } of connections) {
+    const uses = [lastMembership ?? [], memberships, ...partitions.map(({ commits }) => commits)].flat();
+    if (uses.some((each) => each.groupId !== groupId))
+      until.set(clientId, Math.max(closedAt ?? Infinity, until.get(clientId) ?? 0));
+  }
+  return until;
 }

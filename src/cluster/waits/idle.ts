@@ -16,7 +16,7 @@ import {
 } from './cluster-snapshot.js';
 import { findUncommittedGroups, warnOfUnmatchedGroups } from './committed.js';
 import { warnOfDepartedGroups } from './departed-groups.js';
-import { waitForReplication } from './replication.js';
+import { blameReplication, waitForReplication } from './replication.js';
 import { describeUncommitted, findUncommitted, type Uncommitted } from './uncommitted.js';
 import { printable, printableJson } from '../../text/printable.js';
 import type { LookUp } from '../../broker/clients/activity.js';
@@ -64,6 +64,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
     needsQuiet ? `the quiet period of ${quietMs} ms (quietMs) has not passed` : 'the offsets were not read in time',
   ];
   let quiet: { readonly endsMs: number; readonly written: number } | null = null;
+  let lastBusy = null as ClusterSnapshot | null;
   // Lag matters only once it outlasts the quiet period, so a commit within that period adds no delay.
   const laggingSince = new Map<string, number>();
   const isQuiet = async (): Promise<boolean> => {
@@ -78,7 +79,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
     noteLag(cluster, lagging, laggingSince);
     if (found.length > 0) {
       cluster.onBusy?.(found);
-      [busy, quiet, notBeforeMs] = [found, null, snapshot.beganMs];
+      [busy, lastBusy, quiet, notBeforeMs] = [found, snapshot, null, snapshot.beganMs];
       return false;
     }
     if (!needsQuiet) return true;
@@ -93,7 +94,8 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   };
   const unchangedForMs = (): number | undefined =>
     quiet === null ? undefined : Math.max(0, quiet.endsMs - clock.now());
-  if (!(await repeatUntil(cluster, deadline, isQuiet, unchangedForMs))) return firstOf(busy);
+  if (!(await repeatUntil(cluster, deadline, isQuiet, unchangedForMs)))
+    return firstOf(lastBusy === null ? busy : blameReplication(cluster, lastBusy, busy));
   // Tests that wait for a timer fall into step with it, which looks like steady work. A pause shifts the next test.
   if ([...laggingSince.keys()].some((groupId) => cluster.state.commitModes.mayHaveTimer(groupId))) {
     await cluster.sleep(Math.min(NOTICEABLE_MS, remainingMs(deadline)) / 2, deadline);

@@ -6,6 +6,8 @@ import type { KnownPartition } from './known-metadata.js';
 
 /** A test may heal a fault while it waits. If not, the rest of the time is for the test to go on after the warning. */
 const BLOCKED_SHARE = 0.8;
+/** The partition in the description of a consumer that has not fetched its messages, or of a group's lag. */
+const NAMED_PARTITION = /(?<=has not fetched |has not committed offsets? [\d to]+ of )partition \d+ of topic [\w.-]+/;
 
 /** A partition whose high watermark is below its log end offset. */
 interface Unreplicated extends KnownPartition {
@@ -30,13 +32,29 @@ export async function waitForReplication(cluster: WatchedCluster, deadline: Dead
     behind = all.filter(({ key, highWatermark }) => highWatermark < (ends.get(key) ?? 0));
     return isOver();
   });
-  const descriptions = behind.map(
-    ({ topic, partition, highWatermark }) =>
-      `partition ${partition} of topic ${topic} is not replicated from offset ${highWatermark}, so consumers cannot read those messages`,
-  );
+  const descriptions = behind.map(describeUnreplicated);
   if (!isOver()) return descriptions;
   if (behind.length > 0) cluster.warn?.(`waitForIdle() has ended during a fault: ${descriptions[0]}.`);
   return [];
+}
+
+/** A consumer cannot read what a fault keeps from being replicated. Its description is replaced by that cause. */
+export function blameReplication(
+  cluster: WatchedCluster,
+  snapshot: ClusterSnapshot,
+  busy: readonly string[],
+): string[] {
+  const blocked = findUnreplicated(cluster, snapshot).filter(({ isBlocked }) => isBlocked);
+  const causes = new Map(blocked.map((each) => [describePartition(each), describeUnreplicated(each)]));
+  return [...new Set(busy.map((each) => causes.get(NAMED_PARTITION.exec(each)?.[0] ?? '') ?? each))];
+}
+
+function describePartition({ topic, partition }: Unreplicated): string {
+  return `partition ${partition} of topic ${topic}`;
+}
+
+function describeUnreplicated(behind: Unreplicated): string {
+  return `${describePartition(behind)} is not replicated from offset ${behind.highWatermark}, so consumers cannot read those messages`;
 }
 
 function findUnreplicated(cluster: WatchedCluster, { known, rangeOf, touchedTopics }: ClusterSnapshot): Unreplicated[] {

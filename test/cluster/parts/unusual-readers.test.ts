@@ -62,6 +62,48 @@ for (const [name, wait] of Object.entries({
     assert.match(warnings.join(), LEFT);
   });
 
+withMember(
+  'a group is not blamed for what another group with its client id may have received',
+  async (cluster, member) => {
+    await cluster.moveCoordinator({ group: 'audit' }, 1);
+    const other = await PartitionClient.open(cluster, 'orders');
+    try {
+      await other.join('audit', 'two');
+      await other.fetch(0);
+      await leaveAt(cluster, member, 1);
+      await other.fetch(2);
+      const wait = () => cluster.waitForIdle({ quietMs: 0 });
+      assert.not.match((await warningsOf(wait)).join(), 'unhandled');
+    } finally {
+      other.connection.close();
+    }
+  },
+);
+
+withMember('a wait behind a cut link names the replication, and not the consumer', async (cluster, member) => {
+  await member.fetch(2);
+  await cluster.store().groups.commitOffsets({
+    groupId: 'billing',
+    memberId: 'one',
+    generation: 2,
+    offsets: [{ topic: 'orders', partition: 0, offset: 2 }],
+  });
+  await cluster.brokerLink(1, 2).cut();
+  const partitionData = [{ index: 0, records: kafka.batchOf(['c']) }];
+  const topicData = [{ name: 'orders', topicId: kafka.NO_UUID, partitionData }];
+  await member.connection.ask(kafka.produce, { transactionalId: null, acks: 1, timeoutMs: 60_000, topicData }, 12);
+  for (const options of [{}, ALL]) {
+    let message = '';
+    const isExplained = async (): Promise<boolean> => {
+      message = await cluster.waitForIdle({ ...options, timeoutMs: 200 }).then(() => '', String);
+      return message.includes('partition 0');
+    };
+    await eventually(isExplained, 'a timeout with a cause');
+    assert.match(message, 'partition 0 of topic orders is not replicated from offset 2');
+    assert.not.match(message, 'billing');
+  }
+});
+
 withMember('a consumer that has committed all it received leaves without a warning', async (cluster, member) => {
   await member.fetch(0);
   await leaveAt(cluster, member, 2);
