@@ -264,9 +264,10 @@ export function isInIsr(partition: Readonly<PartitionInfo>, brokerId: number): b
 
 /**
  * Whether the status is 'alive' and still valid: a supervised broker would be fenced for silence, and for any other,
- * `lastHeartbeat` must be less than `timeoutMs` before `now`.
+ * `lastHeartbeat` must be less than `timeoutMs` before `now`, which is the present by default.
  */
-export function isAlive(broker: Readonly<BrokerInfo>, timeoutMs: number, now: number): boolean {
+// oxlint-disable-next-line no-restricted-globals -- only users call it, and no operation
+export function isAlive(broker: Readonly<BrokerInfo>, timeoutMs: number, now: number = Date.now()): boolean {
   return broker.status === 'alive' && (broker.supervised === true || now - broker.lastHeartbeat < timeoutMs);
 }
 

@@ -189,6 +189,8 @@ test('whether a broker counts as alive depends on its status and its last heartb
   const broker = createTester(1).ask('get_broker', { id: 1 }) as BrokerInfo;
   assert.ok(isAlive(broker, 10, TIME + 9));
   assert.not(isAlive(broker, 10, TIME + 10));
+  assert.ok(isAlive({ ...broker, lastHeartbeat: Date.now() }, 3_600_000));
+  assert.not(isAlive({ ...broker, lastHeartbeat: 1 }, 3_600_000));
   assert.not(isAlive({ ...broker, status: 'draining' }, 10, TIME));
   assert.ok(isAlive({ ...broker, supervised: true }, 10, TIME + 10), 'silence would have fenced it');
 });
