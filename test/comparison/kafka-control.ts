@@ -1,7 +1,7 @@
 /** Stops and restarts a broker in the JVM of `Brokers.java`. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { INTERNAL_TOPICS } from '../../src/broker/apis/shared/topics.js';
+import { INTERNAL_TOPICS } from '../../src/kafka/protocol/internal-topics.js';
 import { parseAddress } from '../../src/broker/endpoints.js';
 import { ErrorCode } from '../../src/kafka/protocol/error-codes.js';
 import { electLeaders } from '../../src/kafka/protocol/schemas/administration.js';

@@ -5,6 +5,7 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { INTERNAL_TOPICS } from '../../kafka/protocol/internal-topics.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { metadata } from '../../kafka/protocol/schemas/cluster.js';
 import { listPartitionsOf, type TopicRecord } from '../../metadata/image.js';
@@ -21,7 +22,6 @@ import {
   describePartition,
   errorOfName,
   findTopic,
-  INTERNAL_TOPICS,
   isInternal,
   listedTopics,
   TOPIC_NAME,

@@ -4,8 +4,9 @@
  * names, counts and values are acceptable.
  */
 
-import { ClusterError, detectFormat, readKafkaTopics, readKcatMetadata, readReassignment } from '../../index.js';
+import { ClusterError, detectFormat, readKcatMetadata, readReassignment } from '../../index.js';
 import type { KcatMetadata, KcatTopic, NewBroker, NewPartition, Reassignment, TopicConfig } from '../../index.js';
+import { warn as warnOfProcess } from '../../errors/warn.js';
 import { decodeText } from '../../input/text-input.js';
 import { usageError } from '../errors.js';
 import { readBytes } from './text-file.js';
@@ -40,21 +41,25 @@ export interface WantedTopic {
   placed: readonly NewPartition[] | null;
   /** What requested this topic, for messages. Default: a file. */
   source?: string;
+  /** Present if a KafkaTopic leaves counts to the brokers. `place`: its file and line. */
+  absent?: { place: string; fields: readonly ('partitions' | 'replicas')[] };
 }
 
 /**
  * `brokerOffset`: added to every broker id in the file. Rejects with a usage `CommandError` that begins with the file
- * and the line.
+ * and the line. So does each warning.
  */
-export async function readImportFile(path: string, brokerOffset: number): Promise<ImportFile> {
+export async function readImportFile(
+  path: string,
+  brokerOffset: number,
+  warn: (line: string) => void = warnOfProcess,
+): Promise<ImportFile> {
   const text = await readText(path);
   try {
     const format = detectFormat(text);
     switch (format) {
-      case 'strimzi': {
-        const topics = (await readKafkaTopics(text)).map((topic) => ({ ...topic, placed: null }));
-        return { format, filling: { brokers: [], fenced: [], topics } };
-      }
+      case 'strimzi':
+        return { format, filling: { brokers: [], fenced: [], topics: await readTopics(path, text, warn) } };
       case 'kcat':
         return { format, filling: fillingOf(readKcatMetadata(text), shiftBy(brokerOffset)) };
       case 'reassignment': {
@@ -68,6 +73,22 @@ export async function readImportFile(path: string, brokerOffset: number): Promis
     const { line } = error.details;
     throw usageError(`${path}${typeof line === 'number' ? `:${line}` : ''}: ${error.message}`);
   }
+}
+
+async function readTopics(path: string, text: string, warn: (line: string) => void): Promise<WantedTopic[]> {
+  const { parseKafkaTopics } = await import('../../metadata/formats/parse-kafka-topics.js');
+  const withoutPartitions = new Set<string>();
+  const topics = parseKafkaTopics(text, {
+    onWarning: (message, line) => warn(`${path}:${line}: ${message}`),
+    onDefaultPartitions: (name) => withoutPartitions.add(name),
+  });
+  return topics.map((topic) => {
+    const fields = [
+      ...(withoutPartitions.has(topic.name) ? (['partitions'] as const) : []),
+      ...(topic.replicationFactor === undefined ? (['replicas'] as const) : []),
+    ];
+    return { ...topic, placed: null, ...(fields.length > 0 && { absent: { place: `${path}:${topic.line}`, fields } }) };
+  });
 }
 
 async function readText(path: string): Promise<string> {

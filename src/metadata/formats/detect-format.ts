@@ -1,5 +1,6 @@
 /** Detects which of this folder's formats a file has, before it is parsed. */
 
+import { withoutWrapping } from './pasted-text.js';
 import { isGenerated } from './reassignment.js';
 
 export type FileFormat = 'kcat' | 'strimzi' | 'reassignment';
@@ -10,7 +11,9 @@ export type FileFormat = 'kcat' | 'strimzi' | 'reassignment';
  */
 export function detectFormat(text: string): FileFormat {
   if (isGenerated(text)) return 'reassignment';
-  if (!/^\s*\{/.test(text)) return 'strimzi';
+  // YAML allows comments before a resource in JSON.
+  const json = /"kind"\s*:/.test(text) ? text : withoutWrapping(text);
+  if (!/^\s*\{/.test(json)) return 'strimzi';
   if (/"(?:originating_broker|controllerid|brokers)"\s*:/.test(text)) return 'kcat';
   return /"partitions"\s*:\s*\[/.test(text) ? 'reassignment' : 'strimzi';
 }

@@ -2,10 +2,11 @@
 import { invalid, messageOf } from '../../errors/errors.js';
 import { withoutMark } from '../../input/text-input.js';
 import { InputReader } from '../input-reader.js';
+import { withoutWrapping } from './pasted-text.js';
 
 /** `read`: receives the fields of the object. Throws `InvalidArgument`, with `details.line` for a syntax error. */
 export function readJson<T>(text: string, read: (input: InputReader) => T): T {
-  const input = new InputReader(parseJson(text));
+  const input = new InputReader(parseJson(withoutWrapping(text)));
   const value = read(input);
   if (input.problem !== undefined) throw invalid(input.problem);
   return value;

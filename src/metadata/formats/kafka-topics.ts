@@ -2,6 +2,7 @@
  * Topics as Strimzi `KafkaTopic` resources in YAML (`kafka.strimzi.io/v1` and `v1beta2`, which are the same
  * for everything that is used here).
  */
+import { warn } from '../../errors/warn.js';
 import { refuseUnknown } from '../../input/known-names.js';
 import { compareCodeUnits } from '../code-units.js';
 import { changedSettingsOf } from '../settings/kafka-settings.js';
@@ -20,11 +21,12 @@ export interface KafkaTopicOptions {
  * Returns every KafkaTopic in the YAML, in order. The input may contain several documents, a `List` (`items`) or an
  * OpenShift `Template` (`objects`, with `${PARAMETER}`s whose defaults are in `parameters`). Resources of other kinds
  * are skipped. Rejects with `InvalidArgument`, with `details.line` if the line is known, if the input is not YAML,
- * contains no KafkaTopic or the same name twice, or has a malformed count or setting.
+ * contains no KafkaTopic or the same name twice, or has a malformed count or setting. A field that is ignored gets a
+ * process warning.
  */
 export async function readKafkaTopics(text: string): Promise<RequestedTopic[]> {
   const { parseKafkaTopics } = await import('./parse-kafka-topics.js');
-  return parseKafkaTopics(text);
+  return parseKafkaTopics(text, { onWarning: (message, line) => warn(`Line ${line} of the topic file: ${message}`) });
 }
 
 /**

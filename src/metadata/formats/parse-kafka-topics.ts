@@ -3,12 +3,21 @@
  * that takes a quarter of a cluster's start. It checks the structure and the settings. The store checks names and
  * counts.
  */
-import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments, visit } from 'yaml';
-import type { Document, YAMLMap } from 'yaml';
+import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments, visit } from 'yaml';
+import type { Document, Node, YAMLMap } from 'yaml';
 import { invalid, messageOf, type ClusterError } from '../../errors/errors.js';
 import { editDistance, unknownName } from '../../input/known-names.js';
+import { counted } from '../../text/words.js';
 import { topicConfigOf } from '../settings/kafka-settings.js';
 import type { TopicConfig } from '../model.js';
+import {
+  findIgnoredInList,
+  findIgnoredInTopic,
+  MAX_MISSPELT,
+  SPEC_FIELDS,
+  type IgnoredField,
+} from './ignored-fields.js';
+import { withoutWrapping } from './pasted-text.js';
 
 /** One topic as described in the text. */
 export interface RequestedTopic {
@@ -20,6 +29,14 @@ export interface RequestedTopic {
   config: Partial<TopicConfig>;
   /** The first line of its resource, counted from 1. */
   line: number;
+}
+
+/** Receives what the result does not show. */
+export interface ParseListener {
+  /** For a part of the file that is ignored. */
+  readonly onWarning?: (message: string, line: number) => void;
+  /** For a topic without `spec.partitions`. */
+  readonly onDefaultPartitions?: (topic: string) => void;
 }
 
 /** A KafkaTopic as plain values (mappings as `Map`), and its position in the file. */
@@ -42,9 +59,9 @@ const NAME_FIELDS = ['name', 'topicName', 'value'];
 
 const KIND = 'KafkaTopic';
 const API_GROUP = 'kafka.strimzi.io';
-const SPEC_FIELDS = ['topicName', 'partitions', 'replicas', 'config'];
-/** A kind with at most this many wrong letters counts as misspelt. */
-const MAX_MISSPELT = 2;
+const EXPECTED = 'Expected Strimzi KafkaTopic resources, the output of kcat -L -J, or a reassignment.';
+/** A file that was generated can repeat one mistake thousands of times. */
+const MAX_WARNINGS = 20;
 
 /** Patterns for the human-readable output of other tools, each with an error that names the command to use instead. */
 const PRINTED: readonly (readonly [RegExp, string])[] = [
@@ -56,14 +73,14 @@ const PRINTED: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** As `readKafkaTopics` documents it. */
-export function parseKafkaTopics(text: string): RequestedTopic[] {
+export function parseKafkaTopics(text: string, listener: ParseListener = {}): RequestedTopic[] {
   const printed = PRINTED.find(([form]) => form.test(text));
   if (printed !== undefined) throw invalid(printed[1]);
   const lines = new LineCounter();
   const lineOf = (offset: number): number => lines.linePos(offset).line;
   // The parser throws if the nesting is deeper than its stack allows.
   const documents = located(undefined, () =>
-    parseAllDocuments(text, {
+    parseAllDocuments(withoutWrapping(text), {
       lineCounter: lines,
       prettyErrors: false,
       // Numbers and booleans keep the text of the file, since the topic 2024.10 is not 2024.1.
@@ -73,19 +90,31 @@ export function parseKafkaTopics(text: string): RequestedTopic[] {
     }),
   );
   const topics = new Map<string, RequestedTopic>();
+  const ignored: IgnoredField[] = [];
   for (const document of documents) {
     const problem = document.errors[0];
     if (problem) throw invalidAt(`Invalid YAML: ${problem.message}`, lineOf(problem.pos[0]));
-    for (const resource of located(undefined, () => resourcesIn(document), lineOf)) {
+    for (const resource of located(undefined, () => resourcesIn(document, ignored), lineOf)) {
       const line = lineOf(resource.offset);
       const topic = located(line, () => topicOf(resource, line));
       const earlier = topics.get(topic.name);
       if (earlier) throw invalidAt(`Topic "${topic.name}" is already defined on line ${earlier.line}.`, line);
       topics.set(topic.name, topic);
+      if (!hasPartitions(resource.value)) listener.onDefaultPartitions?.(topic.name);
     }
   }
   if (topics.size === 0) throw invalid(whyNoTopics(documents));
+  for (const { message, offset } of firstOf(ignored)) listener.onWarning?.(message, lineOf(offset));
   return [...topics.values()];
+}
+
+/** In file order. The last one stands for all that are left out. */
+function firstOf(ignored: readonly IgnoredField[]): IgnoredField[] {
+  const sorted = ignored.toSorted((one, other) => one.offset - other.offset);
+  const next = sorted[MAX_WARNINGS];
+  if (next === undefined) return sorted;
+  const message = `From here on, ${counted(sorted.length - MAX_WARNINGS, 'further part')} of the file will be ignored.`;
+  return [...sorted.slice(0, MAX_WARNINGS), { message, offset: next.offset }];
 }
 
 function whyNoTopics(documents: readonly Document[]): string {
@@ -99,7 +128,7 @@ function whyNoTopics(documents: readonly Document[]): string {
       .slice(0, 5)
       .map((kind) => String(kind).slice(0, 40))
       .join(', ')}.`;
-  return 'Unknown file format. Expected Strimzi KafkaTopic resources, the output of kcat -L -J, or a reassignment.';
+  return `Unknown file format. ${EXPECTED}`;
 }
 
 /** Turns any error into an `InvalidArgument` for that line. */
@@ -127,35 +156,74 @@ class ResourceError extends Error {
 }
 
 /** Throws if the kind is misspelt, or missing in a resource with a spec. */
-function checkKind(kind: unknown, hasSpec: boolean, offset: number): void {
+function checkKind(node: YAMLMap, resource: unknown, list: unknown): void {
+  const offset = offsetOf(node);
+  const kind = fieldOf(resource, 'kind');
   if (typeof kind === 'string' && editDistance(kind.toLowerCase(), KIND.toLowerCase()) <= MAX_MISSPELT) {
     throw new ResourceError(`Unknown kind "${kind}". Did you mean "${KIND}"?`, offset);
   }
-  if (kind === undefined && hasSpec) throw new ResourceError('A resource has no kind.', offset);
+  if (kind !== undefined || !node.has('spec')) return;
+  const tool = toolOf(resource, list);
+  throw new ResourceError(
+    tool === null ? 'A resource has no kind.' : `This is a file of ${tool}, whose format is not supported. ${EXPECTED}`,
+    offset,
+  );
 }
 
-/** Every KafkaTopic of a document, in file order. */
-function resourcesIn(document: Document): Resource[] {
+/** Recognizes the other tools whose topics have no kind. `list`: the resource around this one. */
+function toolOf(resource: unknown, list: unknown): string | null {
+  if (fieldOf(resource, 'meta') instanceof Map) return 'topicctl';
+  const version = fieldOf(resource, 'apiVersion') ?? fieldOf(list, 'apiVersion');
+  return typeof version === 'string' && version.includes('jikkou') ? 'Jikkou' : null;
+}
+
+function hasPartitions(resource: unknown): boolean {
+  return (fieldOf(fieldOf(resource, 'spec'), 'partitions') ?? null) !== null;
+}
+
+/** For a part that is neither a KafkaTopic nor a list. A resource of another kind, or an empty part, is no mistake. */
+function describeSkipped(part: unknown, offset: number): IgnoredField[] {
+  if (part === null) return [];
+  const kind = fieldOf(part, 'kind');
+  if (typeof kind !== 'string')
+    return [{ message: 'This part is ignored, since it is not a resource with a kind.', offset }];
+  const message = `A resource of the kind ${JSON.stringify(kind.slice(0, 40))} is ignored. Did you mean "${KIND}"?`;
+  return hasPartitions(part) ? [{ message, offset }] : [];
+}
+
+/** Every KafkaTopic of a document, in file order. Adds to `ignored`. */
+function resourcesIn(document: Document, ignored: IgnoredField[]): Resource[] {
   // Throws if an alias has no anchor, or if a few lines expand to millions. Keys must not be converted to text, because
   // the time for that doubles with each level of nested keys.
   document.toJS({ mapAsMap: true });
   spellOutIntegers(document);
-  const plain = (node: YAMLMap, key?: string): unknown => {
-    const value: unknown = node.toJS(document, { mapAsMap: true });
-    return key === undefined ? value : fieldOf(value, key);
-  };
-  const collect = (given: unknown, outer: Parameters): Resource[] => {
+  const note = (fields: readonly IgnoredField[]): void => fields.forEach((field) => ignored.push(field));
+  const collect = (given: unknown, outer: Parameters, list?: unknown): Resource[] => {
     const node = isAlias(given) ? given.resolve(document) : given;
-    if (!isMap(node)) return [];
-    const kind = plain(node, 'kind');
-    const offset = node.range?.[0] ?? 0;
-    if (kind === KIND) return [{ offset, value: plain(node), parameters: outer }];
-    checkKind(kind, node.has('spec'), offset);
-    const isTemplate = kind === 'Template';
-    if (!isTemplate && !(typeof kind === 'string' && kind.endsWith('List'))) return [];
-    const fields = node.get(isTemplate ? 'objects' : 'items');
-    const parameters = isTemplate ? parametersOf(plain(node, 'parameters')) : outer;
-    return isSeq(fields) ? fields.items.flatMap((field) => collect(field, parameters)) : [];
+    if (!isNode(node)) return [];
+    const value: unknown = node.toJS(document, { mapAsMap: true });
+    const offset = offsetOf(node);
+    if (isMap(node)) {
+      const kind = fieldOf(value, 'kind');
+      if (kind === KIND) {
+        note(findIgnoredInTopic((path) => locate(node, path), value));
+        return [{ offset, value, parameters: outer }];
+      }
+      checkKind(node, value, list);
+      if (typeof kind === 'string' && /^Template$|List$/.test(kind)) return collectItems(node, value, outer);
+    }
+    note(describeSkipped(value, offset));
+    return [];
+  };
+  const collectItems = (node: YAMLMap, list: unknown, outer: Parameters): Resource[] => {
+    const isTemplate = fieldOf(list, 'kind') === 'Template';
+    note(findIgnoredInList((path) => locate(node, path), list, isTemplate));
+    const name = isTemplate ? 'objects' : 'items';
+    const items = node.get(name);
+    const parameters = isTemplate ? parametersOf(fieldOf(list, 'parameters')) : outer;
+    if (isSeq(items)) return items.items.flatMap((item) => collect(item, parameters, list));
+    if (isNode(items)) note([{ message: `${name} is ignored, since it is not a list.`, offset: offsetOf(items) }]);
+    return [];
   };
   // `jq .items` prints a list without a resource around it.
   const { contents } = document;
@@ -226,6 +294,22 @@ function configOf(settings: Iterable<readonly [string, string]>, subject: string
   } catch (error) {
     throw new Error(`${subject}: ${messageOf(error)}`, { cause: error });
   }
+}
+
+/** A field that comes from an alias has the position of the nearest field around it. */
+function locate(resource: YAMLMap, path: readonly string[]): { offset: number; hasAnchor: boolean } {
+  let offset = offsetOf(resource);
+  let node: unknown = resource;
+  for (const name of path) {
+    const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && key.value === name) : undefined;
+    if (isNode(pair?.key)) offset = offsetOf(pair.key);
+    node = pair?.value;
+  }
+  return { offset, hasAnchor: isNode(node) && node.anchor !== undefined };
+}
+
+function offsetOf({ range }: Node): number {
+  return range?.[0] ?? 0;
 }
 
 function fieldOf(value: unknown, key: string): unknown {

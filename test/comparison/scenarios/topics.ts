@@ -1,6 +1,6 @@
 /** Topics are created, grown, described, moved and deleted. */
 import fc from 'fast-check';
-import { INTERNAL_TOPICS } from '../../../src/broker/apis/shared/topics.js';
+import { INTERNAL_TOPICS } from '../../../src/kafka/protocol/internal-topics.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import {
   alterPartitionReassignments,

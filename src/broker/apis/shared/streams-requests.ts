@@ -6,7 +6,8 @@ import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import type { streamsGroupHeartbeat } from '../../../kafka/protocol/schemas/streams-groups.js';
 import type { Subtopology, Topology } from '../../../metadata/groups/streams/model.js';
 import { invalidRequest, type Outcome } from './outcome.js';
-import { INTERNAL_TOPICS, TOPIC_NAME } from './topics.js';
+import { INTERNAL_TOPICS } from '../../../kafka/protocol/internal-topics.js';
+import { TOPIC_NAME } from './topics.js';
 
 type Request = RequestOf<typeof streamsGroupHeartbeat>;
 type GivenTopology = NonNullable<Request['topology']>;

@@ -79,9 +79,6 @@ function checkEpoch(replica: Replica, leaderEpoch: number): LeaderReplica | Erro
 
 export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
 
-/** Kafka keeps groups and transactions in these topics. They are never created automatically. */
-export const INTERNAL_TOPICS = new Set([OFFSETS_TOPIC, '__transaction_state', '__share_group_state']);
-
 /**
  * The topics to return when a client lists all of them. `__consumer_offsets` is included only under `strict`, since
  * programs that count their topics do not expect it.

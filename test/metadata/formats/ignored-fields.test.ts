@@ -1,0 +1,83 @@
+/** What a topic file loses gets a warning with its line, and a file of another tool is named. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { detectFormat, readKafkaTopics, readKcatMetadata, readReassignment } from '../../../src/index.js';
+import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.js';
+import { warningsOf } from '../../support/warnings.js';
+
+const test = suite('ignored parts of topic files');
+/** Three lines. */
+const TOPIC = 'kind: KafkaTopic\nmetadata:\n  name: prices\n';
+const ITEM = '- { kind: KafkaTopic, metadata: { name: other } }\n';
+
+function warningsIn(text: string): string[] {
+  const warnings: string[] = [];
+  parseKafkaTopics(text, { onWarning: (message, line) => warnings.push(`${line}: ${message}`) });
+  return warnings;
+}
+
+for (const [rest, expected] of [
+  ['spec: {}\nconfig: { cleanup.policy: compact }', /^5: The field "config" is ignored\. It belongs under spec\.$/],
+  ['config: &shared { retention.ms: 1 }', /^4: The field "config"/],
+  ['retention.ms: 1', /^4: .*Settings belong under spec\.config\.$/],
+  ['Spek: { partitions: 3 }', /^4: .*Did you mean "spec"\?$/],
+  ['  spec: { partitions: 3 }', /^4: The field "metadata\.spec" is ignored\. It belongs at the level of/],
+  ['  partitions: 3', /^4: The field "metadata\.partitions"/],
+  ['  labels:\n    spec: { partitions: 3 }', /^5: The field "metadata\.labels\.spec"/],
+  ['status:\n  partitions: 3', /^5: The field "status\.partitions"/],
+  ['spec:\n  - partitions: 3', /^4: spec is ignored/],
+  ['spec: partitions:3', /^4: spec is ignored/],
+  ['<<: { replicas: 3 }', /^1: The field "replicas"/],
+  ['---\nconfig: { retention.ms: 1 }', /^5: This part is ignored/],
+  ['---\nkind: Topic\nspec: { partitions: 3 }', /^5: A resource of the kind "Topic" is ignored/],
+  [`---\nkind: List\nitem:\n${ITEM}`, /^6: .*Did you mean "items"\?$/],
+  [`---\nkind: List\nitems:\n${ITEM}spec: { partitions: 3 }`, /^8: The field "spec"/],
+  ['---\nkind: List\nitems: { kind: KafkaTopic }', /^6: items is ignored/],
+  [`---\nkind: List\nitems:\n- ${ITEM}`, /^7: This part is ignored/],
+] as const) {
+  test(`a warning for ${JSON.stringify(rest)}`, () => assert.match(warningsIn(TOPIC + rest).join('\n'), expected));
+}
+
+test('what Kubernetes adds, anchors and other kinds get no warning', () => {
+  const added = '  uid: a\n  labels: { replicas: "3" }\nstatus: { topicName: prices }\nx-shared: &shared {}\nspec:\n';
+  assert.equal(warningsIn(`${TOPIC}${added}---\n---\nkind: Kafka\nspec: { kafka: {} }`), []);
+});
+
+test('a mistake that repeats gets a limited number of warnings', () => {
+  const warnings = warningsIn(
+    Array.from({ length: 30 }, (_, at) => `${TOPIC.trim()}${at}\nreplicas: 1\n`).join('---\n'),
+  );
+  assert.equal(
+    [warnings.length, warnings.at(-1)],
+    [21, '104: From here on, 10 further parts of the file will be ignored.'],
+  );
+});
+
+test('readKafkaTopics() emits process warnings', async () => {
+  assert.match((await warningsOf(() => readKafkaTopics(`${TOPIC}replicas: 3`))).join(), /^Line 4 .*"replicas"/);
+});
+
+test('files of topicctl and Jikkou are named', () => {
+  assert.throws(() => parseKafkaTopics('meta: { name: a }\nspec: { partitions: 1 }'), /file of topicctl/);
+  const jikkou =
+    'apiVersion: kafka.jikkou.io/v1beta2\nkind: KafkaTopicList\nitems: [{ metadata: { name: a }, spec: {} }]';
+  assert.throws(() => parseKafkaTopics(jikkou), /file of Jikkou/);
+});
+
+test('a comment or a Markdown fence around a file is skipped', () => {
+  for (const [before, after] of [
+    ['# prod\n', ''],
+    ['// prod\r\n\r\n', ''],
+    ['```json\n', '\n```\n'],
+  ] as const) {
+    const kcat = `${before}{"brokers": [], "topics": []}${after}`;
+    assert.equal([detectFormat(kcat), readKcatMetadata(kcat)], ['kcat', { brokers: [], topics: [] }]);
+    const moves = `${before}{"partitions": []}${after}`;
+    assert.equal([detectFormat(moves), readReassignment(moves)], ['reassignment', []]);
+    const topic = `${before}{"kind": "KafkaTopic", "metadata": {"name": "a", "labels": {"brokers": "b"}}}${after}`;
+    assert.equal([detectFormat(topic), parseKafkaTopics(topic).length], ['strimzi', 1]);
+  }
+  assert.match(warningsIn(`\`\`\`yaml\n${TOPIC}replicas: 3\n\`\`\``).join(), /^5: /);
+});
+
+test.run();
