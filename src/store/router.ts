@@ -66,7 +66,7 @@ export class Router {
   /** Why nothing can be written or confirmed now, if the engine reports it. */
   problem: ErrorValue | null = null;
   /** Sentences that a test fixture adds to refusals, by their code. */
-  readonly advice = new Map<ErrorCode, string>();
+  readonly advice = new Map<ErrorCode, (error: ClusterError) => string | undefined>();
   /** The number of writes that were called so far. */
   writeCount = 0;
   readonly #links = new Map<number, AttachedNode>();
@@ -231,7 +231,7 @@ export class Router {
   }
 
   withAdvice(error: ClusterError): ClusterError {
-    const advice = this.advice.get(error.code);
+    const advice = this.advice.get(error.code)?.(error);
     return advice === undefined ? error : new ClusterError(error.code, `${error.message} ${advice}`, error.details);
   }
 

@@ -34,7 +34,10 @@ export async function withTestStore<Result>(
   }
 }
 
-export async function runAsTest<Result>(fixture: StoreFixture, body: () => Promise<Result>): Promise<Result> {
+export async function runAsTest<Result>(
+  fixture: Fixture<PromiseLike<object>>,
+  body: () => Promise<Result>,
+): Promise<Result> {
   await fixture.beginTest(body, 'a test', null, Infinity);
   return body().finally(() => fixture.endTest(body));
 }

@@ -16,12 +16,13 @@ const RETRY_MS = 100;
 const CALLBACKS = ['when', 'hold'];
 
 export class Client {
-  /** Caps the default timeout of waits, so that they time out before their test does. */
-  longestWaitMs = Infinity;
   readonly #reach: () => Promise<Reached>;
+  readonly #longestWaitMs: () => number;
 
-  constructor(reach: () => Promise<Reached>) {
+  /** `longestWaitMs` caps the default timeout of waits, so that they time out before their test does. */
+  constructor(reach: () => Promise<Reached>, longestWaitMs = (): number => Infinity) {
     this.#reach = reach;
+    this.#longestWaitMs = longestWaitMs;
   }
 
   /** Calls a route that the launcher knows. `gaps` fill its `{}` placeholders. */
@@ -58,8 +59,9 @@ export class Client {
   #prepare(route: string, gaps: Gaps, fields: object): ServiceRequest {
     const [method = '', pattern = ''] = route.split(' ');
     const path = gaps.reduce<string>((filled, gap) => filled.replace('{}', encodeURIComponent(gap)), pattern);
-    const isShortened = (DEFAULT_WAITS_MS[route] ?? 0) > this.longestWaitMs;
-    const { timeoutMs = isShortened ? this.longestWaitMs : undefined, ...rest } = fields as { timeoutMs?: number };
+    const longestMs = this.#longestWaitMs();
+    const isShortened = (DEFAULT_WAITS_MS[route] ?? 0) > longestMs;
+    const { timeoutMs = isShortened ? longestMs : undefined, ...rest } = fields as { timeoutMs?: number };
     const headers = timeoutMs === undefined ? {} : { 'conclave-timeout-ms': String(Math.ceil(timeoutMs)) };
     const isCallback = ([name, value]: [string, unknown]): boolean =>
       method === 'POST' && CALLBACKS.includes(name) && typeof value === 'function';

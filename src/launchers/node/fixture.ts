@@ -12,21 +12,29 @@ import {
 } from './machine-cluster.js';
 import type { ClusterOwner, ManagedCluster } from './managed-cluster.js';
 import type { StartingCluster, TestClusterOptions } from './test-cluster.js';
+import { WaitLimit } from './wait-limit.js';
 
 export type FixtureOptions = TestClusterOptions | MachineTestClusterOptions | TestStoreOptions;
 
 /** The timeout of each of our hooks. Jest's default is too short for a start on a busy machine. */
 export const HOOK_TIMEOUT_MS = 60_000;
-/** The share of a test's timeout that a wait leaves for the steps before it, and for finding the cause of a failure. */
-const SPARE_SHARE = 0.2;
+
+interface RunningTest {
+  readonly name: string;
+  readonly begun: Promise<void>;
+}
 
 /** `Handle`: the result of `testCluster`, whose type depends on the options. */
 export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   readonly cluster: Handle;
+  /** A runner with timeouts tells it when the function of a test begins and ends. */
+  readonly waitLimit = new WaitLimit();
+  /** Called whenever the user's code uses the cluster. */
+  onUse: (() => void) | null = null;
   readonly #managed: ManagedCluster;
   readonly #isolation: Isolation;
-  /** The start-up promise of each running test. There are several with subtests or concurrent tests. */
-  readonly #running = new Map<object, Promise<void>>();
+  /** There are several with subtests or concurrent tests. */
+  readonly #running = new Map<object, RunningTest>();
   /** The running tests that may still see a failure of the cluster. */
   readonly #unchecked = new Set<object>();
 
@@ -34,6 +42,8 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   constructor(options: FixtureOptions, entry: () => unknown, name: FixtureName = 'testCluster') {
     const owner: ClusterOwner = {
       catchUp: () => this.catchUp(),
+      noteUse: () => this.onUse?.(),
+      longestWaitMs: () => this.waitLimit.longestMs,
       noteStart: (keep) => this.#isolation.noteStart(keep),
       blame: blameCallerOf(entry),
     };
@@ -77,12 +87,15 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   /** `group`: anything that is the same for the tests of one `describe`. A second call gets the result of the first. */
   beginTest(test: object, name: string, group: unknown, timeoutMs: number): Promise<void> {
     const begin = async (): Promise<void> => {
-      this.#managed.limitWaits?.(timeoutMs > 0 ? timeoutMs * (1 - SPARE_SHARE) : Infinity);
+      // Only node:test has subtests, and it begins their names with that of their parent.
+      const isConcurrent = [...this.#running.values()].some((other) => !name.startsWith(`${other.name} > `));
+      this.waitLimit.beginTest(test, timeoutMs);
       await this.#isolation.beginTest(test, group);
+      if (isConcurrent) this.#managed.noteConcurrentTests?.();
       if (this.#running.has(test)) await this.#managed.announceTest?.(test, name);
     };
-    const begun = this.#running.get(test) ?? begin();
-    this.#running.set(test, begun);
+    const begun = this.#running.get(test)?.begun ?? begin();
+    this.#running.set(test, { name, begun });
     this.#unchecked.add(test);
     return begun;
   }
@@ -136,7 +149,7 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
     this.#running.delete(test);
     this.#unchecked.delete(test);
     this.#isolation.forgetTest(test);
-    if (this.#running.size === 0) this.#managed.limitWaits?.(Infinity);
+    this.waitLimit.endTest(test);
     await this.#managed.announceEnd?.(test);
   }
 

@@ -1,11 +1,16 @@
 /** The store of a file or a set-up under `testStore()`. Each of its calls goes to the cluster of the running test. */
-import type { MetadataStore } from '../../index.js';
+import type { MetadataStore, MetadataView } from '../../index.js';
+import type { DiscardedSetUp } from './discarded-set-up.js';
 import { GROUP_METHODS, STORE_METHODS } from './store-methods.js';
 
 type WhenStarted = (call: () => unknown) => Promise<unknown>;
 
 /** `current` returns the store of the running test, and throws until a cluster has started. */
-export function createFollowingStore(current: () => MetadataStore, whenStarted: WhenStarted): MetadataStore {
+export function createFollowingStore(
+  current: () => MetadataStore,
+  whenStarted: WhenStarted,
+  setUp: DiscardedSetUp,
+): MetadataStore {
   const forward = (names: readonly string[], target: () => object): object => {
     const call = (name: string, given: unknown[]): unknown => {
       const methods = target();
@@ -17,7 +22,8 @@ export function createFollowingStore(current: () => MetadataStore, whenStarted: 
   };
   const own: Partial<MetadataStore> = {
     groups: forward(GROUP_METHODS, () => current().groups) as MetadataStore['groups'],
-    watch: (options) => current().watch(options),
+    watch: (options) => setUp.follow(current().watch(options)),
+    view: async (options) => setUp.follow((await whenStarted(() => current().view(options))) as MetadataView),
     [Symbol.asyncDispose]: () => current().close(),
   };
   return { ...forward(STORE_METHODS, current), ...own } as MetadataStore;

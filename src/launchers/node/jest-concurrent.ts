@@ -34,9 +34,10 @@ export function encloseConcurrentTests(
   };
   const run = (test: Test, body: () => unknown): Promise<unknown> => {
     const timeoutMs = test.timeout ?? state.testTimeout;
-    const result = fixture
-      .beginTest(test, nameOf(test), test.parent, timeoutMs)
-      .then(() => fixture.runChecked(test, body));
+    const result = fixture.beginTest(test, nameOf(test), test.parent, timeoutMs).then(() => {
+      fixture.waitLimit.beginBody(test);
+      return fixture.runChecked(test, body);
+    });
     const ended = endOf(result, timeoutMs).then(() => fixture.endTest(test));
     running.add(ended);
     void ended.then(() => running.delete(ended));

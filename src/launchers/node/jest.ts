@@ -33,7 +33,8 @@ type Globals = Record<
 };
 
 interface EnclosedTests {
-  isRunning(): boolean;
+  /** Stands for the present attempt of a test. Null between tests. */
+  running(): object | null;
   /** Removes the hooks around each test. */
   leave(): void;
 }
@@ -71,6 +72,7 @@ function attachFixture(options: object, name: FixtureName): PromiseLike<object> 
   const arrange: Work = () => {
     checkBlock(root);
     for (const block of blocksIn(own).slice(1)) encloseHooks(fixture, block);
+    for (const block of blocksIn(own)) timeBodies(fixture, block, state, () => tests?.running() ?? null);
     waits = encloseConcurrentTests(fixture, own, state, (test) => nameOf(test.name));
     return Promise.resolve();
   };
@@ -84,7 +86,7 @@ function attachFixture(options: object, name: FixtureName): PromiseLike<object> 
     return fixture.stop();
   };
   const expectTest: Work = () => {
-    check.expectCall("the launcher's beforeEach hook", tests?.isRunning() === true);
+    check.expectCall("the launcher's beforeEach hook", (tests?.running() ?? null) !== null);
     return Promise.resolve();
   };
   root.hooks.unshift(hookOf(root, 'beforeAll', arrange));
@@ -121,7 +123,7 @@ function encloseTests(fixture: Fixture, state: CircusState, waits: readonly Hook
   });
   root.hooks = [...waits, begin, ...root.hooks, end];
   return {
-    isRunning: () => running !== null,
+    running: () => running,
     leave: () => (root.hooks = root.hooks.filter((hook) => ![...waits, begin, end].includes(hook))),
   };
 }
@@ -133,6 +135,17 @@ function insertLaterHooksBefore(work: Work, { hooks }: Block): void {
     hooks.splice(at, 0, ...later);
     return hooks.length;
   };
+}
+
+/** A test's function, to which its timeout applies, runs between the innermost hooks of its own block. */
+function timeBodies({ waitLimit }: Fixture, block: Block, state: CircusState, running: () => object | null): void {
+  const marking = (type: Hook['type'], mark: 'beginBody' | 'endBody'): Hook =>
+    hookOf(block, type, () => {
+      const test = running();
+      if (test !== null && state.currentlyRunningTest?.parent === block) waitLimit[mark](test);
+      return Promise.resolve();
+    });
+  block.hooks = [marking('afterEach', 'endBody'), ...block.hooks, marking('beforeEach', 'beginBody')];
 }
 
 function encloseHooks(fixture: Fixture, block: Block): void {

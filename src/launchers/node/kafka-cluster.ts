@@ -5,6 +5,7 @@ import type { Acquired } from '../../cli/launch/acquire.js';
 import { errorAdvice } from '../../cluster/error-advice.js';
 import { must } from '../../errors/assert.js';
 import { invalid, messageOf } from '../../errors/errors.js';
+import type { MetadataStore } from '../../index.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { Client } from './client.js';
 import type { Hooks } from './isolation.js';
@@ -18,22 +19,27 @@ const NOT_STARTED =
   'The cluster has not started yet. Read its addresses in a test or a hook, or write: const cluster = await testCluster()';
 
 const BROKER_EXISTS_ADVICE =
-  'testCluster() keeps brokers between tests. Use testStore(), where each test begins without any.';
+  'It is from before this test, since testCluster() keeps brokers between tests. Use testStore(), where each test begins without any.';
 
 export class KafkaCluster implements ManagedCluster {
   readonly #options: TestClusterOptions;
   readonly #traces: string;
   /** For the calls of tests. */
-  readonly #client = new Client(async () => {
-    await this.#owner.catchUp();
-    this.#wasUsed = true;
-    return this.start();
-  });
+  readonly #client = new Client(
+    async () => {
+      this.#owner.noteUse();
+      await this.#owner.catchUp();
+      this.#wasUsed = true;
+      return this.start();
+    },
+    () => this.#owner.longestWaitMs(),
+  );
   /** For the fixture's own calls, which are part of the start or of a step between tests. */
   readonly #ownClient = new Client(() => Promise.resolve(must(this.#acquired, 'the cluster has started')));
   readonly #owner: ClusterOwner;
   #acquiring: Promise<Acquired> | null = null;
   #acquired: Acquired | null = null;
+  #store: MetadataStore | null = null;
   #registered: RegisteredBrokers | null = null;
   /** Whether a test has made a call, or has accessed `inProcess`. */
   #wasUsed = false;
@@ -49,6 +55,7 @@ export class KafkaCluster implements ManagedCluster {
 
   createHandle(): TestCluster {
     const running = (): Acquired => {
+      this.#owner.noteUse();
       if (this.#acquired === null) throw invalid(NOT_STARTED);
       return this.#acquired;
     };
@@ -62,6 +69,26 @@ export class KafkaCluster implements ManagedCluster {
   }
 
   async empty(): Promise<void> {
+    await this.#removeLeftovers();
+    // Without a clear, a fault may keep the store from responding.
+    if (this.#wasUsed && this.#options.betweenTests !== 'keep')
+      await this.#adviseOnKeptBrokers().catch(() => undefined);
+  }
+
+  /** Adds advice to the error of a test that registers a broker which it has inherited. */
+  async #adviseOnKeptBrokers(): Promise<void> {
+    const cluster = this.#acquired?.cluster ?? null;
+    if (cluster === null) return;
+    this.#store ??= cluster.store();
+    const kept = (await this.#store.listBrokers()).filter(({ id }) => !cluster.brokerIds.includes(id));
+    errorAdvice
+      .get(cluster)
+      ?.set('BrokerExists', ({ message }) =>
+        kept.some(({ id }) => message.startsWith(`Broker ${id} `)) ? BROKER_EXISTS_ADVICE : undefined,
+      );
+  }
+
+  async #removeLeftovers(): Promise<void> {
     const { betweenTests = 'clear', keepRegisteredBrokers } = this.#options;
     if (this.#isUntouched()) return this.#mark('keep');
     const emptied = this.#mark(betweenTests);
@@ -87,10 +114,6 @@ export class KafkaCluster implements ManagedCluster {
       else if (hooks === 'set-up') await this.#ownClient.call('POST /v1/baseline', [], {});
     };
     return hooks === 'set-up' ? end : () => end().catch(() => undefined);
-  }
-
-  limitWaits(longestMs: number): void {
-    this.#client.longestWaitMs = longestMs;
   }
 
   async announceTest(test: object, name: string): Promise<void> {
@@ -139,7 +162,6 @@ export class KafkaCluster implements ManagedCluster {
     const acquired = await launchHere(options);
     this.#formerVariables = setVariables(acquired.launched.variables);
     this.#acquired = acquired;
-    if (acquired.cluster !== null) errorAdvice.get(acquired.cluster)?.set('BrokerExists', BROKER_EXISTS_ADVICE);
     if (tracksBrokers && acquired.cluster !== null) this.#registered = new RegisteredBrokers(acquired.cluster.store());
     // A failed `beforeAll` gets a report too.
     await this.#mark('keep');

@@ -11,6 +11,7 @@ import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore } from '../.
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import type { Format } from '../../typed/format.js';
 import { createMethods, formatOf, handlersOf, queriesOf } from '../../typed/methods.js';
+import { DiscardedSetUp } from './discarded-set-up.js';
 import { createFollowingStore } from './following-store.js';
 import type { Hooks } from './isolation.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
@@ -67,8 +68,8 @@ const ASYNC_METHODS = new Set<PropertyKey>([
 ] satisfies (keyof Cluster)[]);
 /** Limited, so that a test that waits for nothing at all still ends its process. */
 const KEEP_ALIVE_MS = 120_000;
-const DISCARDED_SET_UP =
-  'A write from before the tests is discarded, since each test gets a new cluster. Move shared set-up into the hook before each test (beforeEach, or before.each in uvu).';
+/** What a client of the brokers or of the schema registry is created from. */
+const ADDRESSES = new Set<PropertyKey>(['bootstrapServers', 'schemaRegistryUrl'] satisfies (keyof Cluster)[]);
 const ENDED_WITH_TEST = 'Each test gets a new cluster, and this call belongs to an earlier test.';
 
 interface Started extends CheckedCluster {
@@ -85,8 +86,9 @@ export class MachineCluster implements ManagedCluster {
   /** During a replacement this is still the old cluster, so that late calls of a test do not reach the next one. */
   #started: Started | null = null;
   #wasUsed = false;
-  /** Whether a set-up has written to a cluster, and whether the warning of that is out. */
-  #setUp: 'none' | 'written' | 'warned' = 'none';
+  readonly #setUp = new DiscardedSetUp();
+  /** Whether concurrent tests have run on the present cluster, and whether the warning of that is out. */
+  #sharing: 'none' | 'shared' | 'warned' = 'none';
   /** Known once a test has created a client of a definition. */
   #format: Format | undefined;
   readonly #keepAliveTimers = new Map<object, NodeJS.Timeout>();
@@ -106,10 +108,7 @@ export class MachineCluster implements ManagedCluster {
       if (name === 'watch') return (...given: unknown[]) => this.#createWatcher(given);
       if (name === 'store' && this.#name === 'testStore') return (...given: unknown[]) => this.#createStore(given);
       if (ASYNC_METHODS.has(name)) return (...given: unknown[]) => this.#whenStarted(() => this.#call(name, given));
-      const value: unknown = Reflect.get(this.#current().cluster, name);
-      return typeof value === 'function'
-        ? (...given: unknown[]) => this.#call(name, given)
-        : (value ?? Reflect.get(misplaced, name));
+      return this.#read(name) ?? Reflect.get(misplaced, name);
     };
     return new Proxy({}, { get });
   }
@@ -120,23 +119,29 @@ export class MachineCluster implements ManagedCluster {
   }
 
   async empty(): Promise<void> {
-    if (!this.#mayHaveChanged() || this.#options.betweenTests === 'keep') return;
-    if (this.#setUp === 'written') {
-      this.#setUp = 'warned';
-      warn(DISCARDED_SET_UP);
-    }
-    errorAdvice.get(this.#current().cluster)?.set('Stopped', ENDED_WITH_TEST);
+    if (this.#sharing === 'shared') this.#sharing = 'none';
+    if (!this.#mustBeReplaced()) return;
+    this.#setUp.warn();
+    errorAdvice.get(this.#current().cluster)?.set('Stopped', () => ENDED_WITH_TEST);
     await this.#replace();
   }
 
-  /** There is no baseline, so this only notes whether a set-up writes. */
+  /** There is no baseline, so this only notes what a set-up will lose. */
   watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
-    const { countWrites } = this.#current();
+    const { cluster, countWrites } = this.#current();
     const before = countWrites();
+    const hadClients = cluster.hasHadClients();
+    this.#setUp.isRunning = hooks === 'set-up';
     return Promise.resolve(() => {
-      if (hooks === 'set-up' && this.#setUp === 'none' && countWrites() > before) this.#setUp = 'written';
+      if (countWrites() > before) this.#setUp.note('write');
+      if (!hadClients && cluster.hasHadClients()) this.#setUp.note('client');
+      this.#setUp.isRunning = false;
       return Promise.resolve();
     });
+  }
+
+  noteConcurrentTests(): void {
+    if (this.#sharing === 'none') this.#sharing = 'shared';
   }
 
   /** The cluster does not keep the process alive, but a test may wait for nothing but its events. */
@@ -150,6 +155,12 @@ export class MachineCluster implements ManagedCluster {
   announceEnd(test: object): void {
     clearTimeout(this.#keepAliveTimers.get(test));
     this.#keepAliveTimers.delete(test);
+    if (this.#sharing !== 'shared' || !this.#mustBeReplaced()) return;
+    this.#sharing = 'warned';
+    warn(
+      `Concurrent tests share one cluster of ${this.#name}(), so each sees the writes and faults of the others. ` +
+        "Run them one after another, or let each call startCluster(). To share it on purpose, pass betweenTests: 'keep'.",
+    );
   }
 
   async takeFailure(): Promise<Error | undefined> {
@@ -186,7 +197,7 @@ export class MachineCluster implements ManagedCluster {
   /** Like a client, a watcher serves all tests. Each of its watches ends with the test that began it. */
   #createWatcher(given: unknown[]): object {
     const current = (): Record<string, (...args: unknown[]) => unknown> => this.#call('watch', given) as never;
-    return createMethods(queriesOf(given[0]), (name, args) => current()[name]?.(...args));
+    return createMethods(queriesOf(given[0]), (name, args) => this.#setUp.follow(current()[name]?.(...args) as object));
   }
 
   /** The store of a test ends with it, so that a loop which the test has left running cannot write into the next. */
@@ -199,7 +210,7 @@ export class MachineCluster implements ManagedCluster {
       stores.set(this.#current(), store);
       return store;
     };
-    return createFollowingStore(current, (call) => this.#whenStarted(call));
+    return createFollowingStore(current, (call) => this.#whenStarted(call), this.#setUp);
   }
 
   #createMisplacedMethods(): object {
@@ -212,7 +223,8 @@ export class MachineCluster implements ManagedCluster {
   }
 
   /** Clients of the brokers and of the schema registry bypass the handle. */
-  #mayHaveChanged(): boolean {
+  #mustBeReplaced(): boolean {
+    if (this.#options.betweenTests === 'keep') return false;
     const cluster = this.#started?.cluster;
     return this.#wasUsed || cluster?.hasHadClients() === true || cluster?.schemaRegistryUrl !== undefined;
   }
@@ -224,7 +236,17 @@ export class MachineCluster implements ManagedCluster {
     );
   }
 
+  /** A field of the present cluster, or a method that calls whichever cluster is present then. */
+  #read(name: PropertyKey): unknown {
+    this.#owner.noteUse();
+    const value: unknown = Reflect.get(this.#current().cluster, name);
+    if (name === 'events') return (...given: unknown[]) => this.#setUp.follow(this.#call(name, given) as object);
+    if (ADDRESSES.has(name) && (value as string | string[] | undefined)?.length) this.#setUp.note('client');
+    return typeof value === 'function' ? (...given: unknown[]) => this.#call(name, given) : value;
+  }
+
   #call(name: PropertyKey, given: unknown[]): unknown {
+    this.#owner.noteUse();
     const { cluster, unseen } = this.#current();
     this.#wasUsed = true;
     return unseen.observe(name, Reflect.apply(Reflect.get(cluster, name) as () => unknown, cluster, given));
@@ -232,6 +254,7 @@ export class MachineCluster implements ManagedCluster {
 
   /** Calls synchronously if it can, since the caller may reuse the bytes of an entry. */
   async #whenStarted(call: () => unknown): Promise<unknown> {
+    this.#owner.noteUse();
     const pending = this.#started === null ? this.start() : this.#owner.catchUp();
     if (pending !== null) await pending;
     return await call();

@@ -5,8 +5,8 @@ import type { Steps } from './isolation.js';
 export interface ManagedCluster extends Steps {
   /** Creates an object through which tests use the cluster. */
   createHandle(): object;
-  /** Limits the waits that have no timeout of their own. */
-  limitWaits?(longestMs: number): void;
+  /** Called when a test begins beside another one, of which it is no subtest. */
+  noteConcurrentTests?(): void;
   announceTest?(test: object, name: string): Promise<void> | void;
   announceEnd?(test: object): Promise<void> | void;
   /** Resolves with an error that must fail the test although the test has not seen it. It never rejects. */
@@ -21,6 +21,10 @@ export interface ManagedCluster extends Steps {
 export interface ClusterOwner {
   /** Performs a postponed emptying. Null if there is nothing to wait for. */
   readonly catchUp: () => Promise<void> | null;
+  /** Call it whenever the user's code uses the cluster. */
+  readonly noteUse: () => void;
+  /** The limit for a wait that begins now, and has no timeout of its own. */
+  readonly longestWaitMs: () => number;
   /** `keep` adds to the baseline whatever has changed since the start. */
   readonly noteStart: (keep: () => Promise<void>) => void;
   /** Throws the error with the stack of the call to `testCluster`. */

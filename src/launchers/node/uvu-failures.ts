@@ -26,9 +26,21 @@ const check = new RunnerCheck(() => `uvu ${installedVersionOf('uvu')}`, 'uvu 0.5
 const guarded = new WeakMap<SuiteState, Enclose>();
 let hasFailed = false;
 
-/** `run`: the suite's own `run`, which queues its tests. `enclose` runs the body of each test. */
-export function runGuarded(run: () => void, enclose: Enclose): void {
+/** Whether uvu has begun to run suites. Its queue begins with the name of a file, or with null, until then. */
+export function hasRunBegun(): boolean {
+  const queue = Reflect.get(globalThis, 'UVU_QUEUE') as readonly (readonly unknown[])[] | undefined;
+  const [first] = queue ?? [];
+  return first !== undefined && first[0] !== null && typeof first[0] !== 'string';
+}
+
+/**
+ * `run`: the suite's own `run`, which queues its tests. `enclose` runs the body of each test. `onChange` is called
+ * before the suite's first hook and after its last.
+ */
+export function runGuarded(run: () => void, enclose: Enclose, onChange: (isRunning: boolean) => void): void {
   const suite = captureState(run);
+  suite.before.unshift(() => onChange(true));
+  suite.after.push(() => onChange(false));
   const inner = guarded.get(suite);
   guarded.set(suite, inner === undefined ? enclose : (body) => enclose(() => inner(body)));
   if (inner === undefined) guard(suite);

@@ -1,6 +1,7 @@
 /** `conclave/uvu`. uvu has no global hooks, so the cluster is given to its suites. */
 import { relative } from 'node:path';
 import { invalid } from '../../errors/errors.js';
+import { warn } from '../../errors/warn.js';
 import { Fixture } from './fixture.js';
 import type {
   FixtureName,
@@ -11,7 +12,7 @@ import type {
 } from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 import { printableError } from './uvu-errors.js';
-import { runGuarded } from './uvu-failures.js';
+import { hasRunBegun, runGuarded } from './uvu-failures.js';
 import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
@@ -33,6 +34,8 @@ export interface UvuSuite {
 
 /** The fixtures of each suite that is running, by its context. */
 const fixtures = new WeakMap<UvuContext, Fixture[]>();
+/** The fixtures that one of their suites is using, from its first hook to its last. */
+const inUse = new WeakSet<Fixture>();
 
 /** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
 export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: UntypedOptions): UntypedCluster;
@@ -68,6 +71,7 @@ function attachFixture(
   if (all.length === 0 || !all.every(isSuite))
     throw invalid(`Pass uvu's test, or a suite, as the first argument: ${name}(test, options).`);
   const fixture = new Fixture(options, { testCluster, testStore }[name] as () => unknown, name);
+  if ((options as TestStoreOptions).betweenTests !== 'keep') warnOfOtherSuites(fixture, name);
   const unfinished = new Set(all);
   for (const suite of all) {
     addHooks(suite, fixture, async () => {
@@ -76,6 +80,18 @@ function attachFixture(
     });
   }
   return fixture.cluster;
+}
+
+/** uvu calls no hook for a suite that was not passed, so only its use of the cluster reveals it. */
+function warnOfOtherSuites(fixture: Fixture, name: FixtureName): void {
+  fixture.onUse = () => {
+    if (inUse.has(fixture) || !hasRunBegun()) return;
+    fixture.onUse = null;
+    warn(
+      `The cluster is used outside the suites that were passed to ${name}(), where tests are not isolated. ` +
+        `Pass every suite that uses it, as in ${name}([test, otherSuite]).`,
+    );
+  };
 }
 
 /**
@@ -126,7 +142,11 @@ function addHooks(suite: UvuSuite, fixture: Fixture, end: () => Promise<void>): 
       await fixture.endHooks(suite);
       await end();
     });
-    runGuarded(run, (body) => fixture.runChecked(test, body));
+    runGuarded(
+      run,
+      (body) => fixture.runChecked(test, body),
+      (isRunning) => inUse[isRunning ? 'add' : 'delete'](fixture),
+    );
   };
   suite.after(async (context) => {
     fixtures.delete(context);

@@ -23,6 +23,8 @@ type Test = vitest.RunnerTestCase & { onFinished?: Hook[]; result?: { pending?: 
 type Hook = (...given: unknown[]) => unknown;
 
 interface Runner extends Record<'onBeforeRunSuite' | 'onAfterRunSuite', (suite: Suite) => unknown>, TestEvents {
+  /** If it exists, the runner calls it instead of the test's function. */
+  runTask?: (test: Test) => Promise<unknown>;
   readonly config: { readonly sequence: { readonly hooks: string } };
 }
 
@@ -31,13 +33,14 @@ type TestEvents = Record<'onBeforeRunTask' | 'onBeforeTryTask' | 'onAfterRunTask
 interface Internals {
   readonly prototype: Runner;
   readonly getCurrentSuite: () => Collector & { on(kind: 'beforeAll', hook: Hook): void };
+  readonly getTestFn?: ((test: Test) => () => unknown) | undefined;
   readonly getSuiteHooks: (suite: Suite) => { beforeAll: Hook[]; afterAll: Hook[]; aroundAll?: Hook[] };
 }
 
 /** The error of a timeout has the stack of the test's declaration, which passes through `watchScopedFixtures`. */
 const OWN_FRAME = /\n.*(commonjs|launchers.node).vitest-fixtures\..*/;
 
-const { prototype, getCurrentSuite, getSuiteHooks } = await loadInternals();
+const { prototype, getCurrentSuite, getSuiteHooks, getTestFn } = await loadInternals();
 /** Each fixture, keyed by the hook that marks its suite. */
 const declared = new WeakMap<Hook, Fixture>();
 /** The fixtures of each running suite that declared any. */
@@ -112,16 +115,20 @@ async function findInternals(): Promise<Internals> {
   if (TestRunner !== undefined) return TestRunner;
   const load = (name: string): Promise<unknown> => import(/* @vite-ignore */ name);
   const runners = (await load('vitest/runners')) as { VitestTestRunner: Internals };
-  const suites = (await load('vitest/suite')) as Internals & { getHooks: Internals['getSuiteHooks'] };
+  const suites = (await load('vitest/suite')) as Internals & {
+    getHooks: Internals['getSuiteHooks'];
+    getFn: Internals['getTestFn'];
+  };
   return {
     prototype: runners.VitestTestRunner.prototype,
     getCurrentSuite: suites.getCurrentSuite,
     getSuiteHooks: suites.getHooks,
+    getTestFn: suites.getFn,
   };
 }
 
 /** The listener runs after the runner's own method, and must not reject. */
-function listen<Event extends Exclude<keyof Runner, 'config'>>(
+function listen<Event extends Exclude<keyof Runner, 'config' | 'runTask'>>(
   runner: Runner,
   event: Event,
   listener: (task: Parameters<Runner[Event]>[0], runner: Runner) => Promise<unknown>,
@@ -155,6 +162,7 @@ function willRun({ mode, result }: Suite | Test): boolean {
 async function beginSuite(suite: Suite, runner: Runner): Promise<void> {
   if (!heard.has(runner)) {
     heard.add(runner);
+    timeBodies(runner);
     listen(runner, 'onAfterRunSuite', endSuite);
     listen(runner, 'onBeforeRunTask', (test) => (willRun(test) ? beginTest(test) : Promise.resolve()));
     listen(runner, 'onBeforeTryTask', beginTry);
@@ -183,6 +191,21 @@ async function beginSuite(suite: Suite, runner: Runner): Promise<void> {
     hooks.afterAll = [beginTeardown, ...later];
   }
   if (runner.config.sequence.hooks === 'parallel') await forEach(own, (fixture) => fixture.start());
+}
+
+/** No event marks the end of the `beforeEach` hooks, which is when a test's timeout starts. */
+function timeBodies(runner: Runner): void {
+  const run = runner.runTask?.bind(runner);
+  const bodyOf = run === undefined ? getTestFn : (test: Test) => () => run(test);
+  if (bodyOf === undefined) return;
+  runner.runTask = (test) => {
+    const limits = fixturesAround(test).map(({ waitLimit }) => waitLimit);
+    for (const limit of limits) limit.beginBody(test);
+    // As a callback of a promise, the test has no frame of this file in its stack.
+    return Promise.resolve()
+      .then(bodyOf(test))
+      .finally(() => limits.forEach((limit) => limit.endBody(test)));
+  };
 }
 
 async function endSuite(suite: Suite): Promise<void> {

@@ -20,6 +20,7 @@ export async function checkScenarios(words: readonly string[], summary: RegExp):
     shows(summary);
     shows(/the teardown had its cluster/);
     shows(/ClusterError]?: Timed out .* waiting for a message in topic "bills"; found 0\..*Written: bils/);
+    assert.not.match(output, 'after 4000 ms', 'the wait has ignored the time that its test had used');
     shows(new RegExp(`scenarios\\.cjs:${waitLine}:`));
     shows(/what the brokers saw during this test\n+.*Waiting +for 1 message in topic invoices/);
     shows(/Written +bils: 1 message/);

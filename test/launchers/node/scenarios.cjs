@@ -40,6 +40,7 @@ function defineScenarios(cluster, { test, describe, beforeAll, afterAll, afterEa
   });
 
   test('fails by a wait', 5_000, async () => {
+    await assert.rejects(cluster.topic('orders').messages({ atLeast: 1, timeoutMs: 100 }));
     const waiting = cluster.topic('bills').messages({ atLeast: 1 }); // the line of the wait
     await Promise.all([waiting, cluster.topic('bils').send('tea')]);
   });

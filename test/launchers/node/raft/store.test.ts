@@ -81,7 +81,7 @@ test('the store of a file has every method', () =>
   }));
 
 test('the errors of a Kafka fixture lead to testStore()', async () => {
-  const fixture = new Fixture({ brokers: 0 }, () => undefined);
+  const fixture = new Fixture({ brokers: 0, keepRegisteredBrokers: true }, () => undefined);
   const { cluster } = fixture;
   try {
     throws(callOf(cluster, 'store'), { message: /inProcess\.store\(\), or testStore/, stack: /^.*\n.*store\.test/ });
@@ -89,8 +89,15 @@ test('the errors of a Kafka fixture lead to testStore()', async () => {
     throws(callOf(cluster.node(1), 'dump'), /inProcess\.node\(id\)\.dump\(\)/);
     assert.is(Object.assign(cluster, { events: 1 }).events, 1);
     const store = (await cluster).inProcess.store();
-    await store.registerBroker(BROKER);
-    await rejects(store.registerBroker(BROKER), { message: /^Broker 1 is already registered\. .*testStore\(\)/ });
+    const registerTwice = async (id: number): Promise<void> => {
+      await store.registerBroker({ ...BROKER, id });
+      await rejects(store.registerBroker({ ...BROKER, id }), { message: `Broker ${id} is already registered.` });
+    };
+    await runAsTest(fixture, () => registerTwice(1));
+    await runAsTest(fixture, async () => {
+      await rejects(store.registerBroker(BROKER), { message: /^Broker 1 is already registered\. .*testStore\(\)/ });
+      await registerTwice(2);
+    });
   } finally {
     await fixture.stop();
   }
