@@ -125,7 +125,7 @@ export const NODE_DEFECTS: readonly SeededDefect[] = [
     name: 'a store renews only the credit of its last batch',
     file: STORE,
     text: 'bytes: this.#consumedBytes,',
-    replacement: 'bytes,',
+    replacement: 'bytes: bytesOf(runs),',
   },
   {
     row: 99,
