@@ -15,9 +15,6 @@ import { DiscardedSetUp } from './discarded-set-up.js';
 import { createFollowingStore } from './following-store.js';
 import type { Hooks } from './isolation.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
-import { methodNamesOf, pointElsewhere } from './misplaced-methods.js';
-import { STORE_METHODS } from './store-methods.js';
-import { TestCluster } from './test-cluster.js';
 import { UnseenFailures } from './unseen-failures.js';
 
 export interface MachineTestClusterOptions extends Omit<
@@ -100,7 +97,6 @@ export class MachineCluster implements ManagedCluster {
   }
 
   createHandle(): object {
-    const misplaced = this.#createMisplacedMethods();
     const get = (own: object, name: PropertyKey): unknown => {
       if (name in own || name === 'then') return Reflect.get(own, name);
       if (name === 'inProcess') return this.createHandle();
@@ -108,7 +104,7 @@ export class MachineCluster implements ManagedCluster {
       if (name === 'watch') return (...given: unknown[]) => this.#createWatcher(given);
       if (name === 'store' && this.#name === 'testStore') return (...given: unknown[]) => this.#createStore(given);
       if (ASYNC_METHODS.has(name)) return (...given: unknown[]) => this.#whenStarted(() => this.#call(name, given));
-      return this.#read(name) ?? Reflect.get(misplaced, name);
+      return this.#read(name);
     };
     return new Proxy({}, { get });
   }
@@ -211,15 +207,6 @@ export class MachineCluster implements ManagedCluster {
       return store;
     };
     return createFollowingStore(current, (call) => this.#whenStarted(call), this.#setUp);
-  }
-
-  #createMisplacedMethods(): object {
-    const methods = {};
-    if (this.#name === 'testStore') pointElsewhere(methods, STORE_METHODS, (name) => `Use cluster.store().${name}().`);
-    const ofKafka = (): string => 'It belongs to testCluster() without a stateMachine, which starts Kafka brokers.';
-    pointElsewhere(methods, methodNamesOf(TestCluster), ofKafka);
-    pointElsewhere(methods, STORE_METHODS, () => 'It belongs to the store of testStore().');
-    return methods;
   }
 
   /** Clients of the brokers and of the schema registry bypass the handle. */

@@ -2,21 +2,12 @@
  * The cluster object that a test gets. Its methods call routes of the service, so they also work with a cluster of
  * `conclave run` or `drill`.
  */
-import type {
-  BrokerHandle,
-  BrokerLinkHandle,
-  Cluster,
-  LinkHandle,
-  NodeHandle,
-  TopicHandle,
-} from '../../cluster/cluster.js';
+import type { Cluster } from '../../cluster/cluster.js';
 import { invalid } from '../../errors/errors.js';
-import { Broker, BrokerLink, ClusterCalls, Link, Node, type ClusterOptions, type ConsumerGroup } from './api.js';
+import { ClusterCalls, type ClusterOptions, type ConsumerGroup } from './api.js';
 import { checkArguments } from './arguments.js';
 import { hideOwnFrames } from './caller-stack.js';
 import type { Client } from './client.js';
-import { pointElsewhere } from './misplaced-methods.js';
-import { STORE_METHODS } from './store-methods.js';
 import { Topic } from './topic.js';
 
 export interface TestClusterOptions extends Omit<ClusterOptions, 'betweenTests' | 'settings'> {
@@ -116,35 +107,3 @@ export class TestCluster extends ClusterCalls {
     return this.client.callAny(route, fields);
   }
 }
-
-const IN_PROCESS_METHODS = [
-  'store',
-  'propose',
-  'query',
-  'waitForLeader',
-  'events',
-  'metrics',
-  'startSchemaRegistry',
-  'hasHadClients',
-  'setTestOptions',
-  'watchTest',
-] satisfies (keyof Cluster)[];
-const OR_TEST_STORE = 'or testStore() for tests without brokers.';
-pointElsewhere(
-  TestCluster.prototype,
-  IN_PROCESS_METHODS,
-  (name) => `Use cluster.inProcess.${name}(), ${OR_TEST_STORE}`,
-);
-pointElsewhere(
-  TestCluster.prototype,
-  STORE_METHODS,
-  (name) => `Use cluster.inProcess.store().${name}(), ${OR_TEST_STORE}`,
-);
-for (const [{ prototype }, handle, names] of [
-  [Node, 'node(id)', ['status', 'entries', 'dump'] satisfies (keyof NodeHandle)[]],
-  [Link, 'link(a, b)', ['status'] satisfies (keyof LinkHandle)[]],
-  [Broker, 'broker(id)', ['metrics'] satisfies (keyof BrokerHandle)[]],
-  [BrokerLink, 'brokerLink(a, b)', ['status'] satisfies (keyof BrokerLinkHandle)[]],
-  [Topic, 'topic(name)', ['page', 'describeOffsets'] satisfies (keyof TopicHandle)[]],
-] as const)
-  pointElsewhere(prototype, names, (name) => `Use cluster.inProcess.${handle}.${name}().`);

@@ -1,10 +1,9 @@
-/** The handles and warnings of `testStore()`, and the errors that lead to it. */
-import { rejects, throws } from 'node:assert/strict';
+/** The handles and warnings of `testStore()`, and the error that leads to it. */
+import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { MetadataStore } from '../../../../src/index.js';
 import { Fixture } from '../../../../src/launchers/node/fixture.js';
-import { methodNamesOf } from '../../../../src/launchers/node/misplaced-methods.js';
 import { GroupCalls } from '../../../../src/store/group-calls.js';
 import { RoutedStore } from '../../../../src/store/routed-store.js';
 import { runAsTest, withTestStore } from '../../../support/fixtures.js';
@@ -13,7 +12,15 @@ import { warningsOf } from '../../../support/warnings.js';
 
 const test = suite('testStore()');
 const BROKER = { id: 1, addr: 'one:9092' };
-const callOf = (handle: object, name: string) => () => (Reflect.get(handle, name) as () => unknown)();
+
+/** Includes inherited methods. */
+function methodNamesOf({ prototype }: { readonly prototype: object }): string[] {
+  if (prototype === Object.prototype) return [];
+  const own = Object.entries(Object.getOwnPropertyDescriptors(prototype))
+    .filter(([name, { value }]) => name !== 'constructor' && typeof value === 'function')
+    .map(([name]) => name);
+  return [...own, ...methodNamesOf({ prototype: Object.getPrototypeOf(prototype) as object })];
+}
 
 test("a test's store ends with it, and that of a file follows the tests", () =>
   withTestStore({ nodes: 1 }, async (fixture) => {
@@ -66,11 +73,12 @@ test('options that do not fit are refused', async () => {
   await rejects(start({ stateMachine: new URL('file:///a') }), /Use testCluster\(\{ stateMachine/);
 });
 
-test('a method of another handle says where it is', () =>
+test('a method of another handle is undefined', () =>
   withTestStore({ nodes: 1 }, async (fixture) => {
     const cluster = await fixture.cluster;
-    throws(callOf(cluster, 'createTopic'), /Use cluster\.store\(\)\.createTopic\(\)/);
-    throws(callOf(cluster, 'registerSchema'), /belongs to testCluster\(\)/);
+    for (const name of ['createTopic', 'registerSchema']) assert.is(Reflect.get(cluster, name), undefined);
+    const ofKafka = new Fixture({}, () => undefined).cluster;
+    assert.not('store' in ofKafka || 'updateIsr' in ofKafka || 'dump' in ofKafka.node(1));
   }));
 
 test('the store of a file has every method', () =>
@@ -80,14 +88,10 @@ test('the store of a file has every method', () =>
     assert.equal(Object.keys(groups).sort(), methodNamesOf(GroupCalls).sort());
   }));
 
-test('the errors of a Kafka fixture lead to testStore()', async () => {
+test('only the error for a broker of an earlier test leads to testStore()', async () => {
   const fixture = new Fixture({ brokers: 0, keepRegisteredBrokers: true }, () => undefined);
   const { cluster } = fixture;
   try {
-    throws(callOf(cluster, 'store'), { message: /inProcess\.store\(\), or testStore/, stack: /^.*\n.*store\.test/ });
-    throws(callOf(cluster, 'updateIsr'), /inProcess\.store\(\)\.updateIsr\(\)/);
-    throws(callOf(cluster.node(1), 'dump'), /inProcess\.node\(id\)\.dump\(\)/);
-    assert.is(Object.assign(cluster, { events: 1 }).events, 1);
     const store = (await cluster).inProcess.store();
     const registerTwice = async (id: number): Promise<void> => {
       await store.registerBroker({ ...BROKER, id });
