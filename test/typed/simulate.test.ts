@@ -160,6 +160,12 @@ test('a failed invariant shows only the calls that break it, also if it throws',
   }
 });
 
+test('a program may call its own operations without the state', () => {
+  const base: typeof ofTickets = { ...ofTickets, maxClockStepMs: 0, operations: (_, calls) => calls.open() };
+  const { commands } = simulate({ ...base, operations: (random, calls) => base.operations(random, calls) });
+  assert.ok(commands?.['open']?.successes);
+});
+
 const queue = defineStateMachine({
   name: 'queue',
   state: () => ({ waiting: [] as string[] }),

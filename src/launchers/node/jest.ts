@@ -21,9 +21,11 @@ import type {
   TestStoreOptions,
 } from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
-import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
+import type { EitherCluster, UntypedCluster, UntypedOptions } from './untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
+// A user's declarations must be able to name the results.
+export type { EitherCluster, StartingCluster, StartingMachineCluster, UntypedCluster };
 
 type Globals = Record<
   'beforeAll' | 'beforeEach' | 'afterEach' | 'afterAll',

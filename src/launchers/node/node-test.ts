@@ -22,9 +22,11 @@ import {
 } from './node-test-state.js';
 import { warnOfOtherRunner } from './other-runner.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
-import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
+import type { EitherCluster, UntypedCluster, UntypedOptions } from './untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
+// A user's declarations must be able to name the results.
+export type { EitherCluster, StartingCluster, StartingMachineCluster, UntypedCluster };
 
 type Test = TestContext & { readonly passed: boolean };
 

@@ -23,6 +23,6 @@ type SharedMethods = {
   [Name in keyof TestCluster & keyof MachineTestCluster]: EitherMethod<TestCluster[Name], MachineTestCluster[Name]>;
 };
 
-type EitherCluster = SharedMethods & TestCluster & MachineTestCluster;
+export type EitherCluster = SharedMethods & TestCluster & MachineTestCluster;
 
 export type UntypedCluster = EitherCluster & PromiseLike<EitherCluster>;

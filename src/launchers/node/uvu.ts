@@ -13,9 +13,11 @@ import type {
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 import { printableError } from './uvu-errors.js';
 import { hasRunBegun, runGuarded } from './uvu-failures.js';
-import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
+import type { EitherCluster, UntypedCluster, UntypedOptions } from './untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
+// A user's declarations must be able to name the results.
+export type { EitherCluster, StartingCluster, StartingMachineCluster, UntypedCluster };
 
 /** What uvu passes to each hook and test of a suite. */
 export interface UvuContext {

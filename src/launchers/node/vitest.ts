@@ -14,9 +14,11 @@ import type {
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 import { check, checkEndedTasks, expectEnd, expectEvent, hasCustomRunner, noteEvent } from './vitest-events.js';
 import { checkScopedFixtures, watchScopedFixtures, type Collector } from './vitest-fixtures.js';
-import type { UntypedCluster, UntypedOptions } from './untyped-options.js';
+import type { EitherCluster, UntypedCluster, UntypedOptions } from './untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
+// A user's declarations must be able to name the results.
+export type { EitherCluster, StartingCluster, StartingMachineCluster, UntypedCluster };
 
 type Suite = vitest.RunnerTestSuite;
 type Test = vitest.RunnerTestCase & { onFinished?: Hook[]; result?: { pending?: boolean } };

@@ -38,6 +38,9 @@ import type { Workload, WorkloadMachine } from './workload.js';
 /** Each method describes a call, which the simulator makes later. */
 type Calls<All> = { readonly [Name in keyof All]: (...args: ArgumentsOf<All[Name]>) => Uint8Array };
 
+/** The simulator passes one state. As a rest parameter it is never undefined, yet a user's own call may omit it. */
+type RecentState<State> = Readonly<State>[];
+
 export interface DefinitionWorkloadOptions<State, Commands, Queries> {
   /** The result of `defineStateMachine()`. */
   readonly stateMachine: StateMachineDefinition<State, Commands, Queries>;
@@ -45,9 +48,9 @@ export interface DefinitionWorkloadOptions<State, Commands, Queries> {
    * Returns a client's next command, as in `(random, bank) => bank.deposit('ann', random.integer(1, 9))`. `state` is
    * recent and read-only, so that the command can name a valid id or token.
    */
-  readonly operations: (random: Draw, commands: Calls<Commands>, state: Readonly<State>) => Uint8Array;
+  readonly operations: (random: Draw, commands: Calls<Commands>, ...state: RecentState<State>) => Uint8Array;
   /** Returns the next query, which must have the same result on all nodes and after a restore. */
-  readonly queries?: (random: Draw, queries: Calls<Queries>, state: Readonly<State>) => Uint8Array;
+  readonly queries?: (random: Draw, queries: Calls<Queries>, ...state: RecentState<State>) => Uint8Array;
   /** Conditions that must always hold, by name. Checked after each command and after a snapshot is restored. */
   readonly invariants?: Readonly<Record<string, (state: State) => boolean>>;
   /** Conditions that must hold for each committed call of a command, by name. */

@@ -1,0 +1,32 @@
+/**
+ * A project that emits declarations can export its fixtures.
+ * @long It builds the types, and runs the compiler.
+ */
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withDataDir } from '../../support/data-dirs.js';
+import { buildTypes, runProgram } from '../../support/installed-package.js';
+import { inRepository } from '../programs.js';
+
+const test = suite('declarations of fixtures');
+const PROGRAM = `
+import { testCluster, testStore } from 'conclave/node-test';
+export const untyped = testCluster(JSON.parse('{}'));
+export const started = await untyped;
+export const others = { kafka: testCluster(), store: testStore() };`;
+
+test('the result of each kind of options has a name', () =>
+  withDataDir(async (folder) => {
+    await buildTypes();
+    await mkdir(join(folder, 'node_modules'));
+    await symlink(inRepository('.'), join(folder, 'node_modules/conclave'));
+    await symlink(inRepository('node_modules/@types'), join(folder, 'node_modules/@types'));
+    await writeFile(join(folder, 'fixtures.mts'), PROGRAM);
+    const flags = '--declaration --strict --skipLibCheck --module nodenext --target es2022 --types node'.split(' ');
+    const words = [inRepository('node_modules/typescript/bin/tsc'), ...flags, 'fixtures.mts'];
+    assert.is(await runProgram(folder, process.execPath, words).then(() => '', String), '');
+  }));
+
+test.run();
