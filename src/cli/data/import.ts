@@ -16,6 +16,7 @@ import { asSentence, counted } from '../../text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { ImportRequest } from './folder-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
+import { reviewTopics } from '../input/topic-review.js';
 import { TimeLimit } from '../time-limit.js';
 import { locationOf, type ImportedStore } from './location.js';
 import { createProgress } from '../output/progress.js';
@@ -63,12 +64,16 @@ export async function importFile(request: ImportRequest, terminal: Terminal): Pr
   const location = locationOf(request.location, request.timeoutMs, interrupt);
   try {
     progress.begin(`Reading ${request.file} and ${location.name}`);
-    const file = await readImportFile(request.file, request.brokerOffset);
+    const warnings: string[] = [];
+    const warn = (line: string): void => void warnings.push(line);
+    const file = await readImportFile(request.file, request.brokerOffset, warn);
     const found = await location.metadata();
     progress.begin('Comparing the file with the cluster');
+    if (file.format !== 'reassignment')
+      reviewTopics(missingFrom(found, file.filling).topics, await location.runningBrokers(found), warn);
     const plan = await planOf(file, found, request.dryRun, wait);
     progress.stop();
-    for (const line of plan.remarks) remark(stderr, line);
+    for (const line of [...warnings, ...plan.remarks]) remark(stderr, line);
     refuse(plan.refusals, terminal);
     if (!request.dryRun) await location.change(wait, progress, (store) => plan.apply(store, wait));
     stdout.write(`${request.output === 'json' ? printableJson(plan.report) : reportText(plan.report)}\n`);

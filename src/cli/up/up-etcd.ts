@@ -23,6 +23,7 @@ import { Heartbeats } from './heartbeats.js';
 import { writeEvents } from './live-events.js';
 import { logWriter } from '../output/log-lines.js';
 import { createProgress, type Progress } from '../output/progress.js';
+import { reviewTopics } from '../input/topic-review.js';
 import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
 import { coloursFor, withPlainText } from '../output/screen.js';
 import { checkAddress, serve } from './serving.js';
@@ -110,6 +111,7 @@ async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): P
   let found = await store.metadata(wait);
   const wanted = requested.forStore(found);
   for (const line of differencesFrom(found, wanted)) remark(terminal.stderr, line);
+  reviewTopics(missingFrom(found, wanted).topics, null, (line) => remark(terminal.stderr, line));
   for (; ; found = await store.metadata(wait)) {
     const missing = missingFrom(found, wanted);
     const { brokers, topics } = missing;

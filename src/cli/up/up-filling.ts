@@ -26,11 +26,11 @@ export async function fillingOf(
   { topics: path, brokers: count, brokerOffset, kafka }: UpWork,
   defaults: ClusterDefaults,
   config: UpConfig,
-  runsBrokers: boolean,
+  { runsBrokers, warn }: { runsBrokers: boolean; warn: (line: string) => void },
 ): Promise<UpFilling> {
   const isEmpty = kafka.empty === true || count === 0;
   const isSample = defaults.hasSample && path === null && !isEmpty && config.ids.length + config.topics.length === 0;
-  const file = await readFilling(isSample ? SAMPLE_TOPICS : path, brokerOffset);
+  const file = await readFilling(isSample ? SAMPLE_TOPICS : path, brokerOffset, warn);
   const present = file.brokers.filter(({ id }) => !file.fenced.includes(id));
   // The addresses in the topic file belong to another cluster.
   const runsHere = (broker: NewBroker): boolean =>
@@ -60,9 +60,13 @@ export async function fillingOf(
   return { ...plan, hasGivenIds, forStore };
 }
 
-async function readFilling(path: string | null, brokerOffset: number): Promise<ProvisioningPlan> {
+async function readFilling(
+  path: string | null,
+  brokerOffset: number,
+  warn: (line: string) => void,
+): Promise<ProvisioningPlan> {
   if (path === null) return { brokers: [], fenced: [], topics: [] };
-  const file = await readImportFile(path, brokerOffset);
+  const file = await readImportFile(path, brokerOffset, warn);
   if (file.format !== 'reassignment') return file.filling;
   throw usageError(`${path}: A reassignment file contains no topics. Use it with conclave import.`);
 }

@@ -17,7 +17,7 @@ export async function readClusterInput(
 ): Promise<{ config: UpConfig; requested: UpFilling; security: Security }> {
   // Clusters on free ports run side by side, so they cannot share the folder that a file names.
   const config = await readUpConfig(request.kafka, environment, defaults.hasFreePorts, warn);
-  const requested = await fillingOf(request, defaults, config, true);
+  const requested = await fillingOf(request, defaults, config, { runsBrokers: true, warn });
   warnOfReplicas(request, config, requested, warn);
   return { config, requested, security: request.security === null ? {} : await readSecurity(request.security, warn) };
 }
@@ -37,5 +37,8 @@ export async function readEtcdInput(
   warn: Warn,
 ): Promise<{ requested: UpFilling; location: EtcdPlace }> {
   const config = await readUpConfig(request.kafka, {}, false, warn);
-  return { requested: await fillingOf(request, defaults, config, false), location: await readLocation(request.etcd) };
+  return {
+    requested: await fillingOf(request, defaults, config, { runsBrokers: false, warn }),
+    location: await readLocation(request.etcd),
+  };
 }

@@ -30,6 +30,7 @@ import type { OutputFormat } from '../options.js';
 import { createProgress, type Progress } from '../output/progress.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
 import { brokersToRun, isPortInUse, runBrokers, type OwnBroker, type Ports } from './run-brokers.js';
+import { reviewTopics, type RunningBrokers } from '../input/topic-review.js';
 import { coloursFor, withPlainText, type Screen } from '../output/screen.js';
 import { hasFixedAddress, withServiceListener } from './service-listener.js';
 import { checkAddress, serve } from './serving.js';
@@ -337,14 +338,16 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
   for (const line of differencesFrom(found, filling)) remark(terminal.stderr, line);
   if (recovered.brokers > cluster.brokerIds.length) progress.end(`${countsText(recovered)} found`);
 
-  const missing = missingFrom(found, filling);
+  const lacking = missingFrom(found, filling);
+  const partitions = lacking.topics.reduce((sum, topic) => sum + topic.partitions, recovered.partitions);
+  const running = chooseRunning(run, [...Object.values(found.brokers), ...lacking.brokers], partitions);
+  const topics = reviewTopics(lacking.topics, describeRunning(run, running), (line) => remark(terminal.stderr, line));
+  const missing = { ...lacking, topics };
   const brokers = recovered.brokers + missing.brokers.length;
   if (options.runsOnlyNodes === true) checkTopicsHaveBrokers(missing.topics.length, brokers);
   // An in-memory test cluster leaves nothing behind after a refusal, so it need not load the code for a dry run.
   const isForTests = run.defaults.hasFreePorts && !run.isCheck;
   if (options.data !== null || !isForTests) await checkFilling(found, missing, wait);
-  const partitions = missing.topics.reduce((sum, topic) => sum + topic.partitions, recovered.partitions);
-  const running = chooseRunning(run, [...Object.values(found.brokers), ...missing.brokers], partitions);
   progress.begin(`Starting ${counted(running.length, 'broker')}`);
   if (cluster.brokerIds.length === 0) await runBrokers(cluster, running, portsOf(run, requested));
   const records = missing.brokers.filter((broker) => !running.includes(broker));
@@ -366,6 +369,20 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
   progress.end(`${countsText(expected)} in ${createMs} ms`);
   await runRegistry(run, cluster);
   return { cluster, store, startMs, createMs, recovered: options.data === null ? null : recovered, expected };
+}
+
+function describeRunning({ options, config }: Run, { length: count }: readonly OwnBroker[]): RunningBrokers | null {
+  if (count === 0) return null;
+  const given = (name: string): number | undefined => {
+    const value = config.settings[0]?.[name];
+    return value === undefined ? undefined : Number(value);
+  };
+  return {
+    count,
+    skipsInternalTopics: options.strict,
+    partitions: given('num.partitions'),
+    replicationFactor: given('default.replication.factor'),
+  };
 }
 
 function checkTopicsHaveBrokers(topics: number, brokers: number): void {
