@@ -261,4 +261,15 @@ test('the warning of a failed assertion has its seed and the fewest calls', asyn
   assert.equal(callsIn(warning), ['join', 'join', 'checkAlone']);
 });
 
+test('a simulation gives the warnings that a cluster would give, once each', async () => {
+  const stateMachine = defineStateMachine({
+    name: 'scores',
+    state: () => ({ scores: new Map<string, number>() }),
+    commands: { reset: (state) => void (state.scores = Object.assign(new Map(), { ann: 1 })) },
+  });
+  const warnings = await warningsOf(() => simulate({ stateMachine, operations: (_, { reset }) => reset(), seeds: 2 }));
+  assert.is(warnings.length, 1);
+  assert.match(warnings[0] ?? '', /^In the command reset\(\) at log index \d+: state.scores.ann is not stored/);
+});
+
 test.run();

@@ -90,6 +90,8 @@ export class DefinitionWorkload implements Workload {
   readonly #workload: UserWorkload<Replica<object>>;
   /** The last command of each replica, unless a restore has followed it. */
   readonly #lastCalls = new WeakMap<object, Uint8Array>();
+  /** The first message of each cause for which a replica has warned. */
+  readonly #replicaWarnings = new Map<string, string>();
   #run: Run | null = null;
   #readsTime = false;
   #longestRunMs = 0;
@@ -131,7 +133,11 @@ export class DefinitionWorkload implements Workload {
   }
 
   warnings(hasFailed: boolean): string[] {
-    const warnings = [...this.#workload.warnings(hasFailed), ...this.outcomes.warnings(hasFailed)];
+    const warnings = [
+      ...this.#workload.warnings(hasFailed),
+      ...this.outcomes.warnings(hasFailed),
+      ...this.#replicaWarnings.values(),
+    ];
     if (hasFailed || !this.#readsTime || this.#options.maxClockStepMs !== undefined) return warnings;
     const covered = `${Math.ceil(this.#longestRunMs / 1_000)} seconds`;
     return [
@@ -228,6 +234,8 @@ export class DefinitionWorkload implements Workload {
       commands,
       queries: withWatchedTime(stateMachine.queries, onRead),
     });
+    const warnings = this.#replicaWarnings;
+    replica[DEFINED].warnWith((cause, message) => warnings.set(cause, warnings.get(cause) ?? message));
     // A simulated log has no entry before the first command, so each replica applies that entry by itself.
     replica.apply(encodeFirstEntry(stateMachine), { index: 0, term: 0 });
     return replica;
