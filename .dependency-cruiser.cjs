@@ -36,7 +36,7 @@ const parts = {
     ],
   },
   broker: { may: ['kafka/protocol', 'metadata', 'consensus/storage'], types: ['store', 'metrics'] },
-  offline: { may: ['consensus', 'metadata'] },
+  offline: { may: ['consensus', 'metadata', 'typed/call-text'] },
   simulation: {
     may: ['consensus', 'node', 'metadata', 'kafka/protocol', 'broker', 'typed'],
     types: ['store', 'ports'],
@@ -76,15 +76,18 @@ const parts = {
       'cluster/isolation/members',
       'cluster/isolation/baseline',
       'cluster/own-registry',
+      'cluster/events',
+      'cluster/health-monitor',
+      'typed/methods',
       'index',
       'registry/files',
       'registry/contexts',
     ],
-    types: ['metadata', 'registry/records', 'registry/formats', 'registry/host-messages'],
+    types: ['metadata', 'typed', 'registry/records', 'registry/formats', 'registry/host-messages'],
   },
   page: {
     may: ['cluster/faults/link-fault-text'],
-    types: ['cluster/faults/faults-in-force', 'index', 'service', 'drill/trace'],
+    types: ['cluster/faults/faults-in-force', 'index', 'service', 'drill/trace', 'typed/state-pages'],
   },
   cli: {
     may: [
@@ -94,6 +97,7 @@ const parts = {
       'cluster/isolation/baseline',
       'cluster/broker-health',
       'runtime/load-library',
+      'typed/methods',
       'index',
       'drill',
       'service',
@@ -154,7 +158,7 @@ function inOrder(parent, names) {
 
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
-  '^src/cli/up/(up|up-config|up-etcd|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
+  '^src/cli/up/(up|up-config|up-etcd|up-machine|start-nodes|machine-module|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
   '^src/cli/(up/provision|up/run-brokers|run/run|run/run-trace|run/drill|run/test-runner|run/known-failures|run/service-command|run/fresh-start|launch/cluster-pool|input/import-file)\\.ts$',
   '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];

@@ -7,6 +7,7 @@ import { invalid } from '../../src/errors/errors.js';
 import { editDistance } from '../../src/input/known-names.js';
 import { exportsOf } from '../../src/input/module-exports.js';
 import { isObject } from '../../src/input/objects.js';
+import { importNatively } from '../../src/runtime/native-import.js';
 import { CHECKOUT_QUERY, initialize, resolveSync } from './module-instances.js';
 import { LOAD_FIELDS } from './options.js';
 import type { Load } from './types.js';
@@ -20,7 +21,9 @@ const BUNDLES = {
 
 export async function importLoads(path: string, query = ''): Promise<Load[]> {
   if (!existsSync(path)) throw invalid(`The load ${path} does not exist.`);
-  const namespace: unknown = await import(pathToFileURL(resolve(path)).href + query).catch((error: unknown) => {
+  const url = pathToFileURL(resolve(path)).href + query;
+  // Only Node's own loader can redirect the imports of a second instance.
+  const namespace: unknown = await (query === '' ? importNatively(url) : import(url)).catch((error: unknown) => {
     throw invalid(`Cannot import ${path}: ${String(error)}${importHint(error)}`);
   });
   // A compiler nests the default export of the source one level deeper.
@@ -44,7 +47,9 @@ export async function importLoads(path: string, query = ''): Promise<Load[]> {
 
 function importHint(error: unknown): string {
   if (error instanceof SyntaxError) return '. To see the line, run the file with node.';
-  return /Unknown file extension "\.[cm]?ts"/.test(String(error)) ? '. TypeScript needs Node 22.18 or later.' : '';
+  return /Unknown file extension "\.[cm]?ts"/.test(String(error))
+    ? '. With --checkout, TypeScript needs Node 22.18 or later.'
+    : '';
 }
 
 /** Imports a second instance of the module and of its own files. Packages other than Conclave stay shared. */

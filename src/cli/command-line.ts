@@ -5,6 +5,8 @@
 
 import { Command, CommanderError } from 'commander';
 import { brokerCommands } from './remote/broker-commands.js';
+import { callCommand } from './remote/call-command.js';
+import { actorsCommand } from './remote/actors-command.js';
 import { clusterCommands } from './remote/cluster-commands.js';
 import { completionCommand, type CompletionRequest } from './completion.js';
 import { detachableUpCommand, downCommand, type DetachRequest, type DownRequest } from './up/detach-command.js';
@@ -25,15 +27,14 @@ import { partitionCommands } from './remote/partition-commands.js';
 import { runCommand, type RunRequest } from './run/run-command.js';
 import { schemaCommands } from './remote/schema-commands.js';
 import { topicCommands } from './remote/topic-commands.js';
-import type { UpEtcdRequest, UpRequest } from './up/up-command.js';
+import type { AnyUpRequest } from './up/up-command.js';
 import { upgradeCommand } from './data/upgrade-command.js';
 import { remoteRequest, type AskRemote, type RemoteRequest } from './remote/verbs.js';
 import { packageVersion } from './version.js';
 import { asSentence, capitalized } from '../text/words.js';
 
 export type Request =
-  | UpRequest
-  | UpEtcdRequest
+  | AnyUpRequest
   | DetachRequest
   | DownRequest
   | RunRequest
@@ -58,6 +59,9 @@ interface Output {
 const EXAMPLES = `
 Examples:
   $ conclave up --brokers 0         run three Raft nodes, with a console
+  $ conclave up --state-machine bank.js
+                                    run your own state machine on them
+  $ conclave call deposit ann 5     call it, from a second terminal
   $ conclave bench ops              measure the throughput of the store
   $ conclave run -- pytest          run your tests with a cluster of their own
   $ conclave drill -- pytest        find the faults of Kafka that break a test
@@ -160,7 +164,13 @@ function remoteCommands(ask: (request: RemoteRequest) => void): Command[] {
     nodeCommands,
     linkCommands,
   ];
-  return [...clusterCommands(askRemote), ...nouns.map((commands) => commands(askRemote)), ...helperCommands(askRemote)];
+  return [
+    ...clusterCommands(askRemote),
+    actorsCommand(askRemote),
+    callCommand(askRemote),
+    ...nouns.map((commands) => commands(askRemote)),
+    ...helperCommands(askRemote),
+  ];
 }
 
 function programCommands(ask: (request: ProgramRequest) => void): Command[] {

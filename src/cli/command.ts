@@ -64,9 +64,13 @@ async function answer(request: Request, terminal: Terminal, interrupts: Interrup
       const { upOnEtcd } = await import('./up/up-etcd.js');
       return upOnEtcd(request, terminal);
     }
+    case 'up machine': {
+      const { upMachine } = await import('./up/up-machine.js');
+      return upMachine(request, terminal);
+    }
     case 'up detach': {
       const { detach } = await import('./up/detach.js');
-      return detach(request, terminal, (up) => answer(up, terminal, interrupts));
+      return detach(request, terminal, (up, own) => answer(up, own, interrupts));
     }
     case 'down': {
       const { down } = await import('./up/down.js');

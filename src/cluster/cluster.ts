@@ -433,6 +433,8 @@ export interface LogEntry {
   kind: 'noOp' | 'configuration' | 'rules' | 'openSession' | 'write';
   /** For a write to the metadata: its name, such as `create_topic`. */
   operation?: string;
+  /** For a write to a definition: the call, such as `deposit('ann', 5)`. A long one is cut. */
+  call?: string;
 }
 
 export interface NodeHandle {
@@ -466,8 +468,13 @@ export interface NodeHandle {
    * that a snapshot has replaced are left out.
    */
   entries(options?: Wait & { from?: number; limit?: number }): Promise<LogEntry[]>;
-  /** The node's state in canonical form, so that equal states give equal dumps. `state: false` leaves the state out. */
-  dump(options?: Wait & { state?: boolean }): Promise<{ appliedIndex: number; stateHash: string; state: unknown }>;
+  /**
+   * The node's state in canonical form, so that equal states give equal dumps. For a definition, `value` is the state as
+   * its commands see it. `state: false` leaves both out.
+   */
+  dump(
+    options?: Wait & { state?: boolean },
+  ): Promise<{ appliedIndex: number; stateHash: string; state: unknown; value?: unknown }>;
 }
 
 /** The transport between two nodes. With `from`, a call applies only to the direction that starts at that node. */

@@ -76,9 +76,16 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
       const response = node.running().store.within(MAX_DELAY_MS).dump(withState).catch(withCode);
       const { appliedIndex, stateHash, state } = await endsBy(response, deadline);
-      return { appliedIndex, stateHash, state };
+      const isDefinition = typeof host.replicas?.version === 'number';
+      return { appliedIndex, stateHash, state, ...(withState && isDefinition && { value: await valueIn(state) }) };
     },
   };
+}
+
+/** Decodes the hexadecimal snapshot of a definition here, so that its store can continue meanwhile. */
+async function valueIn(state: unknown): Promise<unknown> {
+  const { decodeSnapshot } = await import('../typed/snapshot.js');
+  return decodeSnapshot(Buffer.from(state as string, 'hex')).state;
 }
 
 /** The `snapshot()` of a user's state machine may fail. Its error then arrives from the thread without a code. */
@@ -93,13 +100,14 @@ function describeEntry(
   payload: Uint8Array,
   commitIndex: number,
 ): LogEntry {
-  const { kind, operation } = contentOf(payload);
+  const { kind, operation, call } = contentOf(payload);
   const type = (operation as { readonly type?: unknown } | undefined)?.type;
   return {
     ...position,
     committed: position.index <= commitIndex,
     kind,
     ...(typeof type === 'string' ? { operation: type } : {}),
+    ...(call !== undefined && { call }),
   };
 }
 

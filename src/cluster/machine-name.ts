@@ -12,15 +12,20 @@ export interface NamedMachine {
   readonly definition: StateMachineDefinition | null;
 }
 
-/** `when`: why the name is needed, for the error. A function's built-in name is no export: it is not enumerable. */
-export async function readMachine(module: string, when: string): Promise<NamedMachine> {
+/** Resolves with the exports of a state machine's module. */
+export async function importMachine(module: string): Promise<Readonly<Record<string, unknown>>> {
   const loaded = await importNatively(module)
     .catch(locateSyntaxError)
     .catch((cause: unknown) => {
       const message = `Cannot load the stateMachine module ${module}: ${String(cause)}`;
       throw new ClusterError('InvalidArgument', message, {}, { cause });
     });
-  const { default: create, name } = exportsOf(loaded);
+  return exportsOf(loaded);
+}
+
+/** `when`: why the name is needed, for the error. A function's built-in name is no export: it is not enumerable. */
+export async function readMachine(module: string, when: string): Promise<NamedMachine> {
+  const { default: create, name } = await importMachine(module);
   // A definition cannot read the entries of a state machine with bytes, even if it has taken over its name.
   if (isDefinition(create)) return { name: `${create.name} (typed)`, definition: create };
   if (typeof name === 'string' && name !== '') return { name, definition: null };

@@ -1,4 +1,6 @@
 /** Sends requests to the service that delivered this page, and shows its errors. */
+import type { ErrorBody } from '../service/requests/error-response.js';
+import { asSentence } from '../text/words.js';
 import { encode } from './state/route.js';
 import { authorization } from './token.js';
 
@@ -18,8 +20,8 @@ export function asFailure(error: unknown): ApiFailure {
   return new ApiFailure('Unreachable', 'The service does not respond.');
 }
 
-/** The service's path for one topic, group or subject. */
-export function pathOf(kind: 'topics' | 'groups' | 'schemas', name: string): string {
+/** The service's path for one topic, group, subject or call. */
+export function pathOf(kind: 'topics' | 'groups' | 'schemas' | 'calls', name: string): string {
   return `/v1/${kind}/${encode(name)}`;
 }
 
@@ -71,9 +73,8 @@ function withBody(method: string, body: object): RequestInit {
 export async function ask(path: string, init: RequestInit): Promise<Response> {
   const response = await fetch(path, { ...init, cache: 'no-store' });
   if (response.ok) return response;
-  const reported = (await response.json().catch(() => null)) as { error?: { code?: string; message?: string } } | null;
-  throw new ApiFailure(
-    reported?.error?.code ?? `HTTP ${response.status}`,
-    reported?.error?.message ?? response.statusText,
-  );
+  const reported = (await response.json().catch(() => null)) as { error?: Partial<ErrorBody['error']> } | null;
+  const { code = `HTTP ${response.status}`, message = response.statusText, details } = reported?.error ?? {};
+  const at = details?.['at'];
+  throw new ApiFailure(code, typeof at === 'string' ? `${asSentence(message)} Thrown at ${at}` : message);
 }

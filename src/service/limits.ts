@@ -46,6 +46,8 @@ export const serviceLimits = {
   pictureHealthMs: 1_000,
   /** The number of faults that a dashboard update lists. */
   pictureFaults: 4,
+  /** The time over which the busy share of the actors is measured. */
+  actorsMs: 250,
   /** How long to wait for the log entries of an unresponsive node. */
   silenceMs: 1_000,
   /** The deadline for membership changes, which wait for a new node to catch up. */

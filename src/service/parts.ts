@@ -39,12 +39,15 @@ export interface ServiceOptions extends Partial<Lending> {
   version: string;
 }
 
-export interface Parts {
+export interface CommonParts {
   readonly served: Served;
-  /** The store of the served cluster. It follows the leader. */
-  readonly store: MetadataStore;
   readonly options: ServiceOptions;
   readonly limits: ServiceLimits;
   /** On a clock that never goes back. */
   readonly startedAtMs: number;
+}
+
+/** For the routes that need Kafka's metadata. */
+export interface Parts extends CommonParts {
+  readonly store: MetadataStore;
 }

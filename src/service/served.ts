@@ -1,12 +1,14 @@
 /**
  * What the service serves: a cluster of Raft nodes in this process, or a store whose entries etcd orders. Both have
- * metadata, health, counters and events, but only the cluster has nodes and links that users can inspect and control.
+ * health, counters and events, and either the metadata or a user's state machine. Only the cluster has nodes and links
+ * that users can inspect and control.
  */
 import type {
   Cluster,
   ClusterEvent,
   ClusterMetrics,
   ClusterStatus,
+  ConnectedStateMachine,
   ConnectedStore,
   ConsumerGroup,
   DisturbedRegistry,
@@ -16,9 +18,23 @@ import type {
   MetadataStore,
   RequestRecord,
 } from '../index.js';
+import type { StateMachineDefinition } from '../typed/definition.js';
+import { eventsOf } from './replica-events.js';
+
+/** A user's state machine, with the cluster or the replica on etcd that runs it. */
+export interface ServedMachine {
+  readonly name: string;
+  /** Null for a state machine with bytes. */
+  readonly definition: StateMachineDefinition | null;
+  readonly runner: Cluster | ConnectedStateMachine;
+}
+
+export type Servable = Cluster | ConnectedStore | ServedMachine;
 
 export interface Served {
-  readonly store: MetadataStore;
+  /** Exactly one of these two is null. The store follows the leader. */
+  readonly store: MetadataStore | null;
+  readonly machine: ServedMachine | null;
   /** Null: etcd orders the entries. */
   readonly cluster: Cluster | null;
   status(): Promise<ServedStatus>;
@@ -53,24 +69,27 @@ export interface BegunDisturbance {
 
 export type ServedStatus = ClusterStatus | EtcdStatus;
 
-export function servedOf(given: Cluster | ConnectedStore): Served {
-  const isCluster = 'nodeIds' in given;
-  const store = isCluster ? given.store() : given;
+export function servedOf(given: Servable): Served {
+  const source = 'runner' in given ? given.runner : given;
+  const cluster = 'nodeIds' in source ? source : null;
+  const ownStore = 'nodeIds' in given ? given.store() : null;
+  const feed = 'events' in source ? source : eventsOf(source);
   const begun: Begun = { record: null, trace: null, disturbances: new Map(), registryDisturbances: new Map() };
   return {
-    store,
+    store: 'listBrokers' in given ? given : ownStore,
+    machine: 'runner' in given ? given : null,
     begun,
-    cluster: isCluster ? given : null,
-    status: () => given.status(),
-    metrics: (options) => given.metrics(options),
-    consumerGroups: (options) => given.consumerGroups(options),
-    events: (options) => given.events(options),
+    cluster,
+    status: () => source.status(),
+    metrics: (options) => source.metrics(options),
+    consumerGroups: async (options) => ('runner' in given ? [] : given.consumerGroups(options)),
+    events: (options) => feed.events(options),
     async close() {
       for (const { requests } of [...begun.disturbances.values(), ...begun.registryDisturbances.values()])
         requests.end();
       await begun.record?.stop();
       await begun.trace?.stop();
-      if (isCluster) await store.close();
+      await ownStore?.close();
     },
   };
 }

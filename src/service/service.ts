@@ -3,7 +3,6 @@
  * makes direct calls never loads the code for HTTP. `routes.ts` contains the routes.
  */
 import { createServer, type Server } from 'node:http';
-import type { Cluster, ConnectedStore } from '../index.js';
 import { listen, type Listening } from '../platform/listen.js';
 import { clearTimeout, performance, setTimeout, withRealTicks } from '../time/real-time.js';
 import { bracketed } from './http/bracketed.js';
@@ -11,9 +10,9 @@ import { directCalls, type SendToService } from './direct-calls.js';
 import { errorBody } from './requests/error-response.js';
 import type { HttpApp } from './http/http-app.js';
 import { serviceLimits, type ServiceLimits } from './limits.js';
-import type { Parts, ServiceOptions } from './parts.js';
+import type { CommonParts, ServiceOptions } from './parts.js';
 import { routesOf } from './routes/routes.js';
-import { servedOf } from './served.js';
+import { servedOf, type Servable } from './served.js';
 
 export interface Service {
   readonly url: string;
@@ -27,12 +26,12 @@ export interface Service {
 
 /** Rejects with the system's error if it cannot listen at this address. */
 export async function startService(
-  given: Cluster | ConnectedStore,
+  given: Servable,
   options: ServiceOptions,
   limits: ServiceLimits = serviceLimits,
 ): Promise<Service> {
   const served = servedOf(given);
-  const parts: Parts = { served, store: served.store, options, limits, startedAtMs: performance.now() };
+  const parts: CommonParts = { served, options, limits, startedAtMs: performance.now() };
   const routes = routesOf(parts);
   let loading: Promise<HttpApp> | undefined;
   const load = (): Promise<HttpApp> =>
@@ -52,7 +51,7 @@ export async function startService(
   };
 }
 
-function createHttpServer(load: () => Promise<HttpApp>, { options, limits }: Parts): Server {
+function createHttpServer(load: () => Promise<HttpApp>, { options, limits }: CommonParts): Server {
   const timeouts = {
     headersTimeout: limits.headersMs,
     requestTimeout: limits.requestMs,

@@ -170,6 +170,7 @@ async function run(words: string, { interrupt = new AbortController().signal } =
         case 'down':
         case 'up detach':
         case 'up etcd':
+        case 'up machine':
           throw new Error(`${words} is not for here`);
         case 'up':
           return up(request, terminal);

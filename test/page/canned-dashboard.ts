@@ -20,6 +20,8 @@ export function dashboard(changes: Partial<DashboardState> = {}): DashboardState
     readOnly: false,
     upMs: 10,
     engine: null,
+    stateMachine: null,
+    partition: null,
     leader: 1,
     term: 2,
     healthy: true,

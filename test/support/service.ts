@@ -2,9 +2,9 @@
 import type { Agent } from 'node:http';
 import { request, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
-import type { Cluster, ConnectedStore } from '../../src/index.js';
 import { serviceLimits, type ServiceLimits } from '../../src/service/limits.js';
 import type { ServiceOptions } from '../../src/service/parts.js';
+import type { Servable } from '../../src/service/served.js';
 import { startService, type Service } from '../../src/service/service.js';
 import { withDeadline } from './deadline.js';
 
@@ -31,7 +31,7 @@ interface Given extends Partial<ServiceOptions> {
 }
 
 export async function withService<T>(
-  served: Cluster | ConnectedStore,
+  served: Servable,
   { limits, deadlineMs = 60_000, ...options }: Given,
   body: (service: Service) => Promise<T>,
 ): Promise<T> {

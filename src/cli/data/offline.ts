@@ -5,6 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { readMachine } from '../../cluster/machine-name.js';
 import {
   ClusterError,
@@ -47,7 +48,7 @@ export function workOffline(request: OfflineRequest, terminal: Terminal): Promis
 
 /** Whether the command has met the data of a user's state machine, and could read it with that option. */
 function lacksStateMachine(request: OfflineRequest, error: unknown): error is ClusterError {
-  const hasOption = ['snapshot save', 'snapshot restore', 'migrate'].includes(request.command);
+  const hasOption = ['snapshot save', 'snapshot restore', 'migrate', 'upgrade'].includes(request.command);
   if (!hasOption || 'stateMachine' in request || !(error instanceof ClusterError)) return false;
   return /the state machine "|custom state machine|stateMachine/.test(error.message);
 }
@@ -101,7 +102,7 @@ async function restore(request: Extract<OfflineRequest, { command: 'snapshot res
   const machine = stateMachine && (await readMachine(stateMachine.href, 'to be restored'));
   const options = { ...(nodes !== null && { nodes }), ...(machine && { stateMachine: machine.name }) };
   const { clusterId, index } = await restoreSnapshot(file, data, options);
-  const start = stateMachine === undefined ? `start it: conclave up --data ${data}` : 'start it with that dataDir';
+  const start = `start it: conclave up --data ${data}${stateMachine ? ` --state-machine ${fileURLToPath(stateMachine)}` : ''}`;
   return `${data} holds cluster ${clusterId} with the state up to entry ${index}; ${start}`;
 }
 

@@ -1,20 +1,62 @@
-/** `conclave upgrade`: activates the newest metadata rules on an etcd prefix, and prints what has changed. */
+/** `conclave upgrade`: activates the newest metadata rules or a definition's version on an etcd prefix. */
 
-import { upgradeRules, type UpgradeReport } from '../../index.js';
-import { printableJson } from '../../text/printable.js';
+import {
+  connectStateMachine,
+  upgradeRules,
+  type ConnectedStateMachine,
+  type EtcdPlace,
+  type UpgradeReport,
+} from '../../index.js';
+import { printable, printableJson } from '../../text/printable.js';
 import { ExitCode } from '../errors.js';
 import { readLocation, withAdvice } from '../etcd-options.js';
+import { MAX_TIMEOUT_MS } from '../options.js';
+import { createProgress } from '../output/progress.js';
+import { coloursFor } from '../output/screen.js';
+import { loadMachine } from '../up/machine-module.js';
 import type { Terminal } from '../output/terminal.js';
 import type { UpgradeRequest } from './upgrade-command.js';
 
 /** Returns the exit code. */
-export async function upgrade(request: UpgradeRequest, { stdout }: Terminal): Promise<number> {
+export async function upgrade(request: UpgradeRequest, terminal: Terminal): Promise<number> {
+  const { stdout } = terminal;
   const location = await readLocation(request.etcd);
+  if (request.stateMachine !== undefined) {
+    const { from, to } = await upgradeMachine(request.stateMachine, location, terminal);
+    const text = from === to ? `already has version ${to}` : `now has version ${to}; it had version ${from}`;
+    stdout.write(
+      `${request.output === 'json' ? printableJson({ from, to }) : printable(`${location.prefix} ${text}`)}\n`,
+    );
+    return ExitCode.ok;
+  }
   const report = await upgradeRules(location).catch((error: unknown) => {
     throw withAdvice(error, location);
   });
   stdout.write(`${request.output === 'json' ? printableJson(report) : reportText(report, location.prefix)}\n`);
   return ExitCode.ok;
+}
+
+/** Joins the prefix as one more replica, since the migration is tried on the state first. */
+async function upgradeMachine(
+  stateMachine: URL,
+  location: EtcdPlace,
+  { stderr, environment, interrupt: signal }: Terminal,
+): Promise<Pick<UpgradeReport, 'from' | 'to'>> {
+  await loadMachine(stateMachine.href);
+  const progress = createProgress(stderr, coloursFor(stderr, environment));
+  progress.begin(`Upgrading ${location.prefix}`);
+  let replica: ConnectedStateMachine | undefined;
+  try {
+    replica = await connectStateMachine({ engine: 'etcd', ...location, stateMachine, signal });
+    const { version: from = 1 } = await replica.status();
+    // A migration takes as long as the state is large.
+    return { from, to: (await replica.upgrade({ signal, timeoutMs: MAX_TIMEOUT_MS })).version };
+  } catch (error) {
+    throw withAdvice(error, location);
+  } finally {
+    progress.stop();
+    await replica?.close();
+  }
 }
 
 function reportText({ from, to, changes }: UpgradeReport, prefix = ''): string {

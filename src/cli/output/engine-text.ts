@@ -1,4 +1,4 @@
-/** Formats the status of a store on etcd: its controller and its log. */
+/** Formats the status of a store on etcd, with its controller and its log, and names a user's state machine. */
 
 import type { EtcdStatus } from '../../index.js';
 import { formatBytes } from './tables.js';
@@ -31,4 +31,9 @@ function leaderText({ controller, writer, head }: Pick<EtcdStatus, 'controller' 
 /** Shortens a process name. The names are long, and a prefix is enough to distinguish them. */
 export function processText(writer: string, here: string): string {
   return `process ${writer.slice(0, SHOWN_LENGTH)}${writer === here ? ' (here)' : ''}`;
+}
+
+/** `version`: the one in force. A state machine with bytes has none. */
+export function machineFact(name: string, version: number | undefined): readonly [name: string, value: string] {
+  return ['replicates', version === undefined ? name : `${name}, version ${version}`];
 }

@@ -124,8 +124,25 @@ export function brokerCommands(ask: AskRemote): Command {
         }),
     );
   }
-  for (const command of [...brokerLinkVerbs(ask), addVerb(ask), coordinateVerb(ask)]) broker.addCommand(command);
+  for (const command of [updateVerb(ask), ...brokerLinkVerbs(ask), addVerb(ask), coordinateVerb(ask)])
+    broker.addCommand(command);
   return broker;
+}
+
+function updateVerb(ask: AskRemote): Command {
+  return verb('update', "change a broker's record in the metadata")
+    .addArgument(new Argument('<id>', 'number of a broker').argParser(parseId))
+    .option('--address <address>', 'host:port')
+    .option('--rack <name>', 'the rack that it is in')
+    .addOption(new Option('--status <status>', 'its status').choices(['alive', 'dead', 'draining', 'unreachable']))
+    .action((id: number, options: ParsedRemoteOptions & { address?: string; rack?: string; status?: string }) => {
+      const { address: addr, rack, status } = options;
+      if ((addr ?? rack ?? status) === undefined)
+        throw usageError('Nothing to update. Specify --address, --rack or --status.');
+      ask(options, async (remote) =>
+        done(await remote.send('PATCH', `/brokers/${id}`, { addr, rack, status }), `broker ${id} updated`),
+      );
+    });
 }
 
 function addVerb(ask: AskRemote): Command {

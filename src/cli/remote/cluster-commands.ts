@@ -6,7 +6,7 @@ import { whyNoBrokerServes } from '../../cluster/broker-health.js';
 import { printable, printableJson } from '../../text/printable.js';
 import { sections, type VerbResult } from './verb-result.js';
 import { RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
-import { engineFacts, processText, type ReportedRefusals } from '../output/engine-text.js';
+import { engineFacts, machineFact, processText, type ReportedRefusals } from '../output/engine-text.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { clusterLine, metadataLines, statusLine, type ChangedRecord } from '../output/event-lines.js';
 import { readEvents, type ServerEvent } from './event-stream.js';
@@ -20,6 +20,8 @@ interface Status {
   version: string;
   upMs: number;
   readOnly: boolean;
+  /** The name of a user's state machine. */
+  stateMachine?: string;
   status: ClusterStatus | EtcdStatus;
   /** Older services send neither brokers nor groups. */
   brokers?: BrokerMetrics[];
@@ -130,7 +132,7 @@ function statusResponse(url: string, response: Status): VerbResult {
           ['health', status.healthy && problems.length === 0 ? 'healthy' : `unhealthy: ${problems.join('; ')}`],
           ...faults.map(({ text }, index) => [index === 0 ? 'faults' : '', text] as const),
           ...leadFacts(status),
-          ['metadata', metadata === null ? 'unknown' : countsText(metadata)],
+          contentFact(response),
           ...(metadata?.problems ?? []).map(({ detail }) => ['', detail] as const),
           ...brokerProblems.map((line, index) => [index === 0 ? 'brokers' : '', line] as const),
         ]),
@@ -139,6 +141,11 @@ function statusResponse(url: string, response: Status): VerbResult {
         groups.length === 0 ? '' : listing(GROUP_COLUMNS, groups, style),
       ),
   };
+}
+
+function contentFact({ stateMachine, status: { metadata, version } }: Status): readonly [name: string, value: string] {
+  if (stateMachine !== undefined) return machineFact(stateMachine, version);
+  return ['metadata', metadata === null ? 'unknown' : countsText(metadata)];
 }
 
 function leadFacts(status: ClusterStatus | EtcdStatus): (readonly [name: string, value: string])[] {

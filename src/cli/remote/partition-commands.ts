@@ -6,7 +6,7 @@ import { isReassigning } from '../../metadata/partitions/reassignment.js';
 import { ClusterError } from '../../errors/errors.js';
 import { readReassignment } from '../../metadata/formats/reassignment.js';
 import { partitionId } from '../../metadata/model.js';
-import type { PartitionInfo } from '../../index.js';
+import type { PartitionChange, PartitionInfo } from '../../index.js';
 import { standsForStdin } from '../../platform/stdin.js';
 import { causeOf } from '../../errors/system-errors.js';
 import { decodeText } from '../../input/text-input.js';
@@ -16,7 +16,8 @@ import { usageError } from '../errors.js';
 import { parseId } from '../options.js';
 import { isUnderReplicated, PARTITION_COLUMNS } from '../output/partition-table.js';
 import { listing } from '../output/tables.js';
-import { readingVerb, noun, parseBrokerIds, parsePartition, repeatable, verb } from './verbs.js';
+import { segment } from './remote.js';
+import { readingVerb, noun, parseBrokerIds, parsePartition, parseWholeNumber, repeatable, verb } from './verbs.js';
 import type { AskRemote, ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
@@ -28,6 +29,7 @@ const EXAMPLES = [
   'partition elect                          preferred leaders of all partitions',
   'partition elect orders:0 --unclean',
   'partition move-leader orders:0',
+  'partition set-isr orders:0 4,1           with --brokers 0, this ends the reassignment to 4,1',
 ];
 
 interface PartitionName {
@@ -99,12 +101,67 @@ export function partitionCommands(ask: AskRemote): Command {
         );
       }),
   );
-  return partition.addCommand(moveLeaderVerb(ask));
+  const verbs = [moveLeaderVerb(ask), createVerb(ask), updateVerb(ask), setVerb(ask, 'replicas'), setVerb(ask, 'isr')];
+  for (const command of verbs) partition.addCommand(command);
+  return partition;
+}
+
+function partitionVerb(name: string, description: string): Command {
+  return verb(name, description).addArgument(new Argument('<partition>', 'such as orders:0').argParser(parsePartition));
+}
+
+function brokersArgument(): Argument {
+  return new Argument('<brokers>', 'such as 4,1,2').argParser(parseBrokerIds);
+}
+
+function pathOf({ topic, partition }: PartitionName): string {
+  return `/topics/${segment(topic)}/partitions/${partition}`;
+}
+
+function createVerb(ask: AskRemote): Command {
+  return partitionVerb('create', 'create a partition on these brokers, after topic create --unassigned')
+    .addArgument(brokersArgument())
+    .action((name: PartitionName, replicas: number[], options: ParsedRemoteOptions) => {
+      const body = { partitions: [{ ...name, replicas }] };
+      ask(options, async (remote) =>
+        changed((await remote.send('POST', '/partitions', body)) as PartitionInfo[], 'created'),
+      );
+    });
+}
+
+function updateVerb(ask: AskRemote): Command {
+  return partitionVerb('update', 'change the record of a partition in one step; not while brokers run')
+    .option('--leader <broker>', 'an in-sync replica, or 0 for none', parseWholeNumber)
+    .option('--leader-epoch <epoch>', 'the epoch of that leader (default: the next one)', parseWholeNumber)
+    .option('--replicas <brokers>', 'such as 4,1,2', parseBrokerIds)
+    .option('--isr <brokers>', 'the in-sync replicas', parseBrokerIds)
+    .action((name: PartitionName, options: ParsedRemoteOptions & PartitionChange) => {
+      const { leader, leaderEpoch, replicas, isr } = options;
+      if ((leader ?? leaderEpoch ?? replicas ?? isr) === undefined)
+        throw usageError('Nothing to update. Specify --leader, --leader-epoch, --replicas or --isr.');
+      const body = { leader, leaderEpoch, replicas, isr };
+      ask(options, async (remote) =>
+        changed([(await remote.send('PATCH', pathOf(name), body)) as PartitionInfo], 'updated'),
+      );
+    });
+}
+
+function setVerb(ask: AskRemote, list: 'replicas' | 'isr'): Command {
+  return partitionVerb(
+    `set-${list}`,
+    `set the ${list === 'isr' ? 'in-sync replicas' : list} at once; not while brokers run`,
+  )
+    .addArgument(brokersArgument())
+    .action((name: PartitionName, brokers: number[], options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        const updated = await remote.send('POST', `${pathOf(name)}/${list}`, { [list]: brokers });
+        return changed([updated as PartitionInfo], 'updated');
+      });
+    });
 }
 
 function moveLeaderVerb(ask: AskRemote): Command {
-  return verb('move-leader', 'make another in-sync replica the leader')
-    .addArgument(new Argument('<partition>', 'such as orders:0').argParser(parsePartition))
+  return partitionVerb('move-leader', 'make another in-sync replica the leader')
     .addArgument(new Argument('[broker]', 'default: the next in-sync replica').argParser(parseId))
     .action((name: PartitionName, broker: number | undefined, options: ParsedRemoteOptions) => {
       ask(options, async (remote) => {

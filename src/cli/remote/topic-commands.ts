@@ -111,7 +111,8 @@ function createVerb(ask: AskRemote): Command {
         'roundRobin',
       ]),
     )
-    .action((name: string, options: CreateOptions) => {
+    .addOption(new Option('--unassigned', 'only the topic; partition create adds each partition').conflicts('strategy'))
+    .action((name: string, options: CreateOptions & { unassigned?: true }) => {
       const { partitions, replicationFactor, strategy } = options;
       const config = configOf(options.config);
       const spec: Partial<NewTopic> = {
@@ -119,6 +120,7 @@ function createVerb(ask: AskRemote): Command {
         ...(replicationFactor === undefined ? {} : { replicationFactor }),
         ...config,
         ...(strategy === undefined ? {} : { strategy }),
+        ...(options.unassigned === true && { assignment: 'none' }),
       };
       ask(options, async (remote) => {
         const created = (await remote.send('POST', '/topics', { name, ...spec })) as TopicInfo;

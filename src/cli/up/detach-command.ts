@@ -2,12 +2,12 @@
 
 import { Command, Option } from 'commander';
 import { timeoutOption } from '../options.js';
-import { upCommand, type UpEtcdRequest, type UpRequest } from './up-command.js';
+import { upCommand, type AnyUpRequest } from './up-command.js';
 import { givenToken, tokenOption, urlOption } from '../remote/verbs.js';
 
 export interface DetachRequest {
   command: 'up detach';
-  up: UpRequest | UpEtcdRequest;
+  up: AnyUpRequest;
 }
 
 export interface DownRequest {
@@ -30,7 +30,7 @@ Without options it stops the cluster that you started in this folder or above it
 else the one at the default URL. It returns once the ports and the data folder are
 free. If the cluster has ended already, the exit code is 0 too.`;
 
-export function detachableUpCommand(ask: (request: UpRequest | UpEtcdRequest | DetachRequest) => void): Command {
+export function detachableUpCommand(ask: (request: AnyUpRequest | DetachRequest) => void): Command {
   const command: Command = upCommand((up) => {
     ask(command.getOptionValue('detach') === true ? { command: 'up detach', up } : up);
   });

@@ -1,5 +1,5 @@
 /**
- * `conclave up --detach`: runs the request in a background process, and waits until that prints its addresses. The
+ * `conclave up --detach`: runs the request in a background process, and waits until that sends its addresses. The
  * request goes through stdin, since other users can see the arguments of a process. So does the content of all files,
  * since that process could not read the pipes of this one. This file has the parts of both processes.
  */
@@ -9,7 +9,6 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { relative } from 'node:path';
-import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import { deserialize, serialize } from 'node:v8';
 import { must } from '../../errors/assert.js';
@@ -20,6 +19,7 @@ import { askSelfToStop } from '../../platform/own-signals.js';
 import type { DetachRequest } from './detach-command.js';
 import { describe, listDetached, newFiles, onlyRunning, removeFiles, type DetachedFiles } from './detached-files.js';
 import { CommandError, ExitCode } from '../errors.js';
+import { readLocation } from '../etcd-options.js';
 import { clientSettings } from '../output/tables.js';
 import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
@@ -39,7 +39,7 @@ interface Handover {
 export async function detach(
   { up }: DetachRequest,
   terminal: Terminal,
-  runUp: (request: DetachRequest['up']) => Promise<number>,
+  runUp: (request: DetachRequest['up'], terminal: Terminal) => Promise<number>,
 ): Promise<number> {
   const given = terminal.environment[FILES_VARIABLE];
   if (given === undefined) return startInBackground(up, terminal);
@@ -48,7 +48,9 @@ export async function detach(
   for (const [path, bytes] of handed.kept) keptFiles.set(path, Buffer.from(bytes));
   await listenForDown(files);
   try {
-    return await runUp({ ...handed.up, output: 'json' });
+    // The real stdout goes to the log, since a user's state machine may write to it at any time.
+    const stdout = { write: (line: string) => process.send?.(line.trimEnd(), () => undefined) ?? false };
+    return await runUp({ ...handed.up, output: 'json' }, { ...terminal, stdout });
   } finally {
     // After a failure, the log stays for the command that reports it.
     if (terminal.interrupt.aborted) removeFiles(files);
@@ -68,7 +70,8 @@ async function handoverOf(up: DetachRequest['up'], environment: NodeJS.ProcessEn
   // The sample topics need no handover: the background process reads them from the package.
   const defaults = { ...UP_DEFAULTS, hasSample: false };
   if (up.command === 'up') await readClusterInput(up, environment, defaults, () => undefined);
-  else await readEtcdInput(up, defaults, () => undefined);
+  else if (up.command === 'up etcd') await readEtcdInput(up, defaults, () => undefined);
+  else if (up.etcd !== null) await readLocation(up.etcd);
   return { up, kept: keptFiles };
 }
 
@@ -84,7 +87,7 @@ async function startInBackground(up: DetachRequest['up'], terminal: Terminal): P
       [MARKS_VARIABLE]: undefined,
       [FILES_VARIABLE]: JSON.stringify(files),
     },
-    stdio: ['pipe', 'pipe', log],
+    stdio: ['pipe', log, log, 'ipc'],
     detached: true,
   });
   closeSync(log);
@@ -103,29 +106,30 @@ async function startInBackground(up: DetachRequest['up'], terminal: Terminal): P
   const { url, bootstrapServers = [], schemaRegistryUrl } = JSON.parse(line) as { url: string } & Partial<Cluster>;
   const folder = process.cwd();
   const others = await onlyRunning(listDetached().filter((other) => relative(other.folder, folder) === ''));
-  describe(files, { url, folder, pid: must(child.pid, 'it has printed a line') });
+  describe(files, { url, folder, pid: must(child.pid, 'it has sent a line') });
   if (up.output === 'json') stdout.write(`${line}\n`);
   else if (bootstrapServers.length > 0) stdout.write(clientSettings({ bootstrapServers, schemaRegistryUrl }));
   // Lines that begin with a time are events, which stay in the log.
   stderr.write(readFileSync(files.log, 'utf8').replace(/^\d\d:\d\d:.*\n/gm, ''));
-  for (const other of others) stderr.write(`Another cluster of this folder still runs at ${other.url}\n`);
+  for (const other of others)
+    stderr.write(`Another cluster that was started from this working directory still runs at ${other.url}\n`);
   const down = others.length === 0 ? 'conclave down' : `conclave down --url ${url}`;
   stderr.write(`Running in the background, with the log ${files.log}; stop it with: ${down}\n`);
   return ExitCode.ok;
 }
 
-/** Resolves with the child's first line of output, or null if it ends without one. An interrupt stops the child. */
+/** Resolves with the line that the child sends once it serves, or null if it ends without one. An interrupt stops the child. */
 async function firstLine(child: ChildProcess, { stderr, environment, interrupt }: Terminal): Promise<string | null> {
-  const output = must(child.stdout, 'it is a pipe');
   const progress = createProgress(stderr, coloursFor(stderr, environment));
   progress.begin('Starting the cluster');
   if (interrupt.aborted) child.kill();
   interrupt.addEventListener('abort', () => child.kill());
   try {
-    for await (const line of createInterface(output)) return line;
-    return null;
+    return await new Promise((resolve) => {
+      child.once('message', resolve).once('exit', () => resolve(null));
+    });
   } finally {
     progress.stop();
-    output.destroy();
+    if (child.connected) child.disconnect();
   }
 }

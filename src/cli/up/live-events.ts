@@ -18,7 +18,7 @@ export interface ShownEvent {
 /** Writes one plain line for each event until the signal is aborted. */
 export async function writeEvents(
   source: Pick<Cluster, 'events'>,
-  store: Pick<MetadataStore, 'watch'>,
+  store: Pick<MetadataStore, 'watch'> | null,
   signal: AbortSignal,
   screen: Screen,
 ): Promise<void> {
@@ -27,14 +27,14 @@ export async function writeEvents(
   });
 }
 
-/** Reports events until the signal is aborted. */
+/** Reports events until the signal is aborted. `store`: null with a user's state machine. */
 export async function followEvents(
   cluster: Pick<Cluster, 'events'>,
-  store: Pick<MetadataStore, 'watch'>,
+  store: Pick<MetadataStore, 'watch'> | null,
   signal: AbortSignal,
   onEvent: (event: ShownEvent) => void,
 ): Promise<void> {
-  await Promise.all([followCluster(cluster, signal, onEvent), followMetadata(store, signal, onEvent)]);
+  await Promise.all([followCluster(cluster, signal, onEvent), store && followMetadata(store, signal, onEvent)]);
 }
 
 async function followCluster(

@@ -1,9 +1,9 @@
 /** Starts the HTTP service for `up`: its address, its access rules, and the messages about it. */
 import { createServer, isIP } from 'node:net';
 import { ClusterError } from '../../errors/errors.js';
-import type { Cluster, ConnectedStore } from '../../index.js';
 import { isPortTaken, listen as listenAt } from '../../platform/listen.js';
 import type { Lending } from '../../service/parts.js';
+import type { Servable } from '../../service/served.js';
 import type { Service } from '../../service/service.js';
 import { causeOf, codeOf } from '../../errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
@@ -52,7 +52,7 @@ export async function checkAddress(listen: ListenAddress | null): Promise<void> 
 }
 
 /** Starts the service and prints its address. */
-export async function serve(served: Cluster | ConnectedStore, serving: Serving, stderr: Screen): Promise<Service> {
+export async function serve(served: Servable, serving: Serving, stderr: Screen): Promise<Service> {
   const { listen, token, readOnly, version, lending } = serving;
   const address = listen ?? DEFAULT_ADDRESS;
   const options = { ...address, token, readOnly, version, ...lending };

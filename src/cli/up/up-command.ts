@@ -22,21 +22,15 @@ import {
   outputOption,
   parseIds,
   parseListenAddress,
+  stateMachineOption,
   timeoutOption,
   type ListenAddress,
   type OutputFormat,
 } from '../options.js';
 import { checkServing } from './serving.js';
 
-/** The options that do not depend on the engine. */
-export interface UpWork {
-  /** Null: the brokers in the topic file, or the default. */
-  brokers: number | null;
-  /** Null: the sample in the package. */
-  topics: string | null;
-  kafka: BrokerConfigOptions;
-  /** Added to every broker id in the topic file. */
-  brokerOffset: number;
+/** The options of every kind of `up`. */
+export interface ServingRequest {
   /** Null: the default address, or any free port if it is taken. */
   listen: ListenAddress | null;
   token: string | null;
@@ -46,8 +40,8 @@ export interface UpWork {
   timeoutMs: number;
 }
 
-/** A cluster with Raft nodes in this process. */
-export interface ClusterRequest extends UpWork {
+/** The options for Raft nodes in this process. */
+export interface NodesRequest extends ServingRequest {
   /** Null: as stored, or the default. */
   nodes: number | null;
   /** Null: the cluster stays in memory. */
@@ -55,6 +49,21 @@ export interface ClusterRequest extends UpWork {
   durability: 'fsync' | 'os';
   /** The nodes whose files are deleted before they start. */
   wipe: number[];
+}
+
+/** The options for Kafka's metadata that do not depend on the engine. */
+export interface UpWork extends ServingRequest {
+  /** Null: the brokers in the topic file, or the default. */
+  brokers: number | null;
+  /** Null: the sample in the package. */
+  topics: string | null;
+  kafka: BrokerConfigOptions;
+  /** Added to every broker id in the topic file. */
+  brokerOffset: number;
+}
+
+/** A cluster with Raft nodes in this process. */
+export interface ClusterRequest extends UpWork, NodesRequest {
   strict: boolean;
   eager?: true;
   advice: boolean;
@@ -84,6 +93,18 @@ export interface UpEtcdRequest extends UpWork {
   etcd: EtcdTarget;
 }
 
+/** The request of `up --state-machine`. */
+export interface UpMachineRequest extends NodesRequest {
+  command: 'up machine';
+  output: OutputFormat;
+  /** The URL of the module, as a string, since `--detach` serializes the request. */
+  module: string;
+  /** Null: Raft nodes order the entries. */
+  etcd: EtcdTarget | null;
+}
+
+export type AnyUpRequest = UpRequest | UpEtcdRequest | UpMachineRequest;
+
 /** What a command starts unless its options say otherwise. */
 export interface ClusterDefaults {
   readonly brokers: number;
@@ -108,6 +129,7 @@ Examples:
   $ conclave up                           six brokers on three racks, sample topics
   $ conclave up --brokers 1 --empty       one broker, no topics
   $ conclave up --brokers 0 --nodes 5     only Raft nodes, with the metadata store
+  $ conclave up --state-machine bank.js   Raft nodes with your state machine; see conclave call
   $ conclave up --topic orders:6          one topic with six partitions
   $ conclave up --schema-registry         with a schema registry at 127.0.0.1:8081
   $ conclave up --schemas src/main/avro   with a registry that has your schemas
@@ -136,11 +158,12 @@ Exit codes:
   1    failed, or the nodes differ        130  stopped by Ctrl-C
   2    wrong command line or topic file   143  stopped by SIGTERM`;
 
-export function upCommand(ask: (request: UpRequest | UpEtcdRequest) => void): Command {
+export function upCommand(ask: (request: AnyUpRequest) => void): Command {
   const command = new Command('up').description(
-    'start Kafka brokers from 127.0.0.1:9092 on, create topics, and run until Ctrl-C',
+    'run Raft nodes until Ctrl-C, with Kafka brokers from 127.0.0.1:9092 on, or with your state machine',
   );
   addClusterOptions(command, UP_DEFAULTS)
+    .addOption(stateMachineOption())
     .addOption(outputOption())
     .option('--check', 'run a failover check: kill a broker and the Raft leader, verify the data, exit')
     .addOption(
@@ -151,7 +174,8 @@ export function upCommand(ask: (request: UpRequest | UpEtcdRequest) => void): Co
   return addEtcdOptions(command, 'with --engine etcd')
     .addHelpText('after', UP_HELP)
     .action((options: ParsedUpOptions) => {
-      ask(options.engine === 'etcd' ? etcdRequest(options) : embeddedRequest(options));
+      if (options.stateMachine !== undefined) ask(machineRequest(options, options.stateMachine));
+      else ask(options.engine === 'etcd' ? etcdRequest(options) : embeddedRequest(options));
     });
 }
 
@@ -226,8 +250,7 @@ function addEmbeddedOptions(command: Command): Command {
 
 function embeddedRequest(options: ParsedUpOptions): UpRequest {
   const { nodes = null, output, check = false } = options;
-  const foreign = givenEtcdFlag(options);
-  if (foreign !== undefined) throw usageError(`${foreign} requires --engine etcd.`);
+  refuseEtcdFlags(options);
   const ofBrokers = check ? givenFlag(options, BROKER_FLAGS) : undefined;
   if (ofBrokers !== undefined)
     throw usageError(`--check runs brokers with its own settings and ports. Remove ${ofBrokers}.`);
@@ -274,7 +297,35 @@ function registryFlag({ schemas, validateNewSchemas }: ParsedClusterOptions): st
   return schemas === undefined ? '--schema-registry' : '--schemas';
 }
 
+function machineRequest(options: ParsedUpOptions, { href: module }: URL): UpMachineRequest {
+  refuseBrokerFlags(options, '--state-machine');
+  const ofMetadata = [
+    (options.brokers ?? 0) > 0 && '--brokers',
+    options.topics !== undefined && '--topics',
+    options.brokerOffset !== 0 && '--broker-offset',
+    options.check === true && '--check',
+    givenFlag(options, ['topic', 'empty']),
+  ].find((flag) => typeof flag === 'string');
+  if (ofMetadata !== undefined)
+    throw usageError(`${ofMetadata} applies to Kafka's metadata, which --state-machine replaces.`);
+  if (options.engine === 'etcd') refuseNodeFlags(options);
+  else refuseEtcdFlags(options);
+  const etcd = options.engine === 'etcd' ? etcdTarget(options) : null;
+  return { ...clusterRequest(options), command: 'up machine', output: options.output, module, etcd };
+}
+
 function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
+  refuseNodeFlags(options);
+  refuseBrokerFlags(options, '--engine etcd');
+  return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
+}
+
+function refuseEtcdFlags(options: ParsedUpOptions): void {
+  const foreign = givenEtcdFlag(options);
+  if (foreign !== undefined) throw usageError(`${foreign} requires --engine etcd.`);
+}
+
+function refuseNodeFlags(options: ParsedUpOptions): void {
   const foreign = EMBEDDED_FLAGS.find((flag) => {
     const given = options[flag];
     return given !== undefined && !(Array.isArray(given) && given.length === 0);
@@ -282,8 +333,6 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
   if (foreign !== undefined) {
     throw usageError(`--${foreign} applies to Raft nodes in this process. Remove either it or --engine etcd.`);
   }
-  refuseBrokerFlags(options, '--engine etcd');
-  return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
 }
 
 /** `cause`: the option because of which no broker runs. */
@@ -320,6 +369,7 @@ function workOf(options: ParsedClusterOptions): UpWork {
 
 interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
   engine: 'embedded' | 'etcd';
+  stateMachine?: URL;
   output: OutputFormat;
   check?: boolean;
 }

@@ -7,6 +7,7 @@
 import {
   connectStore,
   type ConnectedStore,
+  type ConnectOptions,
   type ErrorCode,
   type EtcdPlace,
   type LogSink,
@@ -29,7 +30,7 @@ import { coloursFor, withPlainText } from '../output/screen.js';
 import { checkAddress, serve } from './serving.js';
 import { countsText, factLines, topicTable } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
-import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
+import { UP_DEFAULTS, type ServingRequest, type UpEtcdRequest } from './up-command.js';
 import type { UpFilling } from './up-filling.js';
 import { readEtcdInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
@@ -60,7 +61,7 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
   let store: ConnectedStore | undefined;
   let service: Service | undefined;
   try {
-    store = await connect(run, location);
+    store = await joinEtcd(run, location, connectStore);
     await prepare(run, store, requested);
     heartbeats.begin(store, (await store.listBrokers(wait)).filter(isOwn));
     service = await serve(store, { ...options, version: packageVersion() }, stderr);
@@ -81,14 +82,19 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
   }
 }
 
-async function connect({ options, terminal, progress, wait }: Run, location: EtcdPlace): Promise<ConnectedStore> {
+/** Shows the progress of `connect`, and adds advice to its errors. */
+export async function joinEtcd<Connected>(
+  { options, terminal, progress, wait }: Omit<Run, 'options'> & { options: ServingRequest },
+  location: EtcdPlace,
+  connect: (options: ConnectOptions) => Promise<Connected>,
+): Promise<Connected> {
   const { logLevel, timeoutMs } = options;
   const endpoints = location.endpoints.join(', ');
   const write: LogSink['write'] = logWriter(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   progress.begin(`Joining ${location.prefix} in etcd at ${endpoints}`);
   const beganAtMs = performance.now();
   try {
-    const store = await connectStore({
+    const connected = await connect({
       engine: 'etcd',
       ...location,
       ...(logLevel === null ? {} : { logger: { level: logLevel, write } }),
@@ -96,7 +102,7 @@ async function connect({ options, terminal, progress, wait }: Run, location: Etc
       ...(wait.signal === undefined ? {} : { signal: wait.signal }),
     });
     progress.end(`Joined ${location.prefix} in etcd at ${endpoints} in ${elapsedMs(beganAtMs)} ms`);
-    return store;
+    return connected;
   } catch (error) {
     throw withAdvice(error, location);
   }

@@ -10,29 +10,34 @@ import {
   type BrokerListener,
   type Cluster,
   type ClusterOptions,
-  type ClusterStatus,
-  type LogSink,
   type MetadataStore,
-  type Wait,
 } from '../../index.js';
 import { printableJson } from '../../text/printable.js';
 import type { Lending } from '../../service/parts.js';
 import type { Service } from '../../service/service.js';
 import { withSettings } from '../../service/results/served-topics.js';
-import { asSentence, capitalized, counted } from '../../text/words.js';
-import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
+import { asSentence, counted } from '../../text/words.js';
+import { checkFailover, countsOf, elapsedMs, type CheckReport } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';
 import { Heartbeats } from './heartbeats.js';
 import { showUntil } from './live-status.js';
 import { logWriter } from '../output/log-lines.js';
 import { checkMessages, type MessageReport } from './message-check.js';
 import type { OutputFormat } from '../options.js';
-import { createProgress, type Progress } from '../output/progress.js';
+import { createProgress } from '../output/progress.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
 import { brokersToRun, isPortInUse, runBrokers, type OwnBroker, type Ports } from './run-brokers.js';
 import { reviewTopics, type RunningBrokers } from '../input/topic-review.js';
 import { coloursFor, withPlainText, type Screen } from '../output/screen.js';
 import { hasFixedAddress, withServiceListener } from './service-listener.js';
+import {
+  clusterOptions,
+  problemOf,
+  settledStatus,
+  startingText,
+  wipeAndReportNodes,
+  type NodesRun,
+} from './start-nodes.js';
 import { checkAddress, serve } from './serving.js';
 import {
   clientSettings,
@@ -59,7 +64,6 @@ import { readClusterInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
 
-const DEFAULT_NODES = 3;
 const REGISTRY_PORT = 8081;
 const LISTENER_COLUMNS: readonly Column<BrokerListener & { broker: number }>[] = [
   { heading: 'BROKER', text: ({ broker }) => broker, align: 'right' },
@@ -69,15 +73,10 @@ const LISTENER_COLUMNS: readonly Column<BrokerListener & { broker: number }>[] =
   { heading: 'ADVERTISES', text: ({ address }) => address },
 ];
 
-interface Run {
+interface Run extends NodesRun {
   options: ClusterRequest;
   defaults: ClusterDefaults;
   config: UpConfig;
-  isCheck: boolean;
-  terminal: Terminal;
-  progress: Progress;
-  /** Limits every call until the cluster stays up. */
-  wait: Wait;
   heartbeats: Heartbeats;
   /** What must end before the cluster, in this order. */
   endings: (() => Promise<void>)[];
@@ -228,6 +227,11 @@ function toCommandError(error: unknown, isFolderFromSettings: boolean): unknown 
     return new CommandError(`${asSentence(error.message)} ${advice}`, ExitCode.failure);
   }
   if (error.code !== 'InvalidArgument') return error;
+  if (error.message.startsWith('stateMachine is the metadata'))
+    return new CommandError(
+      `${error.message} To run it, pass its module to conclave up --state-machine.`,
+      ExitCode.failure,
+    );
   if ('setting' in error.details) return usageError(error.message);
   // Only a failure to listen on a port has a `reason`.
   return 'reason' in error.details ? new CommandError(error.message, ExitCode.failure) : error;
@@ -262,68 +266,6 @@ function initialBrokers(run: Run, requested: UpFilling): { count: number; racks?
   const running = isPlain ? brokersToRun(requested.brokers, partitions, () => undefined) : [];
   const racks = running.flatMap(({ rack }) => rack ?? []);
   return racks.length === 0 || racks.length === running.length ? { count: running.length, racks } : { count: 0 };
-}
-
-function startingText({ nodes, data }: ClusterRequest): string {
-  if (data !== null) return `Starting the nodes of ${data}`;
-  return `Starting ${counted(nodes ?? DEFAULT_NODES, 'node')}`;
-}
-
-function clusterOptions(
-  options: ClusterRequest,
-  log: LogSink['write'],
-  { timeoutMs, signal }: TimeLimit['wait'],
-): ClusterOptions {
-  const { nodes, data, durability, logLevel } = options;
-  return {
-    ...(logLevel === null ? {} : { logger: { level: logLevel, write: log } }),
-    ...(nodes === null ? {} : { nodes }),
-    ...(data === null ? {} : { dataDir: data, durability }),
-    startTimeoutMs: timeoutMs,
-    signal,
-  };
-}
-
-/** Returns the likely cause of a timeout. All problems together would be too long for a line. */
-async function problemOf(cluster: Cluster | undefined): Promise<string[]> {
-  const problems = (await cluster?.status().catch(() => undefined))?.problems ?? [];
-  return problems.filter((problem) => problem.startsWith('node ')).slice(0, 1);
-}
-
-/** An intact node may be wiped only if the remaining voters can fill it again. */
-function checkWipe(wiped: readonly number[], { nodes }: ClusterStatus): void {
-  const intact = nodes.filter(({ role }) => role !== 'stopped');
-  const lost = intact.find(({ id }) => wiped.includes(id));
-  const remaining = intact.filter(({ id, voter }) => voter && !wiped.includes(id));
-  if (lost === undefined || remaining.length > nodes.length / 2) return;
-  throw new CommandError(
-    `Node ${lost.id} is intact, and no majority would remain to restore it, so nothing was wiped. Remove it from --wipe.`,
-    ExitCode.failure,
-  );
-}
-
-/** Wipes the requested nodes, and reports all others that cannot start because of their files. */
-async function wipeAndReportNodes(
-  { options, isCheck, terminal, progress, wait }: Run,
-  cluster: Cluster,
-): Promise<void> {
-  if (options.wipe.length > 0) checkWipe(options.wipe, await cluster.status());
-  for (const id of options.wipe) {
-    progress.begin(`Wiping node ${id}`);
-    await cluster.node(id).stop();
-    await cluster.node(id).restart({ ...wait, wipe: true });
-    progress.end(`Node ${id} was wiped and is copying the state from the leader`);
-  }
-  const { nodes, problems } = await cluster.status();
-  for (const { id, role, stopReason } of nodes) {
-    if (role !== 'stopped') continue;
-    const problem = problems.find((line) => line.startsWith(`node ${id} `)) ?? `node ${id} is stopped`;
-    const sentence = asSentence(capitalized(problem));
-    const advice =
-      stopReason === 'CorruptLog' ? `${sentence} Use --wipe ${id} to restore it from the other nodes.` : sentence;
-    if (isCheck) throw new CommandError(advice, ExitCode.failure);
-    remark(terminal.stderr, advice);
-  }
 }
 
 async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs: number): Promise<Started> {
@@ -459,19 +401,6 @@ async function printState(
   if (runsOnlyNodes) stdout.write('Only Raft nodes run, so Kafka clients cannot connect.\n\n');
   stdout.write(`${nodeTable(status.nodes, colours)}\n`);
   if (!runsOnlyNodes || topics.length > 0) stdout.write(`\n${topicTable(topics, colours)}\n`);
-}
-
-/**
- * Returns the status once the followers have learned of the last commits, since a first table in which they lag would
- * be confusing.
- */
-async function settledStatus(cluster: Cluster, wait: Wait): Promise<ClusterStatus> {
-  for (;;) {
-    const status = await cluster.status();
-    const committed = Math.max(...status.nodes.map((node) => node.commitIndex));
-    if (status.nodes.every((node) => node.appliedIndex >= committed || node.role === 'stopped')) return status;
-    await pause(wait);
-  }
 }
 
 async function check(run: Run, started: Started, output: OutputFormat): Promise<number> {

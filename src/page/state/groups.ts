@@ -1,12 +1,24 @@
-/** The groups of a planned network partition, and the links that it would cut. */
+/** The groups of a network partition, in force or planned, and the links that it cuts. */
 
-export const GROUP_NAMES = ['A', 'B', 'C', 'D'] as const;
+export const GROUP_NAMES = ['A', 'B', 'C', 'D', 'E', 'F', 'G', 'H', 'I'] as const;
+const USUAL_GROUPS = 4;
 export type GroupName = (typeof GROUP_NAMES)[number];
 
 /** Nodes that are not listed are in group A. */
 export type Groups = ReadonlyMap<number, GroupName>;
 
 export const oneGroup: Groups = new Map();
+
+/** The groups of the dashboard's `partition`. */
+export function groupsFrom(partition: readonly (readonly number[])[] | null): Groups {
+  return new Map(partition?.flatMap((nodes, at) => nodes.map((node) => [node, GROUP_NAMES[at] ?? 'A'] as const)));
+}
+
+/** A partition from another source can have more groups than the form usually offers. */
+export function offeredNames(groups: Groups): readonly GroupName[] {
+  const used = [...groups.values()].map((name) => GROUP_NAMES.indexOf(name) + 1);
+  return GROUP_NAMES.slice(0, Math.max(USUAL_GROUPS, ...used));
+}
 
 export function groupOf(groups: Groups, node: number): GroupName {
   return groups.get(node) ?? 'A';

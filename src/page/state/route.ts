@@ -1,6 +1,6 @@
 /** What the part of the URL after `#` says: which view is shown, of what, and with which search terms. */
 
-const VIEWS = ['overview', 'topics', 'groups', 'schemas', 'clients', 'cluster'] as const;
+const VIEWS = ['overview', 'topics', 'groups', 'schemas', 'clients', 'machine', 'cluster'] as const;
 
 export type View = (typeof VIEWS)[number];
 

@@ -5,12 +5,15 @@ import { useLayoutEffect, useMemo } from 'preact/hooks';
 import type { DashboardState } from '../../service/live/dashboard-state.js';
 import { AbilitiesContext } from '../abilities.js';
 import { openByDefault, useRoute } from '../location.js';
+import type { View } from '../state/route.js';
+import { viewFor } from '../state/shown-views.js';
 import { usePageState } from '../store.js';
 import { ClientsView } from './clients/clients.js';
 import { ClusterView } from './cluster/cluster.js';
 import { GroupView } from './groups/group.js';
 import { GroupsView } from './groups/groups.js';
 import { Banner, Header } from './header.js';
+import { MachineView } from './machine/machine.js';
 import { Overview } from './overview.js';
 import { SubjectView } from './schemas/subject.js';
 import { SubjectsView } from './schemas/subjects.js';
@@ -42,12 +45,10 @@ export function App({ onToken }: { readonly onToken: (token: string | null) => v
   );
 }
 
-function Connected({
-  dashboard: { readOnly, brokers, schemaRegistryUrl, engine },
-}: {
-  readonly dashboard: DashboardState;
-}): JSX.Element {
-  const hasOnlyNodes = brokers.length === 0 && engine === null;
+function Connected({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
+  const { readOnly, brokers, schemaRegistryUrl, engine, stateMachine } = dashboard;
+  const { view } = useRoute();
+  const hasOnlyNodes = brokers.length === 0 && engine === null && stateMachine === null;
   useLayoutEffect(() => {
     if (hasOnlyNodes) openByDefault({ view: 'cluster' });
   }, [hasOnlyNodes]);
@@ -57,14 +58,14 @@ function Connected({
   );
   return (
     <AbilitiesContext.Provider value={abilities}>
-      <RoutedView />
+      <RoutedView view={viewFor(view, dashboard)} />
     </AbilitiesContext.Provider>
   );
 }
 
 /** Not redrawn on each dashboard state. The parts that show that state subscribe to it themselves. */
-const RoutedView = memo(function RoutedView(): JSX.Element {
-  const { view, name, tab } = useRoute();
+const RoutedView = memo(function RoutedView({ view }: { readonly view: View }): JSX.Element {
+  const { name, tab } = useRoute();
   switch (view) {
     case 'overview':
       return <Overview />;
@@ -76,6 +77,8 @@ const RoutedView = memo(function RoutedView(): JSX.Element {
       return name === undefined ? <SubjectsView /> : <SubjectView key={name} subject={name} />;
     case 'clients':
       return <ClientsView />;
+    case 'machine':
+      return <MachineView />;
     case 'cluster':
       return <ClusterView tab={name} />;
   }

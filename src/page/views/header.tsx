@@ -1,12 +1,15 @@
 /** The links to the views, whether the cluster is well, and whether this page is up to date. */
 import type { JSX } from 'preact';
+import type { BrowsePage, HealthProblem } from '../../index.js';
 import type { DashboardState } from '../../service/live/dashboard-state.js';
+import { usePolled } from '../components/polling.js';
 import { Tabs } from '../components/view.js';
 import { useRoute } from '../location.js';
 import { plural, whole } from '../state/numbers.js';
 import type { Connection, PageState } from '../state/page-state.js';
 import { reasonText } from '../state/reason-text.js';
 import { hashOf, type View } from '../state/route.js';
+import { shownViews, viewFor } from '../state/shown-views.js';
 
 const VIEWS: Readonly<Record<View, string>> = {
   overview: 'Overview',
@@ -14,9 +17,9 @@ const VIEWS: Readonly<Record<View, string>> = {
   groups: 'Groups',
   schemas: 'Schemas',
   clients: 'Clients',
+  machine: 'State machine',
   cluster: 'Cluster',
 };
-const TABS = Object.entries(VIEWS).map(([view, name]) => [name, { view: view as View }] as const);
 
 /** In the view of the cluster itself, the link moves to the panel. */
 const TO_FAULTS = {
@@ -25,14 +28,14 @@ const TO_FAULTS = {
 };
 
 export function Header({ state: { dashboard, connection } }: { readonly state: PageState }): JSX.Element {
-  const { view } = useRoute();
   return (
     <header class="page-head">
       <a class="brand" href={hashOf({ view: 'overview' })}>
         <img src="./icon.svg" alt="" width="20" height="20" />
         Conclave
       </a>
-      {connection.kind !== 'tokenNeeded' && <Tabs label="Views" tabs={TABS} current={VIEWS[view]} />}
+      {connection.kind !== 'tokenNeeded' && dashboard !== null && <ViewTabs dashboard={dashboard} />}
+      {dashboard !== null && connection.kind === 'live' && <FirstProblem dashboard={dashboard} />}
       <p class="connection" role="status">
         {dashboard?.readOnly === true && <span class="badge">read-only</span>}
         {dashboard !== null && connection.kind === 'live' && <Health {...dashboard} />}
@@ -40,6 +43,27 @@ export function Header({ state: { dashboard, connection } }: { readonly state: P
         <span class={`light ${connection.kind}`}>{connectionText(connection)}</span>
       </p>
     </header>
+  );
+}
+
+function ViewTabs({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
+  const current = viewFor(useRoute().view, dashboard);
+  const mayLackGroups = dashboard.brokers.length === 0 && dashboard.stateMachine === null;
+  const { value: groups } = usePolled<BrowsePage<unknown>>(mayLackGroups ? '/v1/browse/groups?limit=1' : null);
+  const shown = shownViews(dashboard, (groups?.total ?? 0) > 0);
+  const views = (Object.keys(VIEWS) as View[]).filter((view) => view === current || shown.includes(view));
+  return <Tabs label="Views" tabs={views.map((view) => [VIEWS[view], { view }])} current={VIEWS[current]} />;
+}
+
+/** The banners are below the view, where they neither cover nor move a control. This line leads to them. */
+function FirstProblem({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element | null {
+  const [first, ...others] = [...dashboard.faults.texts, ...problemsOf(dashboard).map(reasonText)];
+  if (first === undefined) return null;
+  return (
+    <button type="button" class="first-problem" onClick={() => document.querySelector('.banners')?.scrollIntoView()}>
+      {first}
+      {others.length > 0 && ', and more'} ↓
+    </button>
   );
 }
 
@@ -74,13 +98,14 @@ function connectionText(connection: Connection): string {
 /** Problems that the list of faults already shows, with the nodes' names and how they ended. */
 const NAMED_AS_FAULTS = ['stoppedNodes', 'pausedNodes'];
 
+function problemsOf({ healthy, reasons, metadata }: DashboardState): HealthProblem[] {
+  const ofNodes = healthy ? [] : reasons.filter(({ reason }) => !NAMED_AS_FAULTS.includes(reason));
+  return [...ofNodes, ...(metadata?.problems ?? [])];
+}
+
 /** Shows one line for each problem, and nothing if there is none. */
 export function Banner({ state: { dashboard, connection } }: { readonly state: PageState }): JSX.Element {
-  const reasons =
-    dashboard === null || dashboard.healthy
-      ? []
-      : dashboard.reasons.filter(({ reason }) => !NAMED_AS_FAULTS.includes(reason));
-  const problems = dashboard?.metadata?.problems ?? [];
+  const problems = dashboard === null ? [] : problemsOf(dashboard);
   return (
     <div class="banners">
       <div role="alert">
@@ -91,11 +116,11 @@ export function Banner({ state: { dashboard, connection } }: { readonly state: P
         )}
       </div>
       {connection.kind !== 'lost' && dashboard !== null && <FaultBanner {...dashboard.faults} />}
-      {connection.kind !== 'lost' && reasons.length + problems.length > 0 && (
+      {connection.kind !== 'lost' && problems.length > 0 && (
         <div class="banner titled">
           <strong>Problems</strong>
           <ul aria-label="Problems">
-            {[...reasons, ...problems].map((problem) => (
+            {problems.map((problem) => (
               <li key={problem.reason} class="name">
                 {reasonText(problem)}
               </li>

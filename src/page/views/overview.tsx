@@ -11,6 +11,7 @@ import { hashOf, type View } from '../state/route.js';
 import { usePageState } from '../store.js';
 import { Findings } from './clients/findings.js';
 import { Brokers } from './cluster/brokers.js';
+import { RegisterBroker } from './cluster/register-broker.js';
 import { GroupList } from './groups/groups.js';
 import { CreateTopic } from './topics/create-topic.js';
 import { REGISTRY_TOPIC, TopicList } from './topics/topics.js';
@@ -93,6 +94,7 @@ function Address({ name, what, text }: Readonly<Record<'name' | 'what' | 'text',
 
 function FirstSteps(): JSX.Element {
   const { mayChange, brokers } = useAbilities();
+  const hasNoBroker = usePageState().dashboard?.metadata?.brokers === 0;
   const command = `echo hello | conclave topic produce greetings --url ${location.origin}`;
   return (
     <Panel title="This cluster has no topics yet">
@@ -106,8 +108,14 @@ function FirstSteps(): JSX.Element {
         {mayChange && (
           <li>
             <h3>Start on this page</h3>
-            <p>Create a topic{brokers > 0 && ', and write a message to it'}.</p>
-            <CreateTopic />
+            <p>
+              {hasNoBroker ? 'Register a broker, and create a topic' : 'Create a topic'}
+              {brokers > 0 && ', and write a message to it'}.
+            </p>
+            <div class="actions">
+              {hasNoBroker && <RegisterBroker />}
+              <CreateTopic />
+            </div>
           </li>
         )}
         {mayChange && brokers > 0 && (

@@ -2,7 +2,7 @@
  * Every route of the HTTP API in one table. It checks the requests, becomes the OpenAPI document, and the launchers'
  * calls are generated from it.
  */
-import type { BrokerChange, NewBroker, TestOptions } from '../../index.js';
+import type { BrokerChange, NewBroker, PartitionChange, TestOptions } from '../../index.js';
 import { CLIENT_WAIT_TIMEOUT_MS, DEFAULT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 import * as is from './records.js';
 import {
@@ -112,6 +112,16 @@ const BROKER_CHANGE: FieldsOf<BrokerChange> = {
   lastHeartbeat: described(int64, 'In milliseconds since 1970. Default: unchanged.'),
 };
 
+const replicas = described(listOf(int32), 'The ids of its brokers, the preferred leader first.');
+const isr = described(listOf(int32), 'The ids of the in-sync replicas.');
+const PARTITION_CHANGE: FieldsOf<PartitionChange> = {
+  leader: described(int32, 'An in-sync replica, or 0 for none. Default: unchanged.'),
+  leaderEpoch: described(int32, 'The epoch of that leader. Default: the next one if the leader changes.'),
+  replicas: described(listOf(int32), 'The ids of its brokers. Default: unchanged.'),
+  isr: described(listOf(int32), 'The ids of the in-sync replicas. Default: unchanged.'),
+  offlineReplicas: described(listOf(int32), 'The ids of the offline replicas. Default: unchanged.'),
+};
+
 /** What can be done to a broker and to a Raft node alike. */
 function actionsOf(noun: 'broker' | 'node'): Record<string, Operation> {
   const actions: Record<string, Operation> = {
@@ -149,6 +159,10 @@ const ofCluster: Record<string, Operation> = {
     does: 'describes the nodes, links, brokers, groups and faults',
     gives: some('Overview', { status: is.STATUS }),
     calls: [{ name: 'status', does: 'describes the Raft nodes, their links and their health', picks: 'status' }],
+  },
+  'GET /v1/actors': {
+    does: 'lists every thread with its state, its busy share from 0 to 1, and its heap',
+    gives: list,
   },
   'GET /v1/metadata': { does: 'returns the whole metadata', waits: true, gives: object },
   'GET /v1/balance': { does: 'says how evenly replicas and leaders are spread', waits: true, gives: object },
@@ -324,6 +338,37 @@ const ofCluster: Record<string, Operation> = {
   },
 };
 
+const ofCalls: Record<string, Operation> = {
+  'GET /v1/calls': {
+    does: "lists the commands and queries of your definition's version in force",
+    query: { consistency },
+    waits: true,
+    gives: object,
+  },
+  'POST /v1/calls/:name': {
+    does: 'runs a command or a query, and returns its result',
+    query: { consistency: described(consistency, 'A local query needs no leader. Default: linearizable.') },
+    body: {
+      args: described(listOf(any), 'The arguments that follow the state. Default: none.'),
+      requestId: described(string, 'Makes a retry of this command harmless. Default: generated.'),
+    },
+    waits: true,
+    gives: some('CallResult', { result: any }),
+  },
+  'GET /v1/state': {
+    does: 'returns one page of an object or a collection in the state, with each value as a line of text',
+    query: {
+      path: described(string, 'A JSON array with the step of each row on the way. Default: the state itself.'),
+      key: described(string, 'Only the row with exactly this key.'),
+      offset: page.offset,
+      limit: page.limit,
+      node: described(int32, 'The node whose state is read. Default: the leader.'),
+    },
+    waits: true,
+    gives: object,
+  },
+};
+
 const ofTopics: Record<string, Operation> = {
   'GET /v1/topics': { does: 'lists the topics', waits: true, gives: listOf(is.TOPIC), calls: ['listTopics'] },
   'POST /v1/topics': {
@@ -378,6 +423,26 @@ const ofTopics: Record<string, Operation> = {
     waits: true,
     gives: listOf(is.PARTITION),
     status: 201,
+  },
+  'PATCH /v1/topics/:name/partitions/:partition': {
+    does: 'changes the record of a partition, unless brokers run',
+    body: PARTITION_CHANGE,
+    waits: true,
+    gives: is.PARTITION,
+  },
+  'POST /v1/topics/:name/partitions/:partition/replicas': {
+    does: 'sets the replicas of a partition at once, unless brokers run',
+    body: { replicas },
+    needs: ['replicas'],
+    waits: true,
+    gives: is.PARTITION,
+  },
+  'POST /v1/topics/:name/partitions/:partition/isr': {
+    does: 'sets the in-sync replicas of a partition, unless brokers run',
+    body: { isr },
+    needs: ['isr'],
+    waits: true,
+    gives: is.PARTITION,
   },
   'GET /v1/reassignments': { does: 'lists the reassignments in progress', waits: true, gives: list },
   'POST /v1/reassignments': {
@@ -545,7 +610,11 @@ const ofGroups: Record<string, Operation> = {
 };
 
 const ofRequests: Record<string, Operation> = {
-  'GET /v1/faults': { does: 'names the faults in force', gives: list },
+  'GET /v1/faults': {
+    does: 'names the faults in force',
+    query: { grouped: described(boolean, 'The cuts of a network partition count as one fault.') },
+    gives: list,
+  },
   'POST /v1/disturbances': {
     does: 'refuses or delays the next requests of Kafka clients, or closes their connections',
     body: is.REQUEST_FAULT,
@@ -737,12 +806,14 @@ const ofNodes: Record<string, Operation> = {
     gives: list,
     calls: ['partition'],
   },
+  'POST /v1/partition/heal': { does: 'restores the links between the groups of a network partition', gives: list },
   'POST /v1/heal': { does: 'restores every link of nodes and of brokers', gives: list, calls: ['heal'] },
 };
 
 /** The operations, grouped by subject and keyed by method and path. */
 export const SUBJECTS: Readonly<Record<string, Readonly<Record<string, Operation>>>> = {
   cluster: ofCluster,
+  calls: ofCalls,
   topics: ofTopics,
   messages: ofMessages,
   groups: ofGroups,
@@ -757,6 +828,9 @@ export const OPERATIONS = new Map(Object.values(SUBJECTS).flatMap((operations) =
 export function parametersOf(path: string): Fields {
   const isNumbered = /^\/v1\/(brokers|nodes|(registry-)?disturbances|scopes|set-ups|links|broker-links)\//.test(path);
   return Object.fromEntries(
-    Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [name, isNumbered ? int32 : string]),
+    Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [
+      name,
+      isNumbered || name === 'partition' ? int32 : string,
+    ]),
   );
 }

@@ -9,7 +9,7 @@ import { PAGE_PATHS } from '../routes/page-routes.js';
 import { checkLength } from '../requests/body.js';
 import { hasBody } from './http-body.js';
 import { Refusal } from '../requests/error-response.js';
-import type { Parts, ServiceOptions } from '../parts.js';
+import type { CommonParts, ServiceOptions } from '../parts.js';
 import { bracketed } from './bracketed.js';
 import { createRateLimit } from './rate-limit.js';
 import type { App, Context } from './web.js';
@@ -23,13 +23,13 @@ type Guard = (context: Context) => void;
 const OPEN_PATHS: ReadonlySet<string> = new Set(['/livez', '/readyz', ...PAGE_PATHS]);
 const PROBE_PATHS = ['/livez', '/readyz', '/v1/health'];
 
-export function addGuards(app: App, { options, limits }: Parts): void {
+export function addGuards(app: App, { served, options, limits }: CommonParts): void {
   const guards: Guard[] = [
     rateGuard(createRateLimit(limits, () => performance.now())),
     hostGuard(options),
     originGuard,
     ...(options.token === null ? [] : [tokenGuard(options.token)]),
-    ...(options.readOnly ? [readOnlyGuard] : []),
+    ...(options.readOnly ? [readOnlyGuard(served.machine !== null)] : []),
     (context) => checkLength(context.req.path, limits, Number(context.env.incoming.headers['content-length'] ?? 0)),
     typeGuard,
   ];
@@ -93,9 +93,13 @@ function digest(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }
 
-function readOnlyGuard({ env: { incoming } }: Context): void {
-  if (incoming.method === 'GET' || incoming.method === 'HEAD') return;
-  throw new Refusal('ReadOnly', 'This service is read-only.');
+/** `hasCalls`: queries are sent with POST too, so the route of the calls refuses commands itself. */
+function readOnlyGuard(hasCalls: boolean): Guard {
+  return ({ env: { incoming }, req }) => {
+    if (incoming.method === 'GET' || incoming.method === 'HEAD') return;
+    if (hasCalls && incoming.method === 'POST' && /^\/v1\/calls\/[^/]+$/.test(req.path)) return;
+    throw new Refusal('ReadOnly', 'This service is read-only.');
+  };
 }
 
 /** Requires JSON bodies. A form on another site can send text without a preflight request, but not JSON. */

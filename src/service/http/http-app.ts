@@ -10,7 +10,7 @@ import { addGuards } from './guards.js';
 import { readBody } from './http-body.js';
 import { LongResponses } from './long-responses.js';
 import { checkFields, checkQuery } from '../api/parameters.js';
-import type { Parts } from '../parts.js';
+import type { CommonParts } from '../parts.js';
 import { DashboardBuilder } from '../live/dashboard-builder.js';
 import type { Route } from '../requests/route-table.js';
 import { addStreamRoutes } from './stream-routes.js';
@@ -22,7 +22,7 @@ export interface HttpApp {
   readonly answer: (incoming: IncomingMessage, outgoing: ServerResponse) => Promise<void>;
 }
 
-export function createHttpApp(parts: Parts, routes: readonly Route[]): HttpApp {
+export function createHttpApp(parts: CommonParts, routes: readonly Route[]): HttpApp {
   const { served, limits } = parts;
   const streams = new EventStreams({ served, limits, dashboards: new DashboardBuilder(parts) });
   const app: App = new Hono();
@@ -48,7 +48,7 @@ export function createHttpApp(parts: Parts, routes: readonly Route[]): HttpApp {
 }
 
 /** Routes find the body in `context.var`. */
-function addParameters(app: App, { limits }: Parts): void {
+function addParameters(app: App, { limits }: CommonParts): void {
   app.use('/v1/*', async (context: Context, next) => {
     const route = matchedRoutes(context).at(-1);
     // A handler for all methods is not part of the API, and checks its own parameters.

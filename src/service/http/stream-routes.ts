@@ -3,16 +3,16 @@ import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import { readInteger } from '../requests/body.js';
 import { invalid, Refusal } from '../requests/error-response.js';
 import { topics, type EventStreams, type Topic } from '../live/event-streams.js';
-import type { Parts } from '../parts.js';
+import type { CommonParts } from '../parts.js';
 import type { App, Context } from './web.js';
 
-export function addStreamRoutes(app: App, parts: Parts, streams: EventStreams): void {
+export function addStreamRoutes(app: App, parts: CommonParts, streams: EventStreams): void {
   addLoanRoutes(app, parts);
   addEventRoutes(app, streams);
 }
 
 /** A launcher borrows a cluster of `conclave run` or `drill` for as long as its connection lasts. */
-function addLoanRoutes(app: App, { options: { lend } }: Parts): void {
+function addLoanRoutes(app: App, { options: { lend } }: CommonParts): void {
   app.post('/v1/loans', async (context) => {
     if (lend === undefined) throw new Refusal('Forbidden', 'Only conclave run and conclave drill lend their clusters.');
     const { outgoing } = context.env;

@@ -12,6 +12,7 @@ import type {
   NodeStatus,
 } from '../../index.js';
 import { faultsInForce } from '../results/faults-in-force.js';
+import { partitionIn, withPartitionAsOne } from '../results/network-partition.js';
 import { latencyBetween } from './latency.js';
 import type { ServiceLimits } from '../limits.js';
 import type {
@@ -49,7 +50,7 @@ export class DashboardBuilder {
     const metrics = await served.metrics({ metadata: false });
     const status = await this.#judgement(metrics);
     const { healthy, reasons, metadata } = status;
-    const faults = faultsInForce(served, status, metrics);
+    const faults = withPartitionAsOne(faultsInForce(served, status, metrics), metrics);
     return {
       at: Date.now(),
       version: options.version,
@@ -58,6 +59,8 @@ export class DashboardBuilder {
       schemaRegistryUrl: served.cluster?.schemaRegistryUrl ?? null,
       upMs: Math.round(performance.now() - startedAtMs),
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
+      stateMachine: served.machine && { name: served.machine.name, version: status.version ?? null },
+      partition: partitionIn(metrics),
       healthy,
       reasons,
       metadata,

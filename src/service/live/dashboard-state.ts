@@ -28,6 +28,8 @@ export interface DashboardState {
   readonly upMs: number;
   /** Null: the cluster's own nodes order the entries. */
   readonly engine: EtcdStatus | null;
+  /** Null: the cluster replicates Kafka's metadata. `version` is the one in force, and null without a definition. */
+  readonly stateMachine: { readonly name: string; readonly version: number | null } | null;
   readonly leader: number | null;
   readonly term: number;
   /** These three are updated less often than the rest. */
@@ -36,6 +38,8 @@ export interface DashboardState {
   readonly metadata: MetadataHealth | null;
   readonly nodes: readonly DashboardNode[];
   readonly links: readonly DashboardLink[];
+  /** The groups of nodes that cannot reach each other. Null if the network is not partitioned. */
+  readonly partition: readonly (readonly number[])[] | null;
   /** The brokers that run in this process or can be restarted. */
   readonly brokers: readonly DashboardBroker[];
   /** The number of active faults, and the descriptions of the first few. */

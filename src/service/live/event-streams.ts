@@ -6,8 +6,8 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ClusterError, type WatchedChange } from '../../index.js';
-import { errorBody, Refusal } from '../requests/error-response.js';
+import { ClusterError, type MetadataStore, type WatchedChange } from '../../index.js';
+import { errorBody, notForMachine, Refusal } from '../requests/error-response.js';
 import type { ServiceLimits } from '../limits.js';
 import type { DashboardBuilder } from './dashboard-builder.js';
 import type { Served } from '../served.js';
@@ -58,6 +58,9 @@ export class EventStreams {
         status: 503,
       });
     }
+    const { store, machine } = this.#served;
+    const needsMetadata = request.fromIndex !== null || [...request.topics].every((topic) => topic === 'metadata');
+    if (machine !== null && needsMetadata) throw notForMachine(machine.name);
     const stream = new EventStream(response, performance.now());
     // Removed only on close, since the last events may still be buffered in the socket.
     response.on('close', () => this.#streams.delete(stream));
@@ -65,7 +68,8 @@ export class EventStreams {
     this.#statusLoop ??= this.#track(this.#sendStatus());
     if (request.topics.has('picture')) this.#dashboardLoop ??= this.#track(this.#sendDashboard());
     if (request.topics.has('cluster')) void this.#track(this.#sendCluster(stream));
-    if (request.topics.has('metadata')) void this.#track(this.#sendMetadata(stream, request.fromIndex));
+    if (store !== null && request.topics.has('metadata'))
+      void this.#track(this.#sendMetadata(store, stream, request.fromIndex));
   }
 
   /** Ends every stream, and resolves once all work for them has ended. */
@@ -125,22 +129,22 @@ export class EventStreams {
     }
   }
 
-  async #sendMetadata(stream: EventStream, fromIndex: number | null): Promise<void> {
+  async #sendMetadata(store: MetadataStore, stream: EventStream, fromIndex: number | null): Promise<void> {
     try {
-      const index = fromIndex ?? (await this.#currentIndex());
+      const index = fromIndex ?? (await this.#currentIndex(store));
       // An id without data is not an event. It is where a client continues if it loses the stream at once.
       if (index !== null) await stream.send(`id: ${index}\n\n`);
       const options = { signal: stream.signal, ...(index === null ? {} : { fromIndex: index }) };
-      for await (const change of this.#served.store.watch(options)) await stream.send(this.#textOf(change));
+      for await (const change of store.watch(options)) await stream.send(this.#textOf(change));
     } catch (error) {
       await fail(stream, error);
     }
   }
 
   /** Null if no node responds. */
-  async #currentIndex(): Promise<number | null> {
+  async #currentIndex(store: MetadataStore): Promise<number | null> {
     const options = { consistency: 'local', timeoutMs: 1_000 } as const;
-    const response = await this.#served.store.query({ type: 'health' }, options).catch(() => null);
+    const response = await store.query({ type: 'health' }, options).catch(() => null);
     return response?.index ?? null;
   }
 

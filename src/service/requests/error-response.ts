@@ -13,6 +13,10 @@ type RefusalCode =
   | 'NotFound'
   | 'MethodNotAllowed'
   | 'OtherEngine'
+  | 'OtherStateMachine'
+  | 'BrokersRunning'
+  | 'CallNotFound'
+  | 'CallFailed'
   | 'TooLarge'
   | 'UnsupportedMediaType'
   | 'Overloaded'
@@ -29,6 +33,10 @@ const refusalStatus: Readonly<Record<RefusalCode, ContentfulStatusCode>> = {
   NotFound: 404,
   MethodNotAllowed: 405,
   OtherEngine: 409,
+  OtherStateMachine: 409,
+  BrokersRunning: 409,
+  CallNotFound: 404,
+  CallFailed: 422,
   TooLarge: 413,
   UnsupportedMediaType: 415,
   Overloaded: 429,
@@ -84,17 +92,25 @@ export class Refusal extends Error {
   readonly code: RefusalCode;
   readonly status: ContentfulStatusCode;
   readonly headers: Readonly<Record<string, string>>;
+  readonly details: Readonly<Record<string, unknown>>;
 
-  constructor(code: RefusalCode, message: string, more: Partial<Pick<Refusal, 'status' | 'headers'>> = {}) {
+  constructor(code: RefusalCode, message: string, more: Partial<Pick<Refusal, 'status' | 'headers' | 'details'>> = {}) {
     super(message);
     this.code = code;
     this.status = more.status ?? refusalStatus[code];
     this.headers = more.headers ?? {};
+    this.details = more.details ?? {};
   }
 }
 
 export function invalid(message: string): Refusal {
   return new Refusal('InvalidArgument', message);
+}
+
+/** Refuses a request for Kafka's metadata or brokers. */
+export function notForMachine(name: string): Refusal {
+  const reason = `This cluster runs the state machine "${name}", so it has no Kafka metadata, brokers or topics.`;
+  return new Refusal('OtherStateMachine', reason);
 }
 
 /** `allowed`: the methods that the path has. */
@@ -114,8 +130,8 @@ export function errorBody(error: unknown): ErrorBody {
     const { code, message, retryable, details } = error;
     return { error: { code, message, retryable, details } };
   }
-  const { code, message } = asRefusal(error);
-  return { error: { code, message, retryable: code === 'Overloaded', details: {} } };
+  const { code, message, details } = asRefusal(error);
+  return { error: { code, message, retryable: code === 'Overloaded', details } };
 }
 
 export function errorStatus(error: unknown): ContentfulStatusCode {

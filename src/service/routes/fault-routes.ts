@@ -1,11 +1,10 @@
 /**
- * The routes that disturb requests, and those that change groups, transactions, leaders and coordinators under clients.
+ * The routes that disturb requests, and those that change groups, transactions and coordinators under clients.
  */
 import type { Cluster } from '../../index.js';
 import { longWaitOf, readInteger } from '../requests/body.js';
 import { withBrokers } from '../results/brokers.js';
 import { invalid } from '../requests/error-response.js';
-import { faultsInForce } from '../results/faults-in-force.js';
 import type { Parts } from '../parts.js';
 import type { BegunDisturbance } from '../served.js';
 import type { Context, RouteTable } from '../requests/route-table.js';
@@ -20,10 +19,6 @@ interface DisturbanceKind {
 
 export function addFaultRoutes(app: RouteTable, parts: Parts): void {
   const { served } = parts;
-  app.get('/v1/faults', async (context) => {
-    const [status, metrics] = await Promise.all([served.status(), served.metrics({ metadata: false })]);
-    return context.json(faultsInForce(served, status, metrics));
-  });
   addDisturbanceRoutes(app, parts, {
     path: '/v1/disturbances',
     disturbances: served.begun.disturbances,
@@ -107,10 +102,6 @@ function addStateRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
     const { broker, ...target } = context.var.body;
     const moved = withBrokers(cluster).moveCoordinator(target as { group: string }, broker as number | undefined);
     return context.json({ broker: await moved });
-  });
-  app.post('/v1/leaders', async (context) => {
-    const { topic, partition, broker } = context.var.body as { topic: string; partition: number; broker?: number };
-    return context.json({ broker: await withBrokers(cluster).moveLeader({ topic, partition }, broker) });
   });
   app.post('/v1/groups/:id/evict', async (context) => {
     const field = context.var.body['member'] as string | undefined;

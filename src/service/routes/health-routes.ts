@@ -1,17 +1,23 @@
 /** The health checks. Unlike `healthy` in the library, they also fail if brokers were started and none serves. */
 import { findBrokerProblems, whyNoBrokerServes } from '../../cluster/broker-health.js';
+import { longWaitOf } from '../requests/body.js';
+import { ownCluster } from '../results/brokers.js';
 import { invalid } from '../requests/error-response.js';
 import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
-import type { Parts } from '../parts.js';
+import type { CommonParts } from '../parts.js';
 import { isEtcd, type ServedStatus } from '../served.js';
 import type { RouteTable } from '../requests/route-table.js';
 
 /** The two probes respond with plain text, and need no token. */
-export function addHealthRoutes(app: RouteTable, { served }: Parts): void {
+export function addHealthRoutes(app: RouteTable, { served }: CommonParts): void {
   app.get('/livez', (context) => context.text('ok'));
   app.get('/readyz', async (context) => {
     const reason = whyNotReady(await served.status());
     return reason === null ? context.text('ok') : context.text(reason, 503);
+  });
+  app.post('/v1/health/wait', async (context) => {
+    await ownCluster(served.cluster).waitForHealthy({ ...context.var.body, ...longWaitOf(context) });
+    return context.noContent();
   });
   app.get('/v1/health', async (context) => {
     const brokers = context.req.query('brokers') ?? 'false';

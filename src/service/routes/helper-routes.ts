@@ -57,10 +57,6 @@ function addClusterRoutes(app: RouteTable, { served: { cluster } }: Parts): void
 }
 
 function addWaitRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
-  app.post('/v1/health/wait', async (context) => {
-    await ownCluster(cluster).waitForHealthy({ ...context.var.body, ...longWaitOf(context) });
-    return context.noContent();
-  });
   app.post('/v1/idle/wait', async (context) => {
     await ownCluster(cluster).waitForIdle({ ...context.var.body, ...longWaitOf(context) });
     return context.noContent();

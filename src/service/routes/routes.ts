@@ -22,11 +22,17 @@ import {
   type TopicInfo,
   type Wait,
 } from '../../index.js';
-import { performance } from '../../time/real-time.js';
+import { performance, setTimeout } from '../../time/real-time.js';
 import { readFlag, readOf, readInteger, waitOf } from '../requests/body.js';
+import { OPERATIONS } from '../api/operations.js';
+import { actorsBetween } from '../results/actors.js';
+import { toJsonValue } from '../results/json-value.js';
+import { linksBetween, partitionIn, withPartitionAsOne } from '../results/network-partition.js';
+import { addAssignmentRoutes } from './assignment-routes.js';
+import { addMachineRoutes } from './machine-routes.js';
 import { describeBroker } from '../results/brokers.js';
 import { addBrowseRoutes, summaryOf } from './browse-routes.js';
-import { Refusal } from '../requests/error-response.js';
+import { notForMachine, Refusal } from '../requests/error-response.js';
 import { faultsInForce } from '../results/faults-in-force.js';
 import { addHealthRoutes } from './health-routes.js';
 import { addHelperRoutes } from './helper-routes.js';
@@ -35,42 +41,72 @@ import { addPageRoutes } from './page-routes.js';
 import { addMessageRoutes } from './message-routes.js';
 import { addSchemaRoutes } from './schema-routes.js';
 import { withSettings, type ServedSetting, type ServedTopic } from '../results/served-topics.js';
-import type { Parts } from '../parts.js';
+import type { CommonParts, Parts } from '../parts.js';
 import { linkNext } from '../requests/next-link.js';
 import { RouteTable, type Context, type Route } from '../requests/route-table.js';
 
-export function routesOf(parts: Parts): readonly Route[] {
+/** `stream-routes.ts` has these. */
+const STREAMS = ['GET /v1/events', 'POST /v1/loans'];
+
+export function routesOf(parts: CommonParts): readonly Route[] {
+  const { store, machine } = parts.served;
   const app = new RouteTable();
   addHealthRoutes(app, parts);
   addMetricsRoutes(app, parts);
   addStatusRoutes(app, parts);
+  addMachineRoutes(app, parts);
+  addMemberRoutes(app, parts);
+  addPageRoutes(app);
+  if (store !== null) addKafkaRoutes(app, { ...parts, store });
+  return machine === null ? app.routes : [...app.routes, ...refusalsBeside(app.routes, machine.name)];
+}
+
+function addKafkaRoutes(app: RouteTable, parts: Parts): void {
+  addMetadataRoutes(app, parts);
   addTopicRoutes(app, parts);
   addMessageRoutes(app, parts);
   addSchemaRoutes(app, parts);
   addHelperRoutes(app, parts);
   addPartitionRoutes(app, parts);
+  addAssignmentRoutes(app, parts);
   addBrokerRoutes(app, parts);
   addRunningBrokerRoutes(app, parts);
   addBrowseRoutes(app, parts);
   addGroupRoutes(app, parts);
-  addMemberRoutes(app, parts);
-  addPageRoutes(app);
-  return app.routes;
+}
+
+/** With a user's state machine, every other route of the API says why it does not apply. */
+function refusalsBeside(routes: readonly Route[], machineName: string): Route[] {
+  const served = new Set([...STREAMS, ...routes.map(({ method, path }) => `${method} ${path}`)]);
+  const handle = (): never => {
+    throw notForMachine(machineName);
+  };
+  return [...OPERATIONS.keys()]
+    .filter((route) => !served.has(route))
+    .map((route) => {
+      const [method = '', path = ''] = route.split(' ');
+      return { method, path, handle };
+    });
 }
 
 // ------------------------------------------------------------ health and metrics
 
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
-/** The endpoint for Prometheus. */
-function addMetricsRoutes(app: RouteTable, { served }: Parts): void {
+/** The counters: for Prometheus, and as the table of actors. */
+function addMetricsRoutes(app: RouteTable, { served, limits }: CommonParts): void {
   app.get('/metrics', async (context) =>
     context.text(prometheusText(await served.metrics()), 200, { 'Content-Type': METRICS_TYPE }),
   );
+  app.get('/v1/actors', async (context) => {
+    const before = await served.metrics({ metadata: false });
+    await new Promise((resolve) => setTimeout(resolve, limits.actorsMs));
+    return context.json(actorsBetween(before, await served.metrics({ metadata: false }), served.cluster !== null));
+  });
 }
 
-/** The cluster as a whole: its status and all metadata. */
-function addStatusRoutes(app: RouteTable, { served, store, options, startedAtMs }: Parts): void {
+/** The cluster as a whole: its status and its faults. */
+function addStatusRoutes(app: RouteTable, { served, options, startedAtMs }: CommonParts): void {
   app.get('/v1/status', async (context) => {
     const { version, readOnly } = options;
     const upMs = Math.round(performance.now() - startedAtMs);
@@ -82,13 +118,23 @@ function addStatusRoutes(app: RouteTable, { served, store, options, startedAtMs 
     ]);
     const { brokers } = metrics;
     const faults = faultsInForce(served, status, metrics);
-    const response = { version, upMs, readOnly, status, brokers, groups: groups.map(summaryOf) };
+    const machine = served.machine && { stateMachine: served.machine.name };
+    const response = { version, upMs, readOnly, ...machine, status, brokers, groups: groups.map(summaryOf) };
     return context.json(faults.length === 0 ? response : { ...response, faults });
+  });
+  app.get('/v1/faults', async (context) => {
+    const isGrouped = readFlag(context, 'grouped') === true;
+    const [status, metrics] = await Promise.all([served.status(), served.metrics({ metadata: false })]);
+    const faults = faultsInForce(served, status, metrics);
+    return context.json(isGrouped ? withPartitionAsOne(faults, metrics) : faults);
   });
   app.get('/v1/openapi.json', async (context) => {
     const { openApiDocument } = await import('../api/openapi.js');
     return context.json(openApiDocument(options.version));
   });
+}
+
+function addMetadataRoutes(app: RouteTable, { store }: Parts): void {
   app.get('/v1/metadata', (context) => context.longJson(() => store.metadata(waitOf(context))));
   app.get('/v1/balance', async (context) => {
     const { value } = await store.query({ type: 'balance' }, waitOf(context));
@@ -267,10 +313,19 @@ function addGroupRoutes(app: RouteTable, { served, store: { groups } }: Parts): 
 
 // ------------------------------------------------------------ nodes and links
 
-const MEMBER_PATHS = ['/v1/log', '/v1/nodes', '/v1/nodes/*', '/v1/links', '/v1/links/*', '/v1/partition', '/v1/heal'];
+const MEMBER_PATHS = [
+  '/v1/log',
+  '/v1/nodes',
+  '/v1/nodes/*',
+  '/v1/links',
+  '/v1/links/*',
+  '/v1/partition',
+  '/v1/partition/heal',
+  '/v1/heal',
+];
 
 /** Nodes and links. With etcd there are none, and each of these paths says so. */
-function addMemberRoutes(app: RouteTable, { served: { cluster }, limits }: Parts): void {
+function addMemberRoutes(app: RouteTable, { served: { cluster }, limits }: CommonParts): void {
   if (cluster !== null) {
     addNodeRoutes(app, cluster, limits);
     addLinkRoutes(app, cluster);
@@ -308,7 +363,8 @@ function addNodeRoutes(app: RouteTable, cluster: Cluster, limits: ServiceLimits)
   app.get('/v1/log', async (context) => context.json(await lastEntries(cluster, limits, context)));
   app.get('/v1/nodes/:id/dump', async (context) => {
     const state = readFlag(context, 'state') ?? true;
-    return context.json(await nodeOf(cluster, context).dump({ state }));
+    const dump = await nodeOf(cluster, context).dump({ state });
+    return context.json('value' in dump ? { ...dump, value: toJsonValue(dump.value) } : dump);
   });
   app.post('/v1/nodes/:id/snapshot', async (context) =>
     context.json(await nodeOf(cluster, context).takeSnapshot(waitOf(context))),
@@ -393,6 +449,11 @@ function addLinkRoutes(app: RouteTable, cluster: Cluster): void {
   app.post('/v1/partition', async (context) => {
     const { groups } = context.var.body;
     await cluster.partition(groups as readonly (readonly number[])[]);
+    return context.json((await cluster.status()).links);
+  });
+  app.post('/v1/partition/heal', async (context) => {
+    const cuts = linksBetween(partitionIn(await cluster.metrics({ metadata: false })) ?? []);
+    await Promise.all(cuts.map(([a, b]) => cluster.link(a, b).heal()));
     return context.json((await cluster.status()).links);
   });
   app.post('/v1/heal', async (context) => {

@@ -44,8 +44,7 @@ test.after(async () => {
 
 test('it lists exactly the routes that are served, each under an id of its own', () => {
   const parts: unknown = {
-    served: { cluster, begun: {} },
-    store: {},
+    served: { cluster, store: {}, machine: null, begun: {} },
     options: { host: 'localhost', token: null },
     limits: serviceLimits,
   };

@@ -30,7 +30,8 @@ export function outcomeOf(reply: StoreResult): Outcome {
 
 export const ACLS_DISABLED = {
   errorCode: ErrorCode.SECURITY_DISABLED,
-  errorMessage: 'ACLs are disabled. Start the cluster with brokers: { authorization: true }',
+  errorMessage:
+    'ACLs are disabled. Start the command with --super-users, or the library with brokers: { authorization: true }',
 } as const;
 
 export const SUCCESS: Outcome = { errorCode: ErrorCode.NONE, errorMessage: null };

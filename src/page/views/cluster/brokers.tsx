@@ -15,12 +15,14 @@ import { brokerState } from '../../state/broker-text.js';
 import { compact, known } from '../../state/numbers.js';
 import { hashOf } from '../../state/route.js';
 import { usePageState } from '../../store.js';
+import { RegisterBroker } from './register-broker.js';
 
 /** `isBrief`: without the buttons, and with a link to the view that has them. */
 export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element {
   const action = useAction();
   const { dashboard } = usePageState();
-  const hasButtons = useAbilities().mayChange && !isBrief;
+  const { mayChange, brokers } = useAbilities();
+  const hasButtons = mayChange && !isBrief;
   const list = useServedPage<BrowsedBroker>('/v1/browse/brokers', {}, { term: 'brokers', size: 15 });
   const runningOf = (broker: BrowsedBroker): DashboardBroker | undefined =>
     dashboard?.brokers.find(({ id }) => id === broker.id);
@@ -39,7 +41,7 @@ export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JS
     <span class="note">messages written and read by Kafka clients</span>
   );
   return (
-    <Panel title="Brokers" aside={aside}>
+    <Panel title="Brokers" aside={hasButtons && brokers === 0 ? <RegisterBroker /> : aside}>
       <div class={isBrief ? 'stack' : 'stack running'}>
         <Listing
           noun="brokers"

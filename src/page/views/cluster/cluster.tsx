@@ -6,12 +6,13 @@ import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { Panel } from '../../components/panel.js';
 import { OnlyProblems } from '../../components/search.js';
 import { Facts, Tabs, ViewHead } from '../../components/view.js';
-import { oneGroup, type Groups } from '../../state/groups.js';
+import { groupsFrom, type Groups } from '../../state/groups.js';
 import type { Selection } from '../../state/link-text.js';
 import { known } from '../../state/numbers.js';
 import { usePageState } from '../../store.js';
 import { Partitions } from '../topics/partitions.js';
 import { Acls } from './acls.js';
+import { Actors } from './actors.js';
 import { BrokerLinks } from './broker-links.js';
 import { BrokerSettings } from './broker-settings.js';
 import { Brokers } from './brokers.js';
@@ -34,7 +35,7 @@ const LINKS = TABS.map(({ tab, name }) => [name, { view: 'cluster', ...(tab && {
 export function ClusterView({ tab }: { readonly tab: string | undefined }): JSX.Element | null {
   const { dashboard } = usePageState();
   if (dashboard === null) return null;
-  const { brokers, metadata } = dashboard;
+  const { brokers, metadata, stateMachine } = dashboard;
   const hasBrokers = brokers.length > 0;
   const running = brokers.filter(({ state }) => state === 'running').length;
   const { name, Content } = TABS.find((each) => hasBrokers && each.tab === tab) ?? TABS[0];
@@ -44,8 +45,8 @@ export function ClusterView({ tab }: { readonly tab: string | undefined }): JSX.
         title="Cluster"
         facts={[
           hasBrokers && ['Brokers', `${running} of ${brokers.length} running`],
-          ['Topics', known(metadata?.topics)],
-          ['Partitions', known(metadata?.partitions)],
+          stateMachine === null && ['Topics', known(metadata?.topics)],
+          stateMachine === null && ['Partitions', known(metadata?.partitions)],
           ['Version', dashboard.version],
         ]}
       />
@@ -57,13 +58,13 @@ export function ClusterView({ tab }: { readonly tab: string | undefined }): JSX.
 
 function Running({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const { history } = usePageState();
-  const { brokers, engine } = dashboard;
+  const { brokers, engine, stateMachine } = dashboard;
   // Without brokers, the Raft nodes are the only thing that runs, so they come first.
   const isRaftFirst = brokers.length === 0;
   return (
     <>
-      {isRaftFirst && <Metadata dashboard={dashboard} />}
-      <Brokers />
+      {isRaftFirst && <Consensus dashboard={dashboard} />}
+      {stateMachine === null && <Brokers />}
       {brokers.length > 0 && (
         <div class={brokers.length > 1 ? 'halves' : ''}>
           <Traffic history={history} />
@@ -71,23 +72,28 @@ function Running({ dashboard }: { readonly dashboard: DashboardState }): JSX.Ele
         </div>
       )}
       {engine === null && <Faults dashboard={dashboard} />}
-      <AllPartitions />
-      {!isRaftFirst && <Metadata dashboard={dashboard} />}
+      {stateMachine === null && <AllPartitions />}
+      {!isRaftFirst && <Consensus dashboard={dashboard} />}
     </>
   );
 }
 
-/** The nodes that agree on the metadata, or etcd in their place. */
-function Metadata({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
+/** The nodes that agree on the log, or etcd in their place, and all actors. */
+function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const { traffic, history, events } = usePageState();
   const [selection, setSelection] = useState<Selection | null>(null);
-  const [groups, setGroups] = useState<Groups>(oneGroup);
-  const { engine, readOnly } = dashboard;
+  const [planned, setGroups] = useState<Groups | null>(null);
+  const { engine, readOnly, stateMachine, partition } = dashboard;
+  const groups = planned ?? groupsFrom(partition);
   return (
     <>
       <div class="view-head part-head">
         <h2>{engine === null ? 'Raft' : 'etcd'}</h2>
-        <span class="note">keeps the metadata: topics, groups and who leads each partition</span>
+        <span class="note">
+          {stateMachine === null
+            ? 'keeps the metadata: topics, groups and who leads each partition'
+            : `replicates the state machine ${stateMachine.name}`}
+        </span>
         <Facts
           facts={[
             ['Leader', <span id="leader">{leaderText(dashboard)}</span>],
@@ -114,6 +120,7 @@ function Metadata({ dashboard }: { readonly dashboard: DashboardState }): JSX.El
         </div>
         <div class="column">
           {engine === null && <Nodes dashboard={dashboard} />}
+          <Actors />
           {engine === null && !readOnly && <GroupEditor dashboard={dashboard} groups={groups} onGroups={setGroups} />}
           <Charts history={history} dashboard={dashboard} />
           <EventFeed events={events} />

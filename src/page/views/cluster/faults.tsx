@@ -18,7 +18,7 @@ const VERBS = { end: 'End', heal: 'Heal', restart: 'Restart', resume: 'Resume' }
 
 export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboard: DashboardState }): JSX.Element {
   const action = useAction();
-  const { value, failure } = usePolled<FaultInForce[]>('/v1/faults');
+  const { value, failure } = usePolled<FaultInForce[]>('/v1/faults?grouped=true');
   const ids = brokers.map(({ id }) => id);
   const disturb = !readOnly && ids.length > 0 && (
     <DialogButton text="Disturb requests" dialog={(onClose) => <Disturb brokerIds={ids} onClose={onClose} />} />

@@ -5,10 +5,10 @@ import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import {
   assign,
   cutsOf,
-  GROUP_NAMES,
+  groupsFrom,
+  offeredNames,
   groupLists,
   groupOf,
-  isSplit,
   oneGroup,
   type Groups,
 } from '../../state/groups.js';
@@ -17,18 +17,25 @@ import { FailureNote, Panel } from '../../components/panel.js';
 
 interface GroupEditorProps {
   readonly dashboard: DashboardState;
+  /** The planned groups, or else those in force. */
   readonly groups: Groups;
-  readonly onGroups: (groups: Groups) => void;
+  /** Null: discards the plan. */
+  readonly onGroups: (groups: Groups | null) => void;
 }
 
 export function GroupEditor({ dashboard, groups, onGroups }: GroupEditorProps): JSX.Element {
   const action = useAction();
   const ids = dashboard.nodes.map(({ id }) => id);
-  const split = isSplit(groups, ids);
-  const cuts = cutsOf(groups, ids).map(([a, b]) => `${a}–${b}`);
-  const partition = async (): Promise<void> => {
-    const done = await action.run('partition', () => post('/v1/partition', { groups: groupLists(groups, ids) }));
-    if (done) onGroups(oneGroup);
+  const wanted = cutsOf(groups, ids).map((ends) => ends.join('–'));
+  const inForce = cutsOf(groupsFrom(dashboard.partition), ids).map((ends) => ends.join('–'));
+  const cuts = wanted.filter((link) => !inForce.includes(link));
+  const heals = inForce.filter((link) => !wanted.includes(link));
+  const isChanged = cuts.length + heals.length > 0;
+  // The new cuts come first, so that the groups are never all connected in between.
+  const apply = async (): Promise<void> => {
+    if (cuts.length > 0) await post('/v1/partition', { groups: groupLists(groups, ids) });
+    await Promise.all(heals.map((link) => post(`/v1/links/${link.replace('–', '/')}/heal`)));
+    onGroups(null);
   };
   return (
     <Panel title="Network partition" aside={<span class="note">one group for each node</span>}>
@@ -36,7 +43,7 @@ export function GroupEditor({ dashboard, groups, onGroups }: GroupEditorProps): 
         {ids.map((id) => (
           <fieldset key={id}>
             <legend>Node {id}</legend>
-            {GROUP_NAMES.map((name) => (
+            {offeredNames(groups).map((name) => (
               <label key={name} class="choice">
                 <input
                   type="radio"
@@ -52,19 +59,26 @@ export function GroupEditor({ dashboard, groups, onGroups }: GroupEditorProps): 
         ))}
       </div>
       <p class="note" role="status">
-        {split ? `Cuts ${cuts.join(', ')}.` : 'All nodes are in one group, so no link will be cut.'}
+        {cuts.length > 0 && `Cuts ${cuts.join(', ')}. `}
+        {heals.length > 0 && `Heals ${heals.join(', ')}.`}
+        {!isChanged &&
+          (inForce.length > 0 ? 'These groups are in force.' : 'All nodes are in one group, so no link will be cut.')}
       </p>
       <div class="actions">
         <button
           type="button"
           class="danger"
-          disabled={!split}
+          disabled={!isChanged}
           aria-busy={action.busy !== null}
-          onClick={() => void partition()}
+          onClick={() => void action.run('partition', apply)}
         >
-          Partition
+          {isChanged && wanted.length === 0 ? 'Heal' : 'Partition'}
         </button>
-        <button type="button" disabled={!split} onClick={() => onGroups(oneGroup)}>
+        <button
+          type="button"
+          disabled={wanted.length === 0}
+          onClick={() => onGroups(inForce.length > 0 ? oneGroup : null)}
+        >
           Clear groups
         </button>
       </div>

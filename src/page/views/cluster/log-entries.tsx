@@ -4,6 +4,9 @@ import { useState } from 'preact/hooks';
 import type { LogEntry } from '../../../index.js';
 import { termTone } from '../../state/node-text.js';
 import { whole } from '../../state/numbers.js';
+import { searchOf } from '../../state/route.js';
+import { usePageState } from '../../store.js';
+import { Name } from '../../components/name.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 
@@ -34,11 +37,18 @@ export function LogEntries(): JSX.Element {
   );
 }
 
-function EntryTable(): JSX.Element {
-  const { value, failure } = usePolled<readonly NodeLog[]>(`/v1/log?limit=${ROWS}`);
+export function EntryTable(): JSX.Element {
+  const [before, setBefore] = useState<number | null>(null);
+  const { value, failure } = usePolled<readonly NodeLog[]>(
+    `/v1/log${searchOf({ limit: String(ROWS), before: String(before ?? '') })}`,
+  );
   const logs = value ?? [];
   const indexes = new Set(logs.flatMap(({ entries }) => (entries ?? []).map(({ index }) => index)));
   const sorted = [...indexes].sort((one, other) => other - one);
+  const oldest = sorted.at(-1) ?? 1;
+  const rowOf = (index: number): (LogEntry | undefined)[] =>
+    logs.map(({ entries }) => entries?.find((entry) => entry.index === index));
+  const hasCalls = (usePageState().dashboard?.stateMachine?.version ?? null) !== null;
   return (
     <>
       <FailureNote failure={failure} />
@@ -49,6 +59,7 @@ function EntryTable(): JSX.Element {
               <th scope="col" class="number">
                 entry
               </th>
+              {hasCalls && <th scope="col">call</th>}
               {logs.map(({ node, entries }) => (
                 <th key={node} scope="col">
                   node {node}
@@ -63,8 +74,9 @@ function EntryTable(): JSX.Element {
                 <th scope="row" class="number">
                   {whole(index)}
                 </th>
-                {logs.map(({ node, entries }) => (
-                  <EntryCell key={node} entry={entries?.find((entry) => entry.index === index)} />
+                {hasCalls && <CallCell entries={rowOf(index)} />}
+                {rowOf(index).map((entry, at) => (
+                  <EntryCell key={at} entry={entry} hasText={!hasCalls} />
                 ))}
               </tr>
             ))}
@@ -72,18 +84,57 @@ function EntryTable(): JSX.Element {
         </table>
       </div>
       <p class="note">● committed, ○ not committed as far as the node knows. t1 is an entry of term 1.</p>
+      <div class="pages">
+        <button type="button" disabled={oldest === 1 || sorted.length < ROWS} onClick={() => setBefore(oldest)}>
+          Earlier entries
+        </button>
+        <button type="button" disabled={before === null} onClick={() => setBefore(null)}>
+          Newest entries
+        </button>
+      </div>
     </>
   );
 }
 
+function textOf({ kind, operation, call }: LogEntry): string {
+  return call ?? operation?.replaceAll('_', ' ') ?? KINDS[kind];
+}
+
+/** Calls are long, so each is shown once. Nodes have different entries only while one has not been replaced yet. */
+function CallCell({ entries }: { readonly entries: readonly (LogEntry | undefined)[] }): JSX.Element {
+  const byTerm = new Map(entries.flatMap((entry) => (entry === undefined ? [] : [[entry.term, entry] as const])));
+  return (
+    <td class="long call">
+      {[...byTerm].map(([term, entry]) => (
+        <div key={term} class={entry.call === undefined ? 'soft' : ''}>
+          {byTerm.size > 1 && `t${term} `}
+          {entry.call === undefined ? (
+            textOf(entry)
+          ) : (
+            <code>
+              <Name text={entry.call} />
+            </code>
+          )}
+        </div>
+      ))}
+    </td>
+  );
+}
+
 /** `entry`: undefined if the node does not have it. */
-function EntryCell({ entry }: { readonly entry: LogEntry | undefined }): JSX.Element {
+function EntryCell({
+  entry,
+  hasText,
+}: {
+  readonly entry: LogEntry | undefined;
+  readonly hasText: boolean;
+}): JSX.Element {
   if (entry === undefined) return <td class="note">–</td>;
-  const { term, committed, kind, operation } = entry;
+  const { term, committed } = entry;
   return (
     <td class={`entry term-${termTone(term)}`}>
       <span aria-label={committed ? 'committed' : 'not committed'}>{committed ? '●' : '○'}</span>{' '}
-      <strong>t{term}</strong> {operation?.replaceAll('_', ' ') ?? KINDS[kind]}
+      <strong>t{term}</strong> {hasText && textOf(entry)}
     </td>
   );
 }

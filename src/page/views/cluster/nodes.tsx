@@ -1,10 +1,11 @@
 /** One row per Raft node: its role, its position in the log, and its actions. */
 import type { JSX } from 'preact';
-import { post } from '../../api.js';
+import { post, remove } from '../../api.js';
 import type { DashboardNode, DashboardState } from '../../../service/live/dashboard-state.js';
 import { logWindow, type LogWindow } from '../../state/log-window.js';
 import { leavesNoMajority, roleText, termTone } from '../../state/node-text.js';
 import { whole } from '../../state/numbers.js';
+import { ActionButton } from '../../components/action-button.js';
 import { ConfirmedButton } from '../../components/confirmed-button.js';
 import { useAction, type Action } from '../../components/action.js';
 import { LogEntries } from './log-entries.js';
@@ -15,8 +16,16 @@ export function Nodes({ dashboard }: { readonly dashboard: DashboardState }): JS
   const action = useAction();
   const window = logWindow(dashboard.nodes);
   const scale = `entries ${whole(window.from + 1)} to ${whole(window.to)}`;
+  const aside = (
+    <div class="actions">
+      <span class="note">{scale}</span>
+      {!dashboard.readOnly && (
+        <ActionButton text="Add a node" label="Add a node" action={action} request={() => post('/v1/nodes')} />
+      )}
+    </div>
+  );
   return (
-    <Panel title="Nodes" aside={<span class="note">{scale}</span>}>
+    <Panel title="Nodes" aside={aside}>
       <ul class="nodes">
         {dashboard.nodes.map((node) => (
           <NodeRow key={node.id} node={node} dashboard={dashboard} window={window} action={action} />
@@ -63,12 +72,21 @@ function NodeActions({ node, dashboard, action }: Omit<NodeRowProps, 'window'>):
     void action.run(`${verb} ${id}`, () => post(`/v1/nodes/${id}/${verb}`));
   };
   const isBusy = (verb: string): boolean => action.busy === `${verb} ${id}`;
+  const removal = dashboard.nodes.length > 1 && (
+    <ConfirmedButton
+      verb="Remove"
+      object={`node ${id}`}
+      risk="The node leaves the cluster for good, and its data is deleted."
+      onConfirm={() => remove(`/v1/nodes/${id}`)}
+    />
+  );
   if (role === 'stopped') {
     return (
       <div class="actions">
         <button type="button" onClick={ask('restart')} aria-busy={isBusy('restart')} aria-label={`Restart node ${id}`}>
           Restart
         </button>
+        {removal}
       </div>
     );
   }
@@ -110,6 +128,7 @@ function NodeActions({ node, dashboard, action }: Omit<NodeRowProps, 'window'>):
       >
         Make leader
       </button>
+      {removal}
     </div>
   );
 }

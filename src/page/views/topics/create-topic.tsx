@@ -8,6 +8,7 @@ import { Dialog, DialogButton } from '../../components/dialog.js';
 import { Checkbox, NumberField, TextField } from '../../components/fields.js';
 import { usePolled } from '../../components/polling.js';
 import { go } from '../../location.js';
+import { usePageState } from '../../store.js';
 
 /** The default unless the user has set another on the brokers. */
 const DEFAULT_PARTITIONS = 3;
@@ -34,7 +35,8 @@ function usualForm(defaults: TopicDefaults | null, brokers: number): Form {
 }
 
 function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Element {
-  const { brokers } = useAbilities();
+  const registered = usePageState().dashboard?.metadata?.brokers ?? 0;
+  const brokers = useAbilities().brokers || registered;
   const [name, setName] = useState('');
   const { value: defaults } = usePolled<TopicDefaults>(DEFAULTS_PATH, { isPaused: true });
   const [chosen, setChosen] = useState<Partial<Form>>({});

@@ -1,0 +1,20 @@
+/** Loads the module of `--state-machine` in the command's own thread, for its name and its definition. */
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { importMachine } from '../../cluster/machine-name.js';
+import type { ServedMachine } from '../../service/served.js';
+import { isDefinition } from '../../typed/methods.js';
+import { usageError } from '../errors.js';
+
+/** `module`: its URL. Rejects with a usage `CommandError`, or with the error of the module. */
+export async function loadMachine(module: string): Promise<Omit<ServedMachine, 'runner'>> {
+  const path = fileURLToPath(module);
+  const { default: create, name } = await importMachine(module).catch((error: unknown) => {
+    throw existsSync(path) ? error : usageError(`The state machine ${path} does not exist.`);
+  });
+  if (isDefinition(create)) return { name: create.name, definition: create };
+  if (typeof create !== 'function')
+    throw usageError(`${path} exports no state machine. Make the result of defineStateMachine() its default export.`);
+  return { name: typeof name === 'string' && name !== '' ? name : basename(path), definition: null };
+}

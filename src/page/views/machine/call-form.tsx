@@ -1,0 +1,69 @@
+/** The form that runs a command or a query, and shows its result. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { CallList } from '../../../service/routes/machine-routes.js';
+import { findUnsafeNumber, readArgument } from '../../../text/call-arguments.js';
+import { useAbilities } from '../../abilities.js';
+import { ApiFailure, pathOf, read } from '../../api.js';
+import { useAction } from '../../components/action.js';
+import { SelectField, TextField } from '../../components/fields.js';
+import { FailureNote, Panel } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+
+/** A longer text would freeze the page. */
+const MAX_RESULT_LENGTH = 100_000;
+
+export function CallForm(): JSX.Element {
+  const action = useAction();
+  const { mayChange } = useAbilities();
+  const { value: list, failure } = usePolled<CallList>('/v1/calls?consistency=local');
+  const [chosen, setChosen] = useState('');
+  const [text, setText] = useState('');
+  const [requestId, setRequestId] = useState('');
+  const [result, setResult] = useState<string | null>(null);
+  const { commands = [], queries = [] } = list ?? {};
+  const choices = [
+    ...(mayChange ? commands : []).map((each) => [each, `${each} (command)`] as const),
+    ...queries.map((each) => [each, `${each} (query)`] as const),
+  ];
+  const [name] = choices.find(([each]) => each === chosen) ?? choices[0] ?? [];
+  const call = async (): Promise<void> => {
+    setResult(null);
+    const body = { args: argumentsIn(text), ...(requestId !== '' && { requestId }) };
+    const response = await read<{ result: unknown }>(pathOf('calls', name ?? ''), { body });
+    const json = JSON.stringify(response.result, null, 2);
+    setResult(json.length > MAX_RESULT_LENGTH ? `${json.slice(0, MAX_RESULT_LENGTH)}…` : json);
+  };
+  return (
+    <Panel title="Call" aside={<span class="note">each argument is JSON, or else a string</span>}>
+      <form
+        class="stack"
+        onSubmit={(event) => {
+          event.preventDefault();
+          void action.run('call', call);
+        }}
+      >
+        <TextField name="Arguments, one on each line" kind="lines" value={text} onValue={setText} />
+        <div class="fields">
+          <SelectField name="Command or query" value={name ?? ''} choices={choices} onValue={setChosen} />
+          {mayChange && <TextField name="Request id" example="optional" value={requestId} onValue={setRequestId} />}
+          <button type="submit" class="primary" disabled={name === undefined} aria-busy={action.busy !== null}>
+            Call
+          </button>
+        </div>
+      </form>
+      <FailureNote failure={failure} />
+      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+      <div role="status" aria-label="Result">
+        {result !== null && <pre class="result">{result}</pre>}
+      </div>
+    </Panel>
+  );
+}
+
+function argumentsIn(text: string): unknown[] {
+  const args = text.split('\n').flatMap((line) => (line.trim() === '' ? [] : [readArgument(line)]));
+  const problem = findUnsafeNumber(args);
+  if (problem !== null) throw new ApiFailure('InvalidArgument', problem);
+  return args;
+}

@@ -1,0 +1,36 @@
+/** The view of a user's definition: a form for its calls, the latest calls in the log, and its state. */
+import type { JSX } from 'preact';
+import { Panel } from '../../components/panel.js';
+import { ViewHead } from '../../components/view.js';
+import { usePageState } from '../../store.js';
+import { EntryTable } from '../cluster/log-entries.js';
+import { CallForm } from './call-form.js';
+import { StatePanel } from './state-tree.js';
+
+export function MachineView(): JSX.Element | null {
+  const { dashboard } = usePageState();
+  if (dashboard === null || dashboard.stateMachine === null) return null;
+  const { stateMachine, engine, leader } = dashboard;
+  return (
+    <>
+      <ViewHead
+        title={stateMachine.name}
+        facts={[
+          ['Version in force', stateMachine.version],
+          engine === null ? ['Leader', leader === null ? 'none' : `node ${leader}`] : ['Prefix in etcd', engine.prefix],
+        ]}
+      />
+      <div class="halves">
+        <div class="column">
+          <CallForm />
+          {engine === null && (
+            <Panel title="Log">
+              <EntryTable />
+            </Panel>
+          )}
+        </div>
+        <StatePanel dashboard={dashboard} />
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,131 @@
+/** The state of a definition as a tree. Each open branch loads one page of its children. */
+import type { JSX } from 'preact';
+import { memo } from 'preact/compat';
+import { useState } from 'preact/hooks';
+import type { DashboardState } from '../../../service/live/dashboard-state.js';
+import type { StatePage, StateRow, Step } from '../../../typed/state-pages.js';
+import { SelectField } from '../../components/fields.js';
+import { FailureNote, Panel } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+import { nodeToRead } from '../../state/node-text.js';
+import { whole } from '../../state/numbers.js';
+import { searchOf } from '../../state/route.js';
+
+const ROWS = 20;
+/** So many fields of the state are open at first, if they are collections. */
+const OPEN_FIELDS = 4;
+const ROOT: readonly Step[] = [];
+
+export function StatePanel({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
+  const [chosen, setChosen] = useState('');
+  const ids = dashboard.nodes.map(({ id }) => String(id));
+  const usual = String(nodeToRead(dashboard) ?? '');
+  const node = ids.includes(chosen) ? chosen : usual;
+  const choices = [['', `any node (now ${usual})`] as const, ...ids.map((id) => [id, `node ${id}`] as const)];
+  return (
+    <Panel title="State">
+      {ids.length > 1 && <SelectField name="Read from" value={chosen} choices={choices} onValue={setChosen} />}
+      <Branch path={ROOT} node={node} name="the state" />
+    </Panel>
+  );
+}
+
+interface BranchProps {
+  readonly path: readonly Step[];
+  /** '' on etcd. */
+  readonly node: string;
+  readonly name: string;
+}
+
+const Branch = memo(function Branch({ path, node, name }: BranchProps): JSX.Element {
+  const [offset, setOffset] = useState(0);
+  const [key, setKey] = useState('');
+  const wanted = { path: JSON.stringify(path), node, key, offset: String(offset), limit: String(ROWS) };
+  const { value: page, failure } = usePolled<StatePage>(`/v1/state${searchOf(wanted)}`);
+  const { total = 0, rows = [] } = page ?? {};
+  const lastOffset = Math.max(0, Math.ceil(total / ROWS) - 1) * ROWS;
+  const turn = (text: string, label: string, to: number): JSX.Element => (
+    <button
+      type="button"
+      disabled={to === offset}
+      aria-label={`${label} rows of ${name}`}
+      onClick={() => setOffset(to)}
+    >
+      {text}
+    </button>
+  );
+  return (
+    <div class="tree">
+      <FailureNote failure={failure} />
+      {page === null && failure === null && <p class="note">Loading…</p>}
+      <ul aria-label={name}>
+        {rows.map((row, at) => (
+          <Row
+            key={JSON.stringify(row.step)}
+            row={row}
+            path={path}
+            node={node}
+            startsOpen={path.length === 0 && at < OPEN_FIELDS && row.kind === 'collection'}
+          />
+        ))}
+      </ul>
+      {page !== null && rows.length === 0 && <p class="note">{key === '' ? 'empty' : 'No row has this key.'}</p>}
+      {(total > ROWS || offset > 0 || key !== '') && (
+        <div class="pages">
+          <input
+            type="text"
+            placeholder="exact key"
+            aria-label={`Key in ${name}`}
+            value={key}
+            onInput={(event) => {
+              setKey(event.currentTarget.value);
+              setOffset(0);
+            }}
+          />
+          {turn('⇤', 'First', 0)}
+          {turn('←', 'Earlier', Math.max(0, Math.min(lastOffset, offset - ROWS)))}
+          {turn('→', 'Later', Math.min(lastOffset, offset + ROWS))}
+          {turn('⇥', 'Last', lastOffset)}
+          {rows.length > 0 && (
+            <span class="note">{`${whole(offset + 1)} to ${whole(offset + rows.length)} of ${whole(total)}`}</span>
+          )}
+        </div>
+      )}
+    </div>
+  );
+});
+
+interface RowProps extends Omit<BranchProps, 'name'> {
+  readonly row: StateRow;
+  readonly startsOpen: boolean;
+}
+
+function Row({ row: { step, key, text, kind }, path, node, startsOpen }: RowProps): JSX.Element {
+  const [isOpen, setOpen] = useState(startsOpen);
+  return (
+    <li>
+      <div class="tree-row">
+        {kind === 'value' ? (
+          <span class="tree-toggle" />
+        ) : (
+          <button
+            type="button"
+            class="tree-toggle"
+            aria-label={key}
+            aria-expanded={isOpen}
+            onClick={() => setOpen(!isOpen)}
+          >
+            {isOpen ? '▾' : '▸'}
+          </button>
+        )}
+        <code class="tree-key">
+          <bdi>{key}</bdi>
+        </code>
+        <code>
+          <bdi>{text}</bdi>
+        </code>
+      </div>
+      {isOpen && kind !== 'value' && <Branch path={[...path, step]} node={node} name={key} />}
+    </li>
+  );
+}
