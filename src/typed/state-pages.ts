@@ -32,6 +32,7 @@ type Child = readonly [key: unknown, value: unknown];
 /** Steps become part of a URL. */
 const MAX_STEP_LENGTH = 200;
 const SHOWN_FIELDS = 8;
+const SHOWN_FIELD_LENGTH = 60;
 const ONE_LINE = { breakLength: Infinity, compact: true, depth: 0, maxStringLength: 1_000 };
 const MANY_FIELDS = 1_000;
 /** V8 can only list all keys of an object at once, so the text of a row does that just once for a large one. */
@@ -41,12 +42,14 @@ const largeObjects = new WeakSet<object>();
 export function readStatePage(state: object, { path, offset, limit, key }: StatePageRequest): StatePage {
   const parent = path.reduce<unknown>((value, step) => (hasItems(value) ? childAt(value, step) : undefined), state);
   if (!hasItems(parent)) return { total: 0, rows: [] };
+  // A field of the state is the likeliest place of a large object, so the first page looks into none.
+  const textFor = parent === state ? briefTextOf : textOf;
   if (key !== undefined) {
-    const found = findChildren(parent, key).map((child) => toRow(parent, child, null));
+    const found = findChildren(parent, key).map((child) => toRow(parent, child, null, textFor));
     return { total: found.length, rows: found.slice(offset, offset + limit) };
   }
   const { total, children } = sliceOf(parent, offset, limit);
-  return { total, rows: children.map((child, at) => toRow(parent, child, offset + at)) };
+  return { total, rows: children.map((child, at) => toRow(parent, child, offset + at, textFor)) };
 }
 
 function childAt(parent: object, step: Step): unknown {
@@ -88,7 +91,7 @@ function sliceOf(parent: object, offset: number, limit: number): { total: number
 }
 
 /** `position`: null for a child that was found by its key. */
-function toRow(parent: object, [key, value]: Child, position: number | null): StateRow {
+function toRow(parent: object, [key, value]: Child, position: number | null, textFor: typeof textOf): StateRow {
   const isPlainKey = typeof key === 'string' ? key.length <= MAX_STEP_LENGTH : Number.isFinite(key);
   const isByPosition = position !== null && (!isPlainKey || parent instanceof Set);
   const isFieldName = typeof key === 'string' && isPlainKey && !(parent instanceof Map);
@@ -96,14 +99,18 @@ function toRow(parent: object, [key, value]: Child, position: number | null): St
   return {
     step: isByPosition ? { at: position } : (key as Step),
     key: isFieldName ? key : textOf(key),
-    text: textOf(value),
+    text: textFor(value),
     kind: hasItems(value) ? objectKind : 'value',
   };
 }
 
+function briefTextOf(value: unknown, maxStringLength = ONE_LINE.maxStringLength): string {
+  return hasItems(value) ? (collectionText(value) ?? '{ … }') : inspect(value, { ...ONE_LINE, maxStringLength });
+}
+
 function textOf(value: unknown): string {
-  if (!hasItems(value)) return inspect(value, ONE_LINE);
-  return collectionText(value) ?? (largeObjects.has(value) ? '{ … }' : objectText(value));
+  const isSmallObject = hasItems(value) && collectionText(value) === null && !largeObjects.has(value);
+  return isSmallObject ? objectText(value) : briefTextOf(value);
 }
 
 function collectionText(value: unknown): string | null {
@@ -117,12 +124,8 @@ function objectText(value: object): string {
     largeObjects.add(value);
     return '{ … }';
   }
-  const fields = names.slice(0, SHOWN_FIELDS).map((name) => {
-    const child: unknown = Reflect.get(value, name);
-    const text = hasItems(child)
-      ? (collectionText(child) ?? '{ … }')
-      : inspect(child, { ...ONE_LINE, maxStringLength: 60 });
-    return `${name.slice(0, MAX_STEP_LENGTH)}: ${text}`;
-  });
+  const fields = names
+    .slice(0, SHOWN_FIELDS)
+    .map((name) => `${name.slice(0, MAX_STEP_LENGTH)}: ${briefTextOf(Reflect.get(value, name), SHOWN_FIELD_LENGTH)}`);
   return names.length === 0 ? '{}' : `{ ${fields.join(', ')}${names.length > SHOWN_FIELDS ? ', …' : ''} }`;
 }

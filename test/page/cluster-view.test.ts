@@ -78,6 +78,8 @@ inBrowser('shows the nodes, the leader and the health', async () => {
 inBrowser('without brokers, it opens on the nodes, says how to get some, and still has topics and groups', async () => {
   await onPage({}, async (page) => {
     await page.locator('#leader').waitFor();
+    const tabs = page.getByRole('navigation', { name: 'Views' }).getByRole('link');
+    assert.equal(await tabs.allInnerTexts(), ['Overview', 'Topics', 'Cluster']);
     await follow(page, 'Overview');
     await page.getByText('conclave up --brokers 3').waitFor();
     await press(page, 'Create a topic');
@@ -90,9 +92,10 @@ inBrowser('without brokers, it opens on the nodes, says how to get some, and sti
     await follow(page, 'Overview');
     await follow(page, '<b>billing</b>');
     await page.getByRole('row', { name: 'orders 1 7 – –' }).waitFor();
-    await follow(page, 'Clients');
+    await tabs.getByText('Groups').waitFor();
+    await page.evaluate(`location.hash = '#/clients'`);
     await page.getByText('No broker runs here, so there are no clients.').waitFor();
-    await follow(page, 'Schemas');
+    await page.evaluate(`location.hash = '#/schemas'`);
     await page.getByText('conclave up --schema-registry').waitFor();
   });
 });
@@ -177,6 +180,40 @@ inBrowser('groups nodes by a line drawn round them', async () => {
     assert.ok(await page.getByRole('radio', { name: 'Node 3 in group B' }).isChecked());
     await page.getByText('Cuts 1–3, 2–3.').waitFor();
     await press(page, 'Clear groups');
+  });
+});
+
+inBrowser('a partition is one fault, its groups are in the form, and no banner covers a control', async () => {
+  await onCluster(async (page) => {
+    await cluster.partition([[1], [2], [3]]);
+    await faultNamed(page, 'the network is partitioned: 1 | 2 | 3');
+    await page.getByText('1 fault in force').waitFor();
+    assert.ok(await page.getByRole('radio', { name: 'Node 3 in group C' }).isChecked());
+    const covered = `[...document.querySelectorAll('.view :is(button, a, input)')].filter((control) =>
+      control.getBoundingClientRect().bottom > document.querySelector('.banners').getBoundingClientRect().top).length`;
+    assert.is(await page.evaluate(covered), 0);
+    await page.getByRole('radio', { name: 'Node 2 in group A' }).check({ force: true });
+    await page.getByText('Heals 1–2.').waitFor();
+    await press(page, 'Partition');
+    await press(page, 'Heal: the network is partitioned: 1, 2 | 3');
+    await page.getByText('✓ healthy').waitFor();
+  });
+});
+
+inBrowser('registers a broker, and adds and removes a node', async () => {
+  await onCluster(async (page) => {
+    await press(page, 'Register a broker');
+    await page.getByLabel('Id', { exact: true }).fill('9');
+    await page.getByLabel('Address').fill('nine:9092');
+    await press(page, 'Register');
+    await page.getByRole('cell', { name: 'nine:9092' }).waitFor();
+    await cluster.store().unregisterBroker(9);
+    await press(page, 'Add a node');
+    await page.getByRole('list', { name: 'actors' }).getByText('store 4').waitFor();
+    await page.locator('[aria-label="Add a node"][aria-busy="false"]').waitFor();
+    await press(page, 'Remove node 4');
+    await press(page, 'Remove');
+    await eventually(() => cluster.nodeIds.length === 3, 'the removal');
   });
 });
 

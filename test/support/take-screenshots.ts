@@ -12,8 +12,11 @@ import { Kafka, logLevel, Partitioners, type Consumer } from 'kafkajs';
 import type { Browser, Page } from 'playwright-core';
 import { must } from '../../src/errors/assert.js';
 import { startCluster, type Cluster, type DrillReport } from '../../src/index.js';
+import type { Servable } from '../../src/service/served.js';
+import bank from './bank-machine.js';
 import { findChromium, openBrowser, press, withPage } from './browser.js';
 import { runCommand } from './cli/command.js';
+import { withCluster } from './clusters.js';
 import { repositoryRoot } from './repository.js';
 import { withService } from './service.js';
 
@@ -140,6 +143,25 @@ async function takeForManual(page: Page, url: string): Promise<void> {
   await inBothColours(page, (colours) => join(MANUAL, `${colours}.png`), false);
 }
 
+/** The pictures of what `up --brokers 0` and `up --state-machine` open. */
+async function takeWithoutBrokers(browser: Browser): Promise<void> {
+  const take = (served: Servable, name: string): Promise<void> =>
+    withService(served, { version: '0.1.0' }, ({ url }) =>
+      withPage(browser, { url, viewport: { width: 1280, height: 800 } }, async (page) => {
+        await delay(2 * SETTLE_MS);
+        await inBothColours(page, (colours) => join(MANUAL, `${name}-${colours}.png`), false);
+      }),
+    );
+  await withCluster('nodes', { nodes: 3 }, (nodes) => take(nodes, 'nodes'));
+  await withCluster('bank', { stateMachine: new URL('bank-machine.js', import.meta.url) }, async (runner) => {
+    const client = runner.client(bank);
+    for (const [at, account] of ['ann', 'bob', 'eve'].entries()) await client.deposit(account, 5 * (at + 1));
+    await client.withdraw('bob', 3);
+    await client.note({ account: 'bob', tags: new Set(['new', 'verified']) });
+    await take({ name: 'bank', definition: bank, runner }, 'machine');
+  });
+}
+
 async function takeWithFaults(cluster: Cluster, page: Page, url: string, folder: string): Promise<void> {
   await cluster.link(1, 2).setFaults({ delayMs: 20, dropRate: 0.05 });
   await cluster.broker(3).kill();
@@ -183,5 +205,6 @@ await withService(cluster, { version: '0.1.0', deadlineMs: 900_000 }, ({ url }) 
   }),
 );
 await cluster.stop();
+if (folder === undefined) await takeWithoutBrokers(browser);
 if (folder === undefined) await takeTrace(browser);
 await browser.close();

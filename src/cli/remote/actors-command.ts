@@ -1,16 +1,22 @@
 /** `conclave actors`: the threads of a running cluster. */
 import type { Command } from 'commander';
 import type { ActorRow } from '../../service/results/actors.js';
-import { formatBytes, type Column } from '../output/tables.js';
+import type { Column } from '../output/tables.js';
 import { rowsOf } from './verb-result.js';
 import { readingVerb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+
+const MEBIBYTE = 2 ** 20;
 
 const COLUMNS: readonly Column<ActorRow>[] = [
   { heading: 'ACTOR', text: ({ kind }) => kind },
   { heading: 'ID', text: ({ id }) => id || '-' },
   { heading: 'STATE', text: ({ state }) => state, colour: ({ state }) => (state === 'running' ? 'green' : 'red') },
   { heading: 'BUSY', text: ({ busy }) => (busy === null ? '-' : `${(busy * 100).toFixed(1)}%`), align: 'right' },
-  { heading: 'HEAP', text: ({ heapBytes }) => (heapBytes === null ? '-' : formatBytes(heapBytes)), align: 'right' },
+  {
+    heading: 'HEAP',
+    text: ({ heapBytes }) => (heapBytes === null ? '-' : `${(heapBytes / MEBIBYTE).toFixed(1)} MiB`),
+    align: 'right',
+  },
 ];
 
 export function actorsCommand(ask: AskRemote): Command {

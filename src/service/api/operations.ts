@@ -813,7 +813,7 @@ const ofNodes: Record<string, Operation> = {
 /** The operations, grouped by subject and keyed by method and path. */
 export const SUBJECTS: Readonly<Record<string, Readonly<Record<string, Operation>>>> = {
   cluster: ofCluster,
-  calls: ofCalls,
+  'state machine': ofCalls,
   topics: ofTopics,
   messages: ofMessages,
   groups: ofGroups,

@@ -65,18 +65,28 @@ async function listCalls({ definition, runner }: DefinedMachine, context: Contex
 }
 
 /** The client refuses a command that the version in force lacks, so no unknown name reaches the log. */
-async function call({ definition, runner }: DefinedMachine, context: Context, isReadOnly: boolean): Promise<unknown> {
+async function call(machine: DefinedMachine, context: Context, isReadOnly: boolean): Promise<unknown> {
   const name = context.req.param('name');
-  const namesOf = ({ commands, queries }: StateMachineDefinition): string[] => Object.keys({ ...commands, ...queries });
-  const owner = versionsOf(definition).find((each) => namesOf(each).includes(name));
-  if (owner === undefined)
-    throw new Refusal('CallNotFound', unknownName(name, namesOf(definition), 'command or query'));
+  const { args = [], requestId } = context.var.body;
+  const owner = await findOwner(machine, name, context);
   if (isReadOnly && !Object.hasOwn(owner.queries, name))
     throw new Refusal('ReadOnly', `This service is read-only, and "${name}" is a command.`);
-  const { args = [], requestId } = context.var.body;
   const options = { ...readOf(context), ...(requestId !== undefined && { requestId: requestId as string }) };
-  const client = runner.client(owner, options) as Methods;
+  const client = machine.runner.client(owner, options) as Methods;
   return client[name]?.(...checkArguments(args)).catch(asFailedCall);
+}
+
+/** An earlier version serves a name only while it is in force, or for a retry that may get its stored result. */
+async function findOwner(machine: DefinedMachine, name: string, context: Context): Promise<StateMachineDefinition> {
+  const { definition } = machine;
+  const namesOf = ({ commands, queries }: StateMachineDefinition): string[] => Object.keys({ ...commands, ...queries });
+  const owner = versionsOf(definition).find((each) => namesOf(each).includes(name));
+  if (owner !== undefined) {
+    if (owner === definition || 'requestId' in context.var.body) return owner;
+    const { commands, queries } = await listCalls(machine, context);
+    if ([...commands, ...queries].includes(name)) return owner;
+  }
+  throw new Refusal('CallNotFound', unknownName(name, namesOf(definition), 'command or query'));
 }
 
 function checkArguments(args: unknown): unknown[] {

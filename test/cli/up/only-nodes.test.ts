@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { printed, runCommand, startCommand, type CommandResult } from '../../support/cli/command.js';
+import { ask, codeIn } from '../../support/service.js';
 
 const test = suite('up --brokers 0');
 
@@ -33,6 +34,26 @@ test('only nodes run, and commands that need a broker say how to get one', async
       assert.match((await runCommand(['topic', verb, 'orders', '--url', url])).stderr, 'conclave broker add');
   });
   assert.match(stdout, /^Only Raft nodes run/);
+});
+
+test('commands set every part of a partition, until a broker runs', async () => {
+  await whileUp(['--brokers=0'], async (url) => {
+    const run = (line: string): Promise<string> => printed(...line.split(' '), '--url', url);
+    for (const id of [1, 2, 3]) await ask({ url }, 'POST /v1/brokers', { body: { id, addr: `broker-${id}:9092` } });
+    assert.match(await run('broker update 3 --rack west -o json'), '"rack":"west"');
+    await run('topic create events --replication-factor 2 --unassigned');
+    assert.match(await run('partition create events:0 1,2'), /events +0 +1 +1,2 +1,2/);
+    assert.is(await run('partition move-leader events:0'), 'broker 2 leads events:0\n');
+    assert.match(await run('partition reassign events:0 2,3'), 'pending');
+    assert.match(await run('partition set-isr events:0 1,2,3'), /events +0 +2 +2,3 +2,3/);
+    assert.match(await run('partition set-replicas events:0 2,3,1'), /events +0 +2 +2,3,1 +2,3/);
+    assert.match(await run('partition update events:0 --leader 1 --isr 1'), /events +0 +1 +2,3,1 +1 /);
+    const move = { topic: 'events', partition: 0, broker: 2 };
+    assert.is(codeIn(await ask({ url }, 'POST /v1/leaders', { body: move })), 'InvalidArgument');
+    await ask({ url }, 'POST /v1/brokers/add');
+    for (const route of ['PATCH @', 'POST @/isr', 'POST @/replicas'])
+      assert.is(codeIn(await ask({ url }, route.replace('@', '/v1/topics/events/partitions/0'))), 'BrokersRunning');
+  });
 });
 
 test('the check passes, and leaves no broker behind', async () => {

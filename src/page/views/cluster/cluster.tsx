@@ -113,6 +113,7 @@ function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.E
                 onGroups={readOnly ? null : setGroups}
               />
               <Links dashboard={dashboard} traffic={traffic} selection={selection} onSelect={setSelection} />
+              {!readOnly && <GroupEditor dashboard={dashboard} groups={groups} onGroups={setGroups} />}
             </>
           ) : (
             <Engine engine={engine} />
@@ -121,7 +122,6 @@ function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.E
         <div class="column">
           {engine === null && <Nodes dashboard={dashboard} />}
           <Actors />
-          {engine === null && !readOnly && <GroupEditor dashboard={dashboard} groups={groups} onGroups={setGroups} />}
           <Charts history={history} dashboard={dashboard} />
           <EventFeed events={events} />
         </div>

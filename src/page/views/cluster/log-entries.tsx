@@ -37,7 +37,8 @@ export function LogEntries(): JSX.Element {
   );
 }
 
-export function EntryTable(): JSX.Element {
+/** `isBrief`: only the calls, without a column for each node. */
+export function EntryTable({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element {
   const [before, setBefore] = useState<number | null>(null);
   const { value, failure } = usePolled<readonly NodeLog[]>(
     `/v1/log${searchOf({ limit: String(ROWS), before: String(before ?? '') })}`,
@@ -59,8 +60,12 @@ export function EntryTable(): JSX.Element {
               <th scope="col" class="number">
                 entry
               </th>
-              {hasCalls && <th scope="col">call</th>}
-              {logs.map(({ node, entries }) => (
+              {hasCalls && (
+                <th scope="col" class="long">
+                  call
+                </th>
+              )}
+              {(isBrief ? [] : logs).map(({ node, entries }) => (
                 <th key={node} scope="col">
                   node {node}
                   {entries === null && ', no answer'}
@@ -75,7 +80,7 @@ export function EntryTable(): JSX.Element {
                   {whole(index)}
                 </th>
                 {hasCalls && <CallCell entries={rowOf(index)} />}
-                {rowOf(index).map((entry, at) => (
+                {(isBrief ? [] : rowOf(index)).map((entry, at) => (
                   <EntryCell key={at} entry={entry} hasText={!hasCalls} />
                 ))}
               </tr>
@@ -83,7 +88,11 @@ export function EntryTable(): JSX.Element {
           </tbody>
         </table>
       </div>
-      <p class="note">● committed, ○ not committed as far as the node knows. t1 is an entry of term 1.</p>
+      <p class="note">
+        {isBrief
+          ? 'A command that threw is listed too, although it changed nothing.'
+          : '● committed, ○ not committed as far as the node knows. t1 is an entry of term 1.'}
+      </p>
       <div class="pages">
         <button type="button" disabled={oldest === 1 || sorted.length < ROWS} onClick={() => setBefore(oldest)}>
           Earlier entries
@@ -104,10 +113,11 @@ function textOf({ kind, operation, call }: LogEntry): string {
 function CallCell({ entries }: { readonly entries: readonly (LogEntry | undefined)[] }): JSX.Element {
   const byTerm = new Map(entries.flatMap((entry) => (entry === undefined ? [] : [[entry.term, entry] as const])));
   return (
-    <td class="long call">
+    <td class="long entry-call">
       {[...byTerm].map(([term, entry]) => (
         <div key={term} class={entry.call === undefined ? 'soft' : ''}>
           {byTerm.size > 1 && `t${term} `}
+          {!entries.some((each) => each?.term === term && each.committed) && <span class="badge">not committed</span>}
           {entry.call === undefined ? (
             textOf(entry)
           ) : (

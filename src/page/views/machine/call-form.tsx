@@ -43,10 +43,12 @@ export function CallForm(): JSX.Element {
           void action.run('call', call);
         }}
       >
-        <TextField name="Arguments, one on each line" kind="lines" value={text} onValue={setText} />
         <div class="fields">
           <SelectField name="Command or query" value={name ?? ''} choices={choices} onValue={setChosen} />
           {mayChange && <TextField name="Request id" example="optional" value={requestId} onValue={setRequestId} />}
+        </div>
+        <TextField name="Arguments, one on each line" kind="lines" value={text} onValue={setText} />
+        <div class="actions">
           <button type="submit" class="primary" disabled={name === undefined} aria-busy={action.busy !== null}>
             Call
           </button>

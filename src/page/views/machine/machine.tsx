@@ -25,7 +25,7 @@ export function MachineView(): JSX.Element | null {
           <CallForm />
           {engine === null && (
             <Panel title="Log">
-              <EntryTable />
+              <EntryTable isBrief />
             </Panel>
           )}
         </div>

@@ -1,7 +1,7 @@
 /** The state of a definition as a tree. Each open branch loads one page of its children. */
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import type { StatePage, StateRow, Step } from '../../../typed/state-pages.js';
 import { SelectField } from '../../components/fields.js';
@@ -14,6 +14,8 @@ import { searchOf } from '../../state/route.js';
 const ROWS = 20;
 /** So many fields of the state are open at first, if they are collections. */
 const OPEN_FIELDS = 4;
+/** Each page of an object lists all its keys in the store, so that of a larger one is not polled. */
+const MAX_LIVE_FIELDS = 10_000;
 const ROOT: readonly Step[] = [];
 
 export function StatePanel({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
@@ -35,14 +37,17 @@ interface BranchProps {
   /** '' on etcd. */
   readonly node: string;
   readonly name: string;
+  readonly isObject?: boolean;
 }
 
-const Branch = memo(function Branch({ path, node, name }: BranchProps): JSX.Element {
+const Branch = memo(function Branch({ path, node, name, isObject = false }: BranchProps): JSX.Element {
   const [offset, setOffset] = useState(0);
   const [key, setKey] = useState('');
   const wanted = { path: JSON.stringify(path), node, key, offset: String(offset), limit: String(ROWS) };
-  const { value: page, failure } = usePolled<StatePage>(`/v1/state${searchOf(wanted)}`);
+  const [isPaused, setPaused] = useState(false);
+  const { value: page, failure, isCurrent } = usePolled<StatePage>(`/v1/state${searchOf(wanted)}`, { isPaused });
   const { total = 0, rows = [] } = page ?? {};
+  useEffect(() => setPaused(isObject && total > MAX_LIVE_FIELDS), [isObject, total]);
   const lastOffset = Math.max(0, Math.ceil(total / ROWS) - 1) * ROWS;
   const turn = (text: string, label: string, to: number): JSX.Element => (
     <button
@@ -86,8 +91,9 @@ const Branch = memo(function Branch({ path, node, name }: BranchProps): JSX.Elem
           {turn('←', 'Earlier', Math.max(0, Math.min(lastOffset, offset - ROWS)))}
           {turn('→', 'Later', Math.min(lastOffset, offset + ROWS))}
           {turn('⇥', 'Last', lastOffset)}
-          {rows.length > 0 && (
-            <span class="note">{`${whole(offset + 1)} to ${whole(offset + rows.length)} of ${whole(total)}`}</span>
+          {!isCurrent && <span class="note">Loading…</span>}
+          {isCurrent && rows.length > 0 && (
+            <span class="note">{`${whole(offset + 1)} to ${whole(offset + rows.length)} of ${whole(total)}${isPaused ? ', not live' : ''}`}</span>
           )}
         </div>
       )}
@@ -95,7 +101,7 @@ const Branch = memo(function Branch({ path, node, name }: BranchProps): JSX.Elem
   );
 });
 
-interface RowProps extends Omit<BranchProps, 'name'> {
+interface RowProps extends Pick<BranchProps, 'path' | 'node'> {
   readonly row: StateRow;
   readonly startsOpen: boolean;
 }
@@ -125,7 +131,9 @@ function Row({ row: { step, key, text, kind }, path, node, startsOpen }: RowProp
           <bdi>{text}</bdi>
         </code>
       </div>
-      {isOpen && kind !== 'value' && <Branch path={[...path, step]} node={node} name={key} />}
+      {isOpen && kind !== 'value' && (
+        <Branch path={[...path, step]} node={node} name={key} isObject={kind === 'object'} />
+      )}
     </li>
   );
 }

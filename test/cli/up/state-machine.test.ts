@@ -1,0 +1,141 @@
+/**
+ * `conclave up --state-machine`, `conclave call` and `conclave upgrade --state-machine`.
+ * @long Each step is a process of its own.
+ */
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/cli/command.js';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
+import { ask, codeIn } from '../../support/service.js';
+
+const test = suite('up --state-machine');
+const withEtcd = onEtcd(test, 'a state machine of the command on etcd', { size: 1 });
+const folder = mkdtempSync(join(tmpdir(), 'conclave-'));
+const conclave = (...words: string[]): Promise<CommandResult> => runCommand(words, { TMPDIR: folder });
+
+test.after(async () => {
+  await conclave('down', '--all');
+  rmSync(folder, { recursive: true });
+});
+
+function write(name: string, source: string): string {
+  writeFileSync(join(folder, name), source);
+  return join(folder, name);
+}
+
+const till = (version: string): string =>
+  write(
+    `${version}.mjs`,
+    `export { ${version} as default } from '${new URL('../../support/till.js', import.meta.url).href}';`,
+  );
+
+async function up(...flags: string[]): Promise<RunningCommand & { url: string }> {
+  const command = startCommand(['up', '--listen=127.0.0.1:0', ...flags]);
+  let url = '';
+  await command.waitForOutput('its address', (stdout, stderr) => {
+    url = /^Serving (\S+)$/m.exec(stderr)?.[1] ?? '';
+    return url !== '' && stdout !== '';
+  });
+  return { ...command, url };
+}
+
+test('a detached definition in TypeScript may log, and down leaves its snapshot', async () => {
+  const module = write(
+    'notes.mts',
+    `import { defineStateMachine } from '${fileURLToPath(new URL('../../../src/typed/state-machine.js', import.meta.url))}';
+    console.log('loaded');
+    export default defineStateMachine({
+      name: 'notes',
+      state: () => ({ notes: [] as unknown[] }),
+      commands: { add({ notes }, ...values: unknown[]) { console.log('adding'); notes.push(...values); return notes; } },
+    });`,
+  );
+  const data = join(folder, 'notes');
+  const started = await conclave(
+    'up',
+    '-d',
+    '--nodes=1',
+    '--listen=0',
+    '--token=t',
+    '--state-machine',
+    module,
+    '--data',
+    data,
+    '-o',
+    'json',
+  );
+  assert.is(started.exitCode, 0, started.stderr);
+  const target = ['--token=t', '--url', (JSON.parse(started.stdout) as { url: string }).url];
+  const added = await conclave('call', 'add', 'ann', '-5', '"7"', '{"a":[]}', '\u001b[2J', ...target);
+  assert.is(added.stdout, '["ann",-5,"7",{"a":[]},"\\u001b[2J"]\n', added.stderr);
+  assert.match((await conclave('call', ...target)).stdout, /^add +command$/m);
+  assert.match((await conclave('status', ...target)).stdout, /^replicates +notes, version 1$/m);
+  assert.match((await conclave('topic', 'list', ...target)).stderr, /^[^\n]*runs the state machine "notes"[^\n]*\n$/);
+  await conclave('call', 'add', 'last', ...target);
+  assert.match((await conclave('down', ...target)).stdout, 'stopped');
+  assert.ok(readdirSync(join(data, 'node-1')).some((name) => name.startsWith('snapshot-')));
+  assert.match((await conclave('log', 'dump', data)).stdout, `"call":"add('last')"`);
+  assert.match((await conclave('up', '--listen=0', '--data', data)).stderr, '--state-machine');
+});
+
+test('a state machine with bytes runs without calls', async () => {
+  const counter = fileURLToPath(new URL('../../support/counter-machine.js', import.meta.url));
+  const { url, child, ended } = await up('--nodes=1', '--state-machine', counter);
+  try {
+    assert.match((await conclave('actors', '--url', url)).stdout, /^store +1 +running +[\d.]+% +[\d.]+ MiB$/m);
+    assert.match((await conclave('call', '--url', url)).stderr, '"counter" works with bytes');
+  } finally {
+    child.kill('SIGINT');
+  }
+  assert.is((await ended).exitCode, 130);
+});
+
+test('wrong modules, flags and numbers are usage errors', async () => {
+  const lines = [
+    [['up', '--state-machine', join(folder, 'absent.js')], 'does not exist'],
+    [['up', '--state-machine', write('empty.mjs', '')], 'exports no state machine'],
+    [['up', '--state-machine=x', '--brokers=1'], '--brokers applies'],
+    [['up', '--state-machine=x', '--engine=etcd', '--nodes=3'], '--nodes applies'],
+    [['call', 'add', '1e999', '--url=127.0.0.1:1'], 'no safe integer'],
+  ] as const;
+  for (const [words, message] of lines) {
+    const { exitCode, stderr } = await conclave(...words);
+    assert.is(exitCode, 2, stderr);
+    assert.match(stderr, message);
+  }
+});
+
+withEtcd('on etcd, up keeps the version in force until conclave upgrade', async ({ endpoints }) => {
+  const place = ['--endpoints', endpoints.join(), '--prefix', '/till'];
+  const older = await up('--engine=etcd', ...place, '--state-machine', till('v1'));
+  const newer = await up('--engine=etcd', ...place, '--state-machine', till('v2'));
+  const call = async (name: string, body: object = {}): Promise<unknown> => {
+    const answer = await ask(newer, `POST /v1/calls/${name}`, { body, headers: { 'Conclave-Timeout-Ms': 25_000 } });
+    return codeIn(answer) ?? (answer.body as { result: unknown }).result;
+  };
+  try {
+    await newer.waitForOutput('its events', (_, stderr) => /Version 1 of "till" stays[^]*health +healthy/.test(stderr));
+    assert.equal([await call('tip', { requestId: 'tip' }), await call('refund')], [1, 'InvalidArgument']);
+    assert.match((await ask(newer, 'GET /v1/calls')).text, '"commands":["pay","tip"],"queries":["euros"]');
+    const upgraded = await conclave('upgrade', ...place, '--state-machine', till('v2'));
+    assert.match(upgraded.stdout, 'now has version 2; it had version 1', upgraded.stderr);
+    assert.equal(
+      [await call('tip', { requestId: 'tip' }), await call('tip'), await call('cents')],
+      [1, 'CallNotFound', 100],
+    );
+    assert.match((await ask(newer, 'GET /v1/state')).text, '"key":"cents","text":"100"');
+    assert.is(codeIn(await ask(newer, 'GET /v1/nodes')), 'OtherEngine');
+    const { exitCode, stderr } = await older.ended;
+    assert.is(exitCode, 1);
+    assert.match(stderr, 'UnsupportedVersion');
+  } finally {
+    for (const { child } of [older, newer]) child.kill();
+    await Promise.all([older.ended, newer.ended]);
+  }
+});
+
+test.run();

@@ -1,0 +1,73 @@
+/**
+ * The page in a real browser, on a cluster that runs a definition.
+ * @long It starts a browser, and waits until the page is drawn.
+ */
+import type { Page } from 'playwright-core';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { startCluster, type Cluster } from '../../src/index.js';
+import bank from '../support/bank-machine.js';
+import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/browser.js';
+import { withService } from '../support/service.js';
+
+const test = suite('page: a state machine');
+
+let cluster: Cluster;
+const { inBrowser, browser } = browsing(test, async () => {
+  const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+  cluster = await startCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
+  return cluster;
+});
+
+function onMachine(readOnly: boolean, body: (page: Page) => Promise<void>): Promise<void> {
+  return withService({ name: 'bank', definition: bank, runner: cluster }, { readOnly }, ({ url }) =>
+    withPage(browser(), { url, hash: '#/topics', expected: /status of 422/ }, body),
+  );
+}
+
+async function call(page: Page, name: string, ...args: string[]): Promise<void> {
+  await page.getByLabel('Command or query').selectOption(name);
+  await page.getByLabel('Arguments').fill(args.join('\n'));
+  await press(page, 'Call');
+}
+
+inBrowser("a call shows in the result, the log and the state, and users' text stays text", async () => {
+  await onMachine(false, async (page) => {
+    const name = '<img src=x onerror=alert(1)>\u202e';
+    await call(page, 'deposit', name, '5');
+    await page.getByRole('status', { name: 'Result' }).getByText('5').waitFor();
+    const shown = String.raw`'<img src=x onerror=alert(1)>\u{202e}'`;
+    await page.getByRole('region', { name: 'Log' }).getByText(`deposit(${shown}, 5)`).waitFor();
+    await page.getByRole('list', { name: 'balances' }).getByText(shown).waitFor();
+    assert.is(await page.locator('main img').count(), 0);
+    await call(page, 'withdraw', 'bob', '1');
+    await page.getByText(/bob has too little\. Thrown at .*bank-machine/).waitFor();
+    await call(page, 'deposit', 'bob', '9007199254740993');
+    await page.getByText('no safe integer').waitFor();
+    await assertNoSidewaysScroll(page, 'the state machine');
+    assert.equal(await page.getByRole('navigation', { name: 'Views' }).getByRole('link').allInnerTexts(), [
+      'State machine',
+      'Cluster',
+    ]);
+    await follow(page, 'Cluster');
+    await page.getByRole('list', { name: 'actors' }).getByText('link 2-3').waitFor();
+  });
+});
+
+inBrowser('the tree loads by pages and finds a key, and a read-only form has only queries', async () => {
+  const client = cluster.client(bank);
+  await Promise.all(Array.from({ length: 45 }, (_, id) => client.note({ id, tags: new Set([`tag-${id}`]) })));
+  await onMachine(true, async (page) => {
+    await page.getByText('1 to 20 of 45').waitFor();
+    await press(page, 'Last rows of notes');
+    await press(page, '44');
+    await press(page, 'tags');
+    await page.getByText("'tag-44'", { exact: true }).waitFor();
+    await page.getByLabel('Key in notes').fill('23');
+    await page.getByText('{ id: 23, tags: Set(1) }').waitFor();
+    await page.getByRole('option', { name: 'notes (query)' }).waitFor({ state: 'attached' });
+    assert.is(await page.getByRole('option', { name: '(command)' }).count(), 0);
+  });
+});
+
+test.run();
