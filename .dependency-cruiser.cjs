@@ -83,7 +83,15 @@ const parts = {
       'registry/files',
       'registry/contexts',
     ],
-    types: ['metadata', 'typed', 'registry/records', 'registry/formats', 'registry/host-messages'],
+    types: [
+      'metadata',
+      'typed/definition',
+      'typed/format',
+      'typed/state-pages',
+      'registry/records',
+      'registry/formats',
+      'registry/host-messages',
+    ],
   },
   page: {
     may: ['cluster/faults/link-fault-text'],

@@ -469,8 +469,8 @@ export interface NodeHandle {
    */
   entries(options?: Wait & { from?: number; limit?: number }): Promise<LogEntry[]>;
   /**
-   * The node's state in canonical form, so that equal states give equal dumps. For a definition, `value` is the state as
-   * its commands see it. `state: false` leaves both out.
+   * The node's state in canonical form, so that equal states give equal dumps. For a definition, `value` is the state
+   * as its commands see it. `state: false` leaves both out.
    */
   dump(
     options?: Wait & { state?: boolean },

@@ -9,7 +9,7 @@ export function readArgument(text: string): unknown {
   }
 }
 
-/** Returns the refusal of a number that parsing may have rounded, or null. It needs no stack, however deep `args` is. */
+/** Returns the refusal of a number that parsing may have rounded, or null. It does not recurse, so any depth works. */
 export function findUnsafeNumber(args: readonly unknown[]): string | null {
   for (const [position, argument] of args.entries()) {
     const pending = [argument];

@@ -1,4 +1,4 @@
-/** Reads one page of a collection in a state, for the console's tree. It copies nothing, and never reads a whole tree. */
+/** Reads one page of a collection in a state, for the console's tree. It never reads the whole state. */
 import { inspect } from 'node:util';
 import { hasItems } from './items.js';
 

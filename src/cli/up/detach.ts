@@ -118,7 +118,7 @@ async function startInBackground(up: DetachRequest['up'], terminal: Terminal): P
   return ExitCode.ok;
 }
 
-/** Resolves with the line that the child sends once it serves, or null if it ends without one. An interrupt stops the child. */
+/** Resolves with the line that the child sends once it serves, or null if it ends first. An interrupt stops it. */
 async function firstLine(child: ChildProcess, { stderr, environment, interrupt }: Terminal): Promise<string | null> {
   const progress = createProgress(stderr, coloursFor(stderr, environment));
   progress.begin('Starting the cluster');

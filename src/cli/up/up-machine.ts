@@ -1,5 +1,5 @@
 /**
- * `conclave up --state-machine`: runs a user's state machine on Raft nodes or on etcd, and serves it until an interrupt.
+ * `conclave up --state-machine`: runs a user's state machine on Raft nodes or on etcd, and serves it until Ctrl-C.
  * It writes lines instead of a full screen, which would hide the state machine's own output and its warnings.
  */
 import { connectStateMachine, startCluster, type Cluster, type ClusterStatus, type EtcdStatus } from '../../index.js';

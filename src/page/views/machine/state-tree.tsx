@@ -16,6 +16,7 @@ const ROWS = 20;
 const OPEN_FIELDS = 4;
 /** Each page of an object lists all its keys in the store, so that of a larger one is not polled. */
 const MAX_LIVE_FIELDS = 10_000;
+const NO_ROWS: StatePage = { total: 0, rows: [] };
 const ROOT: readonly Step[] = [];
 
 export function StatePanel({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
@@ -32,6 +33,12 @@ export function StatePanel({ dashboard }: { readonly dashboard: DashboardState }
   );
 }
 
+interface Position {
+  readonly offset: number;
+  /** '': all rows. */
+  readonly key: string;
+}
+
 interface BranchProps {
   readonly path: readonly Step[];
   /** '' on etcd. */
@@ -41,24 +48,13 @@ interface BranchProps {
 }
 
 const Branch = memo(function Branch({ path, node, name, isObject = false }: BranchProps): JSX.Element {
-  const [offset, setOffset] = useState(0);
-  const [key, setKey] = useState('');
+  const [position, setPosition] = useState<Position>({ offset: 0, key: '' });
+  const { offset, key } = position;
   const wanted = { path: JSON.stringify(path), node, key, offset: String(offset), limit: String(ROWS) };
   const [isPaused, setPaused] = useState(false);
   const { value: page, failure, isCurrent } = usePolled<StatePage>(`/v1/state${searchOf(wanted)}`, { isPaused });
-  const { total = 0, rows = [] } = page ?? {};
+  const { total, rows } = page ?? NO_ROWS;
   useEffect(() => setPaused(isObject && total > MAX_LIVE_FIELDS), [isObject, total]);
-  const lastOffset = Math.max(0, Math.ceil(total / ROWS) - 1) * ROWS;
-  const turn = (text: string, label: string, to: number): JSX.Element => (
-    <button
-      type="button"
-      disabled={to === offset}
-      aria-label={`${label} rows of ${name}`}
-      onClick={() => setOffset(to)}
-    >
-      {text}
-    </button>
-  );
   return (
     <div class="tree">
       <FailureNote failure={failure} />
@@ -75,31 +71,57 @@ const Branch = memo(function Branch({ path, node, name, isObject = false }: Bran
         ))}
       </ul>
       {page !== null && rows.length === 0 && <p class="note">{key === '' ? 'empty' : 'No row has this key.'}</p>}
-      {(total > ROWS || offset > 0 || key !== '') && (
-        <div class="pages">
-          <input
-            type="text"
-            placeholder="exact key"
-            aria-label={`Key in ${name}`}
-            value={key}
-            onInput={(event) => {
-              setKey(event.currentTarget.value);
-              setOffset(0);
-            }}
-          />
-          {turn('⇤', 'First', 0)}
-          {turn('←', 'Earlier', Math.max(0, Math.min(lastOffset, offset - ROWS)))}
-          {turn('→', 'Later', Math.min(lastOffset, offset + ROWS))}
-          {turn('⇥', 'Last', lastOffset)}
-          {!isCurrent && <span class="note">Loading…</span>}
-          {isCurrent && rows.length > 0 && (
-            <span class="note">{`${whole(offset + 1)} to ${whole(offset + rows.length)} of ${whole(total)}${isPaused ? ', not live' : ''}`}</span>
-          )}
-        </div>
-      )}
+      <Pager name={name} position={position} total={total} onMove={setPosition}>
+        {isCurrent ? rangeText(offset, rows.length, total, isPaused) : 'Loading…'}
+      </Pager>
     </div>
   );
 });
+
+function rangeText(offset: number, count: number, total: number, isPaused: boolean): string {
+  if (count === 0) return '';
+  return `${whole(offset + 1)} to ${whole(offset + count)} of ${whole(total)}${isPaused ? ', not live' : ''}`;
+}
+
+interface PagerProps {
+  readonly name: string;
+  readonly position: Position;
+  readonly total: number;
+  readonly onMove: (position: Position) => void;
+  readonly children: string;
+}
+
+/** The buttons and the search of a branch that has more than one page. */
+function Pager({ name, position: { offset, key }, total, onMove, children }: PagerProps): JSX.Element | null {
+  if (total <= ROWS && offset === 0 && key === '') return null;
+  const lastOffset = Math.max(0, Math.ceil(total / ROWS) - 1) * ROWS;
+  const turn = (text: string, label: string, to: number): JSX.Element => (
+    <button
+      type="button"
+      disabled={to === offset}
+      aria-label={`${label} rows of ${name}`}
+      onClick={() => onMove({ offset: to, key })}
+    >
+      {text}
+    </button>
+  );
+  return (
+    <div class="pages">
+      <input
+        type="text"
+        placeholder="exact key"
+        aria-label={`Key in ${name}`}
+        value={key}
+        onInput={(event) => onMove({ offset: 0, key: event.currentTarget.value })}
+      />
+      {turn('⇤', 'First', 0)}
+      {turn('←', 'Earlier', Math.max(0, Math.min(lastOffset, offset - ROWS)))}
+      {turn('→', 'Later', Math.min(lastOffset, offset + ROWS))}
+      {turn('⇥', 'Last', lastOffset)}
+      <span class="note">{children}</span>
+    </div>
+  );
+}
 
 interface RowProps extends Pick<BranchProps, 'path' | 'node'> {
   readonly row: StateRow;
