@@ -34,6 +34,8 @@ const REMOTE: Readonly<Record<string, string>> = {
   status: '',
   health: '',
   watch: '',
+  actors: '',
+  call: 'deposit ann 5',
   'topic list': '',
   'topic describe': 'orders',
   'topic create': 'orders',
@@ -46,6 +48,11 @@ const REMOTE: Readonly<Record<string, string>> = {
   'partition reassign': 'orders:0 4,1,2',
   'partition elect': '',
   'partition move-leader': 'orders:0 2',
+  'partition create': 'orders:0 1,2',
+  'partition update': 'orders:0 --leader 2',
+  'partition set-replicas': 'orders:0 1,2',
+  'partition set-isr': 'orders:0 1,2',
+  'broker update': '1 --rack west',
   'broker list': '',
   'broker describe': '1',
   'broker register': '7 127.0.0.1:9098',
@@ -211,7 +218,7 @@ for (const { name, required, flags } of verbs.filter((verb) => !OTHER.includes(v
       const told = new RegExp(`Unknown option '${nearly}' \\(Did you mean (one of .*)?${flag}[,?]`);
       assertTold(nearly, await run(`${words} ${nearly}`), 2, told);
     }
-    if (!/\.\.\.>/.test(required.join(' ')) && name !== 'partition elect') {
+    if (!/\.\.\.>/.test(required.join(' ')) && !['partition elect', 'call'].includes(name)) {
       assertTold('too many', await run(`${words} more and more and more`), 2, /Too many arguments/);
     }
     if (required.length > 0) assertTold('too few', await run(name), 2, /Missing required argument|Required option/);

@@ -60,10 +60,17 @@ function FirstProblem({ dashboard }: { readonly dashboard: DashboardState }): JS
   const [first, ...others] = [...dashboard.faults.texts, ...problemsOf(dashboard).map(reasonText)];
   if (first === undefined) return null;
   return (
-    <button type="button" class="first-problem" onClick={() => document.querySelector('.banners')?.scrollIntoView()}>
+    <a
+      class="first-problem"
+      href={location.hash || '#'}
+      onClick={(event) => {
+        event.preventDefault();
+        document.querySelector('.banners')?.scrollIntoView();
+      }}
+    >
       {first}
       {others.length > 0 && ', and more'} ↓
-    </button>
+    </a>
   );
 }
 

@@ -2,14 +2,17 @@
  * `conclave up --state-machine`, `conclave call` and `conclave upgrade --state-machine`.
  * @long Each step is a process of its own.
  */
+import { spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/cli/command.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
+import { repositoryRoot } from '../../support/repository.js';
 import { ask, codeIn } from '../../support/service.js';
 
 const test = suite('up --state-machine');
@@ -80,6 +83,35 @@ test('a detached definition in TypeScript may log, and down leaves its snapshot'
   assert.ok(readdirSync(join(data, 'node-1')).some((name) => name.startsWith('snapshot-')));
   assert.match((await conclave('log', 'dump', data)).stdout, `"call":"add('last')"`);
   assert.match((await conclave('up', '--listen=0', '--data', data)).stderr, '--state-machine');
+});
+
+test("the guide's Python client loses and repeats no write while the leader and then the process are killed", async () => {
+  const bank = fileURLToPath(new URL('../../support/bank-machine.js', import.meta.url));
+  const flags = ['--state-machine', bank, '--data', join(folder, 'bank')];
+  let cluster = await up(...flags);
+  const { url } = cluster;
+  const script = fileURLToPath(new URL('test/recipes/manual/deposits.py', repositoryRoot));
+  const python = spawn('python3', [script], { env: { ...process.env, CONCLAVE_URL: url }, timeout: 120_000 });
+  const balances: number[] = [];
+  try {
+    for await (const line of createInterface(python.stdout)) {
+      if (balances.push(Number(line)) !== 10) continue;
+      const { leader } = (await ask(cluster, 'GET /v1/health')).body as { leader: number };
+      await ask(cluster, `POST /v1/nodes/${leader}/kill`);
+      cluster.child.kill('SIGKILL');
+      await cluster.ended;
+      cluster = await up(...flags, '--listen', new URL(url).host);
+    }
+    assert.equal(
+      balances,
+      Array.from({ length: 100 }, (_, at) => at + 1),
+    );
+    assert.is((await conclave('call', 'balance', 'ann', '--url', url)).stdout, '100\n');
+  } finally {
+    python.kill();
+    cluster.child.kill();
+    await cluster.ended;
+  }
 });
 
 test('a state machine with bytes runs without calls', async () => {
