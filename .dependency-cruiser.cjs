@@ -36,7 +36,7 @@ const parts = {
     ],
   },
   broker: { may: ['kafka/protocol', 'metadata', 'consensus/storage'], types: ['store', 'metrics'] },
-  offline: { may: ['consensus', 'metadata', 'typed/call-text'] },
+  offline: { may: ['consensus', 'metadata'] },
   simulation: {
     may: ['consensus', 'node', 'metadata', 'kafka/protocol', 'broker', 'typed'],
     types: ['store', 'ports'],
@@ -105,6 +105,7 @@ const parts = {
       'cluster/isolation/baseline',
       'cluster/broker-health',
       'runtime/load-library',
+      'typed/call-text',
       'typed/methods',
       'index',
       'drill',

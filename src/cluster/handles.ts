@@ -22,6 +22,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
   const { options } = host;
   const wait = (given: Wait | undefined, what: string, more?: readonly string[]): Deadline =>
     callerDeadline(given, options.proposalTimeoutMs, what, more);
+  const isDefinition = (): boolean => typeof host.replicas?.version === 'number';
   return {
     id: node.id,
     status: () => node.status(options.proposalTimeoutMs),
@@ -68,7 +69,9 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const from = integer(wantedFrom, 'from', defaultFrom, [1, Number.MAX_SAFE_INTEGER]);
       const response = raft.within(remainingMs(deadline)).entries(from, from + limit - 1);
       const { commitIndex, entries } = await endsBy(response, deadline);
-      return entries.map(({ index, term, payload }) => describeEntry({ index, term }, payload, commitIndex));
+      // Loaded only now, since other clusters do not need the serializer.
+      const callText = isDefinition() ? (await import('../typed/call-text.js')).callText : null;
+      return entries.map(({ index, term, payload }) => describeEntry({ index, term }, payload, commitIndex, callText));
     },
     async dump(given) {
       const deadline = wait(given, `a dump of node ${node.id}`, ['state']);
@@ -76,8 +79,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
       const response = node.running().store.within(MAX_DELAY_MS).dump(withState).catch(withCode);
       const { appliedIndex, stateHash, state } = await endsBy(response, deadline);
-      const isDefinition = typeof host.replicas?.version === 'number';
-      return { appliedIndex, stateHash, state, ...(withState && isDefinition && { value: await valueIn(state) }) };
+      return { appliedIndex, stateHash, state, ...(withState && isDefinition() && { value: await valueIn(state) }) };
     },
   };
 }
@@ -99,15 +101,17 @@ function describeEntry(
   position: { readonly index: number; readonly term: number },
   payload: Uint8Array,
   commitIndex: number,
+  callText: ((entry: Uint8Array) => string | null) | null,
 ): LogEntry {
-  const { kind, operation, call } = contentOf(payload);
+  const { kind, operation, bytes } = contentOf(payload);
+  const call = bytes === undefined || callText === null ? null : callText(Buffer.from(bytes, 'base64'));
   const type = (operation as { readonly type?: unknown } | undefined)?.type;
   return {
     ...position,
     committed: position.index <= commitIndex,
     kind,
     ...(typeof type === 'string' ? { operation: type } : {}),
-    ...(call !== undefined && { call }),
+    ...(call !== null && { call }),
   };
 }
 

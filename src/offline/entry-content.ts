@@ -4,7 +4,6 @@ import { unpackConfiguration } from '../consensus/raft/configuration.js';
 import { EntryKind } from '../consensus/raft/entries.js';
 import { openEnvelope, openRules, openUnaddressed } from '../consensus/state-machine/envelope.js';
 import { generatedRequestId, uuidOfSession } from '../consensus/state-machine/request-id.js';
-import { callText } from '../typed/call-text.js';
 
 export interface EntryContent {
   kind: 'noOp' | 'configuration' | 'rules' | 'openSession' | 'write';
@@ -20,8 +19,6 @@ export interface EntryContent {
   /** For a write: the `Operation`, or other bytes as base64. */
   operation?: unknown;
   bytes?: string;
-  /** For a write to a definition: the call, such as `deposit('ann', 5)`. A long one is cut. */
-  call?: string;
 }
 
 export function contentOf(payload: Uint8Array): EntryContent {
@@ -47,12 +44,10 @@ export function contentOf(payload: Uint8Array): EntryContent {
   };
 }
 
-function commandOf(command: Uint8Array): Pick<EntryContent, 'operation' | 'call' | 'bytes'> {
+function commandOf(command: Uint8Array): { operation: unknown } | { bytes: string } {
   const operation = decodeOperation(command);
-  if (typeof operation === 'object') return { operation };
   // The command belongs to a user's own state machine.
-  const call = callText(command);
-  return { ...(call !== null && { call }), ...bytesOf(command) };
+  return typeof operation === 'object' ? { operation } : bytesOf(command);
 }
 
 function bytesOf(command: Uint8Array): { bytes: string } {

@@ -20,6 +20,7 @@ import {
 import type { LostEntries, RepairReport, SnapshotInspection } from '../../index.js';
 import { printable, printableJson } from '../../text/printable.js';
 import { counted } from '../../text/words.js';
+import { callText } from '../../typed/call-text.js';
 import { countsOf } from '../up/check.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { exportText } from './export.js';
@@ -109,7 +110,8 @@ async function restore(request: Extract<OfflineRequest, { command: 'snapshot res
 function dump(folder: string, node: number | null, { stdout }: Terminal): void {
   let text = '';
   for (const line of dumpLog(folder, node === null ? {} : { node })) {
-    text += `${printableJson(line)}\n`;
+    const call = 'bytes' in line ? callText(Buffer.from(line.bytes ?? '', 'base64')) : null;
+    text += `${printableJson(call === null ? line : { ...line, call })}\n`;
     if (text.length < CHUNK_LENGTH) continue;
     stdout.write(text);
     text = '';
