@@ -49,12 +49,17 @@ export function findIgnoredInTopic(locate: Locate, resource: unknown): IgnoredFi
   return [
     ...find([], (key) => !TOPIC_FIELDS.includes(key), TOPIC_FIELDS),
     ...find(['metadata'], (key) => !METADATA_FIELDS.includes(key), METADATA_FIELDS),
-    ...['labels', 'annotations'].flatMap((name) => find(['metadata', name], (_, value) => value instanceof Map)),
+    ...['labels', 'annotations'].flatMap((name) => find(['metadata', name], isNoLabel)),
     ...find(['status'], (key) => NOT_OF_STATUS.includes(key)),
     ...(spec instanceof Map
       ? []
       : [{ message: 'spec is ignored, since it is not a mapping of fields.', offset: locate(['spec']).offset }]),
   ];
+}
+
+/** Kubernetes allows only strings as labels and annotations. */
+function isNoLabel(key: string, value: unknown): boolean {
+  return value instanceof Map || (SPEC_FIELDS.includes(key) && typeof value !== 'string');
 }
 
 export function findIgnoredInList(locate: Locate, resource: unknown, isTemplate: boolean): IgnoredField[] {

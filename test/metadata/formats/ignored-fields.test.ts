@@ -24,6 +24,7 @@ for (const [rest, expected] of [
   ['  spec: { partitions: 3 }', /^4: The field "metadata\.spec" is ignored\. It belongs at the level of/],
   ['  partitions: 3', /^4: The field "metadata\.partitions"/],
   ['  labels:\n    spec: { partitions: 3 }', /^5: The field "metadata\.labels\.spec"/],
+  ['  labels:\n    partitions: 3', /^5: The field "metadata\.labels\.partitions" is ignored\. It belongs under spec/],
   ['status:\n  partitions: 3', /^5: The field "status\.partitions"/],
   ['spec:\n  - partitions: 3', /^4: spec is ignored/],
   ['spec: partitions:3', /^4: spec is ignored/],
