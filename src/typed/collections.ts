@@ -6,7 +6,7 @@ import type { CollectionContainer } from './containers.js';
 import { CollectionLink } from './draft-containers.js';
 import { IMMER_STATE, immerStateOf } from './immer-state.js';
 import { INSPECT, inspectDraft } from './libraries.js';
-import { DraftHandler, OBJECT_TARGET } from './proxies.js';
+import { DraftHandler, inspectable } from './proxies.js';
 import { isPrimitive, UNCLONEABLE } from './values.js';
 
 type Property = (container: CollectionContainer) => unknown;
@@ -49,7 +49,8 @@ export class CollectionDrafts {
   }
 
   create(container: CollectionContainer): object {
-    if (!container.transaction.rules.hasRealCollections) return new Proxy(OBJECT_TARGET, new Format1Handler(container));
+    if (!container.transaction.rules.hasRealCollections)
+      return new Proxy(inspectable({}), new Format1Handler(container));
     const real = container.content instanceof Map ? new Map().set(UNCLONEABLE, null) : new Set().add(UNCLONEABLE);
     const draft = new CollectionLink(real, container);
     for (const { name, descriptor } of ownPropertiesOf(container)) Object.defineProperty(draft, name, descriptor);

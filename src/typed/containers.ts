@@ -64,6 +64,8 @@ export abstract class Container<Content extends object = object> implements Path
   isChanged = false;
   /** Whether the content, at all levels, is still what the draft shows. */
   isPristine = true;
+  /** Whether immer has looked at the draft, and so may freeze it. */
+  isKnownToImmer = false;
 
   constructor(transaction: StateAccess, content: Content, parent: Container | null, key: unknown) {
     this.transaction = transaction;

@@ -21,6 +21,7 @@ const ABSENT_FIELDS = new Set<unknown>(['childDraft_', 'isManual_', 'a', 'n']);
  */
 export function immerStateOf(container: Container): object {
   const { guardsImmer } = container.transaction.rules;
+  container.isKnownToImmer = guardsImmer;
   const copy = (): unknown => copyDrafts(container.draft, container);
   const base = guardsImmer ? null : copy();
   const state = {
@@ -47,7 +48,11 @@ function refuseBuild(container: Container): void {
     'is a draft that this build of immer cannot read. Pass it through copy() of conclave/state-machine first. ' +
       "With NODE_ENV=production, require('immer') loads such a build.",
   );
-  transaction.warn('a build of immer', error.message);
+  transaction.warn(
+    'a build of immer',
+    `${error.message} If another build has acknowledged this call, its write is now missing. ` +
+      'Then stop this process before it takes a command, and start it with that build.',
+  );
   if (transaction.rules.guardsImmer) throw error;
 }
 

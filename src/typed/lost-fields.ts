@@ -1,4 +1,4 @@
-/** Warns of what a value loses when it is stored: its getters, and the fields of anything but a plain object. */
+/** Warns of what a value loses when it is stored: its getters and symbols, and the fields of anything but a plain object. */
 import { isDate, isMap, isSet, isUint8Array } from 'node:util/types';
 import type { Warn } from '../consensus/state-machine/state-machine.js';
 import { childPath, copyValue, formatPath, isPrimitive, type Copy, type Path } from './values.js';
@@ -24,6 +24,14 @@ export function warnOfLostFields(value: unknown, path: Path, warn: Warn): void {
   } else if (isMap(value) || isSet(value) || isDate(value)) {
     if (names[0] !== undefined) warnOfField(path, names[0], warn);
   } else {
+    const symbol = Object.getOwnPropertySymbols(value).find(
+      (name) => Object.getOwnPropertyDescriptor(value, name)?.enumerable,
+    );
+    if (symbol !== undefined)
+      warn(
+        'a symbol',
+        `${formatPath(path)} has a field that is not stored, since its name is ${String(symbol)}. Use a string.`,
+      );
     const getter = names.find((name) => Object.getOwnPropertyDescriptor(value, name)?.get !== undefined);
     if (getter !== undefined)
       warn(

@@ -15,6 +15,10 @@ const NO_SPECIAL_FIELDS = 'is a draft, which cannot be frozen or get special pro
 const UNSUPPORTED =
   'cannot be replicated. Use primitives, plain objects, arrays, Map, Set, Date, Uint8Array or Buffer.';
 
+const REPLAY_ADVICE =
+  'If another build has acknowledged this call, its write is now missing. ' +
+  'Then stop this process before it takes a command, and start it with that build.';
+
 export function initialState(size) {
   const ids = Array.from({ length: size }, (_, id) => id);
   return {
@@ -192,6 +196,13 @@ const LANGUAGE = {
     run: ({ dated }) => void (dated.at.zone = 'UTC'),
     expects: () => ({ like: () => undefined, warning: `state.dated.at.zone ${ARE_NOT_STORED}` }),
   },
+  'a symbol as the name of a new field': {
+    run: ({ archive }) => archive.push({ [Symbol.for('tag')]: 1 }),
+    expects: () => ({
+      like: ({ archive }) => archive.push({}),
+      warning: 'state.archive[0] has a field that is not stored, since its name is Symbol(tag). Use a string.',
+    }),
+  },
   'a getter': {
     run(state) {
       state.room = {
@@ -231,8 +242,9 @@ function readByImmer(path, { run, plain = run, inFormat1 = {}, minifiedInFormat1
     "With NODE_ENV=production, require('immer') loads such a build.";
   function expects({ format, isMinified, immer }) {
     if (!isMinified) return { like: plain, ...(format === 1 && inFormat1) };
-    if (format > 1) return { warning: refusal, error: refusal };
-    return { warning: refusal, ...((immer === 'immer-10' && inImmer10) || minifiedInFormat1) };
+    const warning = `${refusal} ${REPLAY_ADVICE}`;
+    if (format > 1) return { warning, error: refusal };
+    return { warning, ...((immer === 'immer-10' && inImmer10) || minifiedInFormat1) };
   }
   return { run, expects };
 }
@@ -290,6 +302,16 @@ const IMMER = {
         list.pop();
       });
       Object.assign(state, next);
+    },
+    minifiedInFormat1: READS_UNDEFINED,
+  }),
+  'produce() with a filter and a spread': readByImmer('state.list', {
+    run(state, { immer }) {
+      const holder = immer.produce({ list: state.list }, (next) => {
+        next.list = next.list.filter(({ id }) => id !== 1);
+      });
+      state.list = holder.list;
+      state.archive.push(immer.produce(state, (next) => ({ ...next, archive: null })));
     },
     minifiedInFormat1: READS_UNDEFINED,
   }),
