@@ -25,6 +25,7 @@ import { compareLastResults } from './replicas/compare-last-results.js';
 import { compareStates } from './replicas/compare-states.js';
 import type { MachineFailure } from './replicas/machine-failures.js';
 import { RunningCluster } from './running-cluster.js';
+import { withStalledEntry } from './stalled-start.js';
 import { proposeUpgrade } from './upgrade-definition.js';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */
@@ -78,9 +79,10 @@ async function startBy(deadline: StartDeadline, resolved: ResolvedOptions): Prom
   try {
     await endsBy(begin(host, deadline), deadline);
   } catch (error) {
+    const explained = await withStalledEntry(error, host);
     await host.stop();
     // Reports the cause, such as a user's module that cannot be loaded, and not its consequence.
-    throwAtCaller(host.system.crash() ?? error);
+    throwAtCaller(host.system.crash() ?? explained);
   }
   return host;
 }

@@ -2,12 +2,13 @@
  * `conclave up --state-machine`: runs a user's state machine on Raft nodes or on etcd, and serves it until Ctrl-C.
  * It writes lines instead of a full screen, which would hide the state machine's own output and its warnings.
  */
+import { messageOf } from '../../errors/errors.js';
 import { connectStateMachine, startCluster, type Cluster, type ClusterStatus, type EtcdStatus } from '../../index.js';
 import { eventsOf } from '../../service/replica-events.js';
 import type { ServedMachine } from '../../service/served.js';
 import type { Service } from '../../service/service.js';
 import { printableJson } from '../../text/printable.js';
-import { ExitCode, remark } from '../errors.js';
+import { CommandError, ExitCode, remark } from '../errors.js';
 import { readLocation, type EtcdTarget } from '../etcd-options.js';
 import { engineFacts, machineFact } from '../output/engine-text.js';
 import { logWriter } from '../output/log-lines.js';
@@ -62,7 +63,7 @@ export async function upMachine(options: UpMachineRequest, onTerminal: Terminal)
     if (!terminal.interrupt.aborted) await started.explainEnd();
     return ExitCode.ok;
   } catch (error) {
-    throw limit.hasCaused(error) ? limit.error(progress.step) : error;
+    throw limit.hasCaused(error) ? (stalledEntryError(error) ?? limit.error(progress.step)) : error;
   } finally {
     limit.end();
     progress.stop();
@@ -70,6 +71,15 @@ export async function upMachine(options: UpMachineRequest, onTerminal: Terminal)
     // This saves the snapshot of a definition's last writes.
     await started?.runner[Symbol.asyncDispose]();
   }
+}
+
+/** Both engines begin the error of a start with this sentence, if an entry has blocked it. */
+function stalledEntryError(error: unknown): CommandError | null {
+  const [stall] = /^The state machine's .* has not returned at log index \d+\./.exec(messageOf(error)) ?? [];
+  if (stall === undefined) return null;
+  const remedy =
+    'If it never returns, correct it in place, under the same version: no replica has a result for that entry yet. If it is only slow, raise --timeout.';
+  return new CommandError(`Timed out while applying the log. ${stall} ${remedy}`, ExitCode.timeout);
 }
 
 async function startNodes(run: Run): Promise<Started> {
