@@ -1,5 +1,10 @@
 /** `conclave upgrade`: activates the newest metadata rules or a definition's version on an etcd prefix. */
 
+import { invalid } from '../../errors/errors.js';
+import { resolveAccess } from '../../etcd/connect-options.js';
+import { get, unconditional } from '../../etcd/log/kv.js';
+import { keys } from '../../etcd/log/layout.js';
+import { withEtcdKeys } from '../../etcd/migration/etcd-keys.js';
 import {
   connectStateMachine,
   upgradeRules,
@@ -47,6 +52,7 @@ async function upgradeMachine(
   progress.begin(`Upgrading ${location.prefix}`);
   let replica: ConnectedStateMachine | undefined;
   try {
+    await demandLog(location);
     replica = await connectStateMachine({ engine: 'etcd', ...location, stateMachine, signal });
     const { version: from = 1 } = await replica.status();
     // A migration takes as long as the state is large.
@@ -57,6 +63,13 @@ async function upgradeMachine(
     progress.stop();
     await replica?.close();
   }
+}
+
+/** A replica would create the log of a mistyped prefix. */
+async function demandLog(location: EtcdPlace): Promise<void> {
+  const { found } = await withEtcdKeys(resolveAccess(location), (etcd) => etcd.txn(unconditional(get(keys.head))));
+  if (found[0]?.[0] !== undefined) return;
+  throw invalid(`No log exists under the prefix ${location.prefix}. Check --prefix. A new log needs no upgrade.`);
 }
 
 function reportText({ from, to, changes }: UpgradeReport, prefix = ''): string {
