@@ -4,7 +4,7 @@
  */
 import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { causesOf, ClusterError } from './errors.js';
+import { causesOf, ClusterError, messageOf } from './errors.js';
 import { warn } from './warn.js';
 
 const OWN_FOLDERS = ['dist/src', 'dist/threads', 'dist/commonjs', 'dist/library', 'src', 'actors'];
@@ -25,6 +25,14 @@ export function captureSite(): Error {
 export function userFramesOf(error: unknown): string[] {
   const frames = causesOf(error).toReversed().flatMap(framesOf);
   return [...new Set(frames)].filter(isUserFrame);
+}
+
+/** The innermost of these frames, without its "at". A line of the message is no frame, even if it looks like one. */
+export function firstUserFrame(error: unknown): string | undefined {
+  const message = messageOf(error);
+  return userFramesOf(error)
+    .find((frame) => !message.includes(frame))
+    ?.replace(/^\s+at /, '');
 }
 
 function framesOf({ stack }: Error): string[] {

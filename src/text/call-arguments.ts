@@ -9,6 +9,12 @@ export function readArgument(text: string): unknown {
   }
 }
 
+/** Returns a clause about the first word that begins like an object or an array but is not JSON, or null. */
+export function findBrokenJson(words: readonly string[]): string | null {
+  const position = words.findIndex((word) => /^\s*[[{]/.test(word) && readArgument(word) === word);
+  return position === -1 ? null : `Argument ${position + 1} begins like JSON, but is not valid JSON`;
+}
+
 /** Returns the refusal of a number that parsing may have rounded, or null. It does not recurse, so any depth works. */
 export function findUnsafeNumber(args: readonly unknown[]): string | null {
   for (const [position, argument] of args.entries()) {

@@ -1,10 +1,10 @@
 /** `conclave call`: runs a command or a query of the user's state machine, or lists them. */
 import type { Command } from 'commander';
 import type { CallList } from '../../service/routes/machine-routes.js';
-import { findUnsafeNumber, readArgument } from '../../text/call-arguments.js';
+import { findBrokenJson, findUnsafeNumber, readArgument } from '../../text/call-arguments.js';
 import { printableJson } from '../../text/printable.js';
 import { asSentence } from '../../text/words.js';
-import { CommandError, usageError } from '../errors.js';
+import { CommandError, remark, usageError } from '../errors.js';
 import { listing, type Column } from '../output/tables.js';
 import { segment, ServiceError, type Remote } from './remote.js';
 import type { VerbResult } from './verb-result.js';
@@ -35,7 +35,11 @@ export function callCommand(ask: AskRemote): Command {
       const problem = findUnsafeNumber(args);
       if (problem !== null) throw usageError(problem);
       const body = { args, requestId: options.requestId };
-      ask(options, (remote) => (name === undefined ? listCalls(remote) : call(remote, name, body)));
+      const broken = findBrokenJson(words);
+      ask(options, (remote, _print, takeOver) => {
+        if (broken !== null) remark(takeOver().stderr, `${broken}, so it is sent as a string.`);
+        return name === undefined ? listCalls(remote) : call(remote, name, body);
+      });
     });
 }
 

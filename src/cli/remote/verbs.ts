@@ -83,7 +83,7 @@ export function verb(usage: string, description: string): Command {
     .addOption(
       new Option(
         '--timeout <duration>',
-        'for the whole command: seconds, or 500ms, 30s, 2m (default: 60s a call)',
+        'for the whole command: seconds, or 500ms, 30s, 2m (default: 5s for a read or write, at most 60s a request)',
       ).argParser(parseDuration),
     );
 }

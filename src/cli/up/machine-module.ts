@@ -3,6 +3,8 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { importMachine } from '../../cluster/machine-name.js';
+import { ClusterError } from '../../errors/errors.js';
+import { firstUserFrame } from '../../errors/user-frames.js';
 import type { ServedMachine } from '../../service/served.js';
 import { isDefinition } from '../../typed/methods.js';
 import { usageError } from '../errors.js';
@@ -11,10 +13,17 @@ import { usageError } from '../errors.js';
 export async function loadMachine(module: string): Promise<Omit<ServedMachine, 'runner'>> {
   const path = fileURLToPath(module);
   const { default: create, name } = await importMachine(module).catch((error: unknown) => {
-    throw existsSync(path) ? error : usageError(`The state machine ${path} does not exist.`);
+    throw existsSync(path) ? withLocation(error) : usageError(`The state machine ${path} does not exist.`);
   });
   if (isDefinition(create)) return { name: create.name, definition: create };
   if (typeof create !== 'function')
     throw usageError(`${path} exports no state machine. Make the result of defineStateMachine() its default export.`);
   return { name: typeof name === 'string' && name !== '' ? name : basename(path), definition: null };
+}
+
+/** The command prints no stack, so the message gets the line of a syntax error or a throw. */
+function withLocation(error: unknown): unknown {
+  if (!(error instanceof ClusterError)) return error;
+  const at = firstUserFrame(error.cause);
+  return at === undefined ? error : new ClusterError(error.code, `${error.message} at ${at}`);
 }

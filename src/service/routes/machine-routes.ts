@@ -1,4 +1,5 @@
 /** The routes of a user's definition: its calls, and the pages of its state. */
+import { firstUserFrame } from '../../errors/user-frames.js';
 import { ClusterError } from '../../index.js';
 import { unknownName } from '../../input/known-names.js';
 import { findUnsafeNumber, readArgument } from '../../text/call-arguments.js';
@@ -100,8 +101,8 @@ function checkArguments(args: unknown): unknown[] {
 /** Tells what the user's code has thrown from a malformed request, which has the same code in the library. */
 function asFailedCall(error: unknown): never {
   if (!(error instanceof ClusterError) || !('command' in error.details || 'query' in error.details)) throw error;
-  const { message: _message, stack = '', ...fields } = error.cause as Error;
-  const at = /\n\s+at (.*)/.exec(stack.slice(`${fields.name}: ${error.message}`.length))?.[1];
+  const { message: _message, stack: _stack, ...fields } = error.cause as Error;
+  const at = firstUserFrame(error.cause);
   const details = { ...error.details, thrown: toJsonValue(fields), ...(at !== undefined && { at }) };
   throw new Refusal('CallFailed', error.message, { details });
 }

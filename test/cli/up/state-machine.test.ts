@@ -36,6 +36,19 @@ const till = (version: string): string =>
     `export { ${version} as default } from '${new URL('../../support/till.js', import.meta.url).href}';`,
   );
 
+/** `spin`: the body of that command. */
+const gauge = (name: string, spin = ''): string =>
+  write(
+    `${name}.mjs`,
+    `import { defineStateMachine } from '${new URL('../../../src/typed/state-machine.js', import.meta.url).href}';
+    export default defineStateMachine({
+      name: 'gauge',
+      state: () => ({ level: 0n }),
+      commands: { set(state, level) { state.level = BigInt(level); }, spin() { ${spin} } },
+      queries: { level: ({ level }) => level },
+    });`,
+  );
+
 async function up(...flags: string[]): Promise<RunningCommand & { url: string }> {
   const command = startCommand(['up', '--listen=127.0.0.1:0', ...flags]);
   let url = '';
@@ -82,7 +95,70 @@ test('a detached definition in TypeScript may log, and down leaves its snapshot'
   assert.match((await conclave('down', ...target)).stdout, 'stopped');
   assert.ok(readdirSync(join(data, 'node-1')).some((name) => name.startsWith('snapshot-')));
   assert.match((await conclave('log', 'dump', data)).stdout, `"call":"add('last')"`);
-  assert.match((await conclave('up', '--listen=0', '--data', data)).stderr, '--state-machine');
+});
+
+test('a folder of a definition needs --state-machine', async () => {
+  const { stderr } = await conclave('up', '--listen=0', '--brokers=0', '--data', join(folder, 'notes'));
+  assert.match(stderr, '--state-machine is missing, but the data folder holds notes');
+});
+
+test('up names a command that blocks the replay, and the corrected module opens the folder', async () => {
+  const flags = ['--nodes=1', '--data', join(folder, 'gauge'), '--state-machine'];
+  const blocking = gauge(
+    'blocking',
+    "console.log('blocked'); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);",
+  );
+  const first = await up(...flags, blocking);
+  await ask(first, 'POST /v1/calls/set', { body: { args: [7] }, headers: { 'Conclave-Timeout-Ms': 25_000 } });
+  const spinning = ask(first, 'POST /v1/calls/spin').catch(() => null);
+  await first.waitForOutput('the command', (stdout) => stdout.includes('blocked'));
+  first.child.kill('SIGKILL');
+  await Promise.all([first.ended, spinning]);
+  const { exitCode, stderr } = await conclave('up', '--listen=0', '--timeout=8s', ...flags, blocking);
+  const second = await up(...flags, gauge('corrected'));
+  const { stdout } = await conclave('call', 'level', '--url', second.url).finally(() => second.child.kill());
+  await second.ended;
+  assert.is(exitCode, 124);
+  assert.match(stderr, /command "spin" has not returned at log index \d+\..* in place, under the same version/);
+  assert.is(stdout, '"7"\n');
+});
+
+test('call warns of broken JSON, and a throw in a built-in has the line of the command', async () => {
+  const { url, child, ended } = await up('--nodes=1', '--state-machine', gauge('gauge'));
+  const { stderr } = await conclave('call', 'set', '{"a":1,}', '"[x"', '[]', '--url', url).finally(() => child.kill());
+  await ended;
+  assert.equal(
+    [stderr.match(/Argument \d .* is sent as a string/g)?.length, /Thrown at .*gauge\.mjs:5:/.test(stderr)],
+    [1, true],
+    stderr,
+  );
+});
+
+test("call's help has the default timeout, and its errors name commands and flags", async () => {
+  const cluster = await up('--nodes=1', '--state-machine', gauge('gauge'));
+  await conclave('call', 'set', '1', '--url', cluster.url);
+  await ask(cluster, 'POST /v1/nodes/1/pause');
+  const { stderr } = await conclave('call', 'set', '2', '--url', cluster.url).finally(() =>
+    cluster.child.kill('SIGKILL'),
+  );
+  await cluster.ended;
+  assert.match(stderr, 'The timeout was 5000 ms');
+  const help = (await conclave('call', '--help')).stdout.replace(/\s+/g, ' ');
+  assert.equal(
+    [help.includes('default: 5s'), stderr.includes('with conclave node resume'), stderr.includes('details.requestId')],
+    [true, true, false],
+    stderr,
+  );
+});
+
+test('a syntax error has its line', async () => {
+  const { stderr } = await conclave(
+    'up',
+    '--listen=0',
+    '--state-machine',
+    write('syntax.mjs', 'export default {\n a: (,'),
+  );
+  assert.match(stderr, /SyntaxError.* at \S*syntax\.mjs:2\b/);
 });
 
 test("the guide's Python client loses and repeats no write while the leader and then the process are killed", async () => {
@@ -153,6 +229,10 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
     await newer.waitForOutput('its events', (_, stderr) => /Version 1 of "till" stays[^]*health +healthy/.test(stderr));
     assert.equal([await call('tip', { requestId: 'tip' }), await call('refund')], [1, 'InvalidArgument']);
     assert.match((await ask(newer, 'GET /v1/calls')).text, '"commands":["pay","tip"],"queries":["euros"]');
+    for (const name of ['refund', 'cents']) {
+      const { stderr } = await conclave('call', name, '--url', newer.url);
+      assert.match(stderr, /is in force.* conclave upgrade --state-machine/);
+    }
     const upgraded = await conclave('upgrade', ...place, '--state-machine', till('v2'));
     assert.match(upgraded.stdout, 'now has version 2; it had version 1', upgraded.stderr);
     assert.equal(
@@ -167,6 +247,15 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
   } finally {
     for (const { child } of [older, newer]) child.kill();
     await Promise.all([older.ended, newer.ended]);
+  }
+});
+
+withEtcd('upgrade refuses a prefix without a log, and creates none', async ({ endpoints }) => {
+  const words = ['upgrade', '--endpoints', endpoints.join(), '--prefix', '/typo', '--state-machine', till('v2')];
+  for (const attempt of ['first', 'second']) {
+    const { exitCode, stdout, stderr } = await conclave(...words);
+    assert.is(exitCode, 1, `${attempt}: ${stdout}`);
+    assert.match(stderr, 'No log exists under the prefix /typo');
   }
 });
 
