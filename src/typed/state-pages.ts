@@ -21,6 +21,7 @@ export interface StatePage {
 export interface StateRow {
   /** The step that leads to this child. */
   readonly step: Step;
+  /** Empty for an item that was found in a `Set`, whose position is unknown. */
   readonly key: string;
   /** The value in one line, as Node prints it. */
   readonly text: string;
@@ -62,10 +63,11 @@ function childWithKey(parent: object, key: string | number): Child | undefined {
   return Object.prototype.propertyIsEnumerable.call(parent, key) ? [key, Reflect.get(parent, key)] : undefined;
 }
 
-/** A `Map` or a `Set` can have both the string and the number. */
+/** A `Map` or a `Set` can have both the string and the number. A string may have the quotes that its row shows. */
 function findChildren(parent: object, text: string): Child[] {
   const mayBeNumber = (parent instanceof Map || parent instanceof Set) && String(Number(text)) === text;
-  const keys = mayBeNumber ? [text, Number(text)] : [text];
+  const unquoted = /^(['"`]).*\1$/.test(text) ? [text.slice(1, -1)] : [];
+  const keys = mayBeNumber ? [text, Number(text)] : [text, ...unquoted];
   return keys.map((key) => childWithKey(parent, key)).filter((child) => child !== undefined);
 }
 
@@ -96,9 +98,10 @@ function toRow(parent: object, [key, value]: Child, position: number | null, tex
   const isByPosition = position !== null && (!isPlainKey || parent instanceof Set);
   const isFieldName = typeof key === 'string' && isPlainKey && !(parent instanceof Map);
   const objectKind = collectionText(value) === null ? 'object' : 'collection';
+  const keyText = isFieldName ? key : textOf(key);
   return {
     step: isByPosition ? { at: position } : (key as Step),
-    key: isFieldName ? key : textOf(key),
+    key: parent instanceof Set && position === null ? '' : keyText,
     text: textFor(value),
     kind: hasItems(value) ? objectKind : 'value',
   };

@@ -70,4 +70,34 @@ inBrowser('the tree loads by pages and finds a key, and a read-only form has onl
   });
 });
 
+inBrowser('the form refuses an object that is spread over lines', async () => {
+  await onMachine(false, async (page) => {
+    await call(page, 'note', '{', '  "a": 1', '}');
+    await page.getByText('Argument 1 begins like JSON').waitFor();
+  });
+});
+
+inBrowser('the log says that it lists calls without an effect', async () => {
+  await onMachine(true, (page) => page.getByRole('region', { name: 'Log' }).getByText('a retry').waitFor());
+});
+
+inBrowser('a date in the tree stays on one line', async () => {
+  const { position } = await cluster.client(bank).note({ name: 'a parcel', at: new Date(0) });
+  await onMachine(true, async (page) => {
+    await page.getByLabel('Key in notes').fill(String(position));
+    await page.getByRole('list', { name: 'notes' }).getByText('1970-01-01T').waitFor();
+    const lines = await page.evaluate(`{
+      const text = document.evaluate('//*[@class="tree-row"]//text()[contains(., "1970")]', document).iterateNext();
+      const range = document.createRange();
+      range.setStart(text, text.data.indexOf('1970'));
+      range.setEnd(text, text.data.indexOf('Z'));
+      [30, 36, 42].map((width) => {
+        text.parentElement.closest('code').style.width = width + 'ch';
+        return range.getClientRects().length;
+      });
+    }`);
+    assert.equal(lines, [1, 1, 1]);
+  });
+});
+
 test.run();

@@ -129,13 +129,13 @@ test('events are shown in words, newest first, in limited number', () => {
       healthy: false,
       reasons: [{ reason: 'stoppedNodes', count: 1, names: ['3'], detail: '' }],
     },
-    { at: 6, kind: 'membership', voters: [1, 2] },
+    { at: 6, kind: 'membership', voters: [1, 2].map((id) => ({ id, incarnation: 'c0ffee' })), learners: [] },
   ];
   const tell = (state: PageState, event: ClusterEvent): PageState => withNews(state, { kind: 'event', event });
   assert.equal(
     events.reduce(tell, initialState).events.map(({ text, tone }) => `${tone}: ${text}`),
     [
-      'plain: voters [1,2]',
+      'plain: voters 1, 2; learners none',
       'bad: 1 node is stopped: 3',
       'bad: link 1–2 cut, from 1',
       'bad: node 3 stopped (killed)',

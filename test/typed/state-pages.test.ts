@@ -61,6 +61,26 @@ test('each kind of collection has pages, and a page reads no other record', () =
   assert.is(read({ outer: state }, { path: ['outer'], key: 'object' }).rows[0]?.text, '{ … }');
 });
 
+test('a key is found with the quotes that its row shows', () => {
+  const state = {
+    map: new Map<unknown, number>([
+      [1, 1],
+      ['1', 2],
+      ["it's", 3],
+    ]),
+  };
+  const find = (key: string): string[] => read(state, { path: ['map'], key }).rows.map(({ text }) => text);
+  assert.equal([find("'1'"), find(`"it's"`)], [['2'], ['3']]);
+});
+
+test('an item that is found in a Set is shown once', () => {
+  const { rows } = read({ set: new Set(['p0-2']) }, { path: ['set'], key: 'p0-2' });
+  assert.equal(
+    rows.map(({ key, text }) => [key, text]),
+    [['', "'p0-2'"]],
+  );
+});
+
 test('a call is one short line, and other bytes are no call', () => {
   assert.is(callText(encodeCall('deposit', ['ann', 5])), "deposit('ann', 5)");
   assert.is(

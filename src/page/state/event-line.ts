@@ -33,6 +33,8 @@ function describe(event: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
       return describeNode(event);
     case 'link':
       return describeLink(event);
+    case 'membership':
+      return { text: `voters ${idsText(event['voters'])}; learners ${idsText(event['learners'])}`, tone: 'plain' };
     default:
       return describeOther(event);
   }
@@ -69,6 +71,10 @@ function describeLink({ ends, change, ...more }: ClusterEvent): Pick<EventLine, 
     text: [`link ${name} ${String(change)}`, fieldsText(details)].filter((part) => part !== '').join(', '),
     tone,
   };
+}
+
+function idsText(members: unknown): string {
+  return (members as readonly { readonly id: number }[]).map(({ id }) => id).join(', ') || 'none';
 }
 
 function fieldsText(details: object): string {

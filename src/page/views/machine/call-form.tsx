@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { CallList } from '../../../service/routes/machine-routes.js';
-import { findUnsafeNumber, readArgument } from '../../../text/call-arguments.js';
+import { findBrokenJson, findUnsafeNumber, readArgument } from '../../../text/call-arguments.js';
 import { useAbilities } from '../../abilities.js';
 import { ApiFailure, pathOf, read } from '../../api.js';
 import { useAction } from '../../components/action.js';
@@ -64,7 +64,14 @@ export function CallForm(): JSX.Element {
 }
 
 function argumentsIn(text: string): unknown[] {
-  const args = text.split('\n').flatMap((line) => (line.trim() === '' ? [] : [readArgument(line)]));
+  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  const broken = findBrokenJson(lines);
+  if (broken !== null)
+    throw new ApiFailure(
+      'InvalidArgument',
+      `${broken}. Write an object or an array on one line, and such a string in double quotes.`,
+    );
+  const args = lines.map(readArgument);
   const problem = findUnsafeNumber(args);
   if (problem !== null) throw new ApiFailure('InvalidArgument', problem);
   return args;

@@ -16,6 +16,8 @@ const ROWS = 20;
 const OPEN_FIELDS = 4;
 /** Each page of an object lists all its keys in the store, so that of a larger one is not polled. */
 const MAX_LIVE_FIELDS = 10_000;
+/** A browser would break the line at its hyphens. */
+const DATE = /(\d{4}-\d\d-\d\dT[\d:.]{12}Z)/;
 const NO_ROWS: StatePage = { total: 0, rows: [] };
 const ROOT: readonly Step[] = [];
 
@@ -150,7 +152,7 @@ function Row({ row: { step, key, text, kind }, path, node, startsOpen }: RowProp
           <bdi>{key}</bdi>
         </code>
         <code>
-          <bdi>{text}</bdi>
+          <bdi>{text.split(DATE).map((part, at) => (at % 2 === 0 ? part : <time key={at}>{part}</time>))}</bdi>
         </code>
       </div>
       {isOpen && kind !== 'value' && (
