@@ -1,4 +1,4 @@
-/** Warns of what a value loses when it is stored: its getters and symbols, and the fields of anything but a plain object. */
+/** Warns of what a stored value loses: its getters and symbols, and the fields of anything but a plain object. */
 import { isDate, isMap, isSet, isUint8Array } from 'node:util/types';
 import type { Warn } from '../consensus/state-machine/state-machine.js';
 import { childPath, copyValue, formatPath, isPrimitive, type Copy, type Path } from './values.js';

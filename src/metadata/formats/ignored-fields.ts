@@ -8,7 +8,7 @@ export interface IgnoredField {
 }
 
 /** Finds a field of one resource in the file. */
-type Locate = (path: readonly string[]) => { offset: number; hasAnchor: boolean };
+export type Locate = (path: readonly string[]) => { offset: number; hasAnchor: boolean; isNumber: boolean };
 
 export const SPEC_FIELDS = ['topicName', 'partitions', 'replicas', 'config'];
 /** A name with at most this many wrong letters counts as misspelt. */
@@ -46,20 +46,18 @@ export function findIgnoredInTopic(locate: Locate, resource: unknown): IgnoredFi
   const spec = valueAt(resource, ['spec']) ?? new Map();
   const find = (path: readonly string[], isIgnored: (key: string, value: unknown) => boolean, known?: string[]) =>
     findIgnored({ locate, resource, path, known: known ?? [] }, isIgnored);
+  // Kubernetes allows only strings as labels and annotations, so a number there must be quoted.
+  const isNoLabel = (name: string) => (key: string, value: unknown) =>
+    value instanceof Map || (SPEC_FIELDS.includes(key) && locate(['metadata', name, key]).isNumber);
   return [
     ...find([], (key) => !TOPIC_FIELDS.includes(key), TOPIC_FIELDS),
     ...find(['metadata'], (key) => !METADATA_FIELDS.includes(key), METADATA_FIELDS),
-    ...['labels', 'annotations'].flatMap((name) => find(['metadata', name], isNoLabel)),
+    ...['labels', 'annotations'].flatMap((name) => find(['metadata', name], isNoLabel(name))),
     ...find(['status'], (key) => NOT_OF_STATUS.includes(key)),
     ...(spec instanceof Map
       ? []
       : [{ message: 'spec is ignored, since it is not a mapping of fields.', offset: locate(['spec']).offset }]),
   ];
-}
-
-/** Kubernetes allows only strings as labels and annotations. */
-function isNoLabel(key: string, value: unknown): boolean {
-  return value instanceof Map || (SPEC_FIELDS.includes(key) && typeof value !== 'string');
 }
 
 export function findIgnoredInList(locate: Locate, resource: unknown, isTemplate: boolean): IgnoredField[] {

@@ -16,6 +16,7 @@ import {
   MAX_MISSPELT,
   SPEC_FIELDS,
   type IgnoredField,
+  type Locate,
 } from './ignored-fields.js';
 import { withoutWrapping } from './pasted-text.js';
 
@@ -297,7 +298,7 @@ function configOf(settings: Iterable<readonly [string, string]>, subject: string
 }
 
 /** A field that comes from an alias has the position of the nearest field around it. */
-function locate(resource: YAMLMap, path: readonly string[]): { offset: number; hasAnchor: boolean } {
+function locate(resource: YAMLMap, path: readonly string[]): ReturnType<Locate> {
   let offset = offsetOf(resource);
   let node: unknown = resource;
   for (const name of path) {
@@ -305,7 +306,8 @@ function locate(resource: YAMLMap, path: readonly string[]): { offset: number; h
     if (isNode(pair?.key)) offset = offsetOf(pair.key);
     node = pair?.value;
   }
-  return { offset, hasAnchor: isNode(node) && node.anchor !== undefined };
+  const isNumber = isScalar(node) && node.type === 'PLAIN' && /^\d+$/.test(String(node.value));
+  return { offset, hasAnchor: isNode(node) && node.anchor !== undefined, isNumber };
 }
 
 function offsetOf({ range }: Node): number {
