@@ -1,7 +1,6 @@
 /**
  * Processes with different code for one definition share a prefix.
- * @proof It needs a real etcd.
- * @quick
+ * @long It starts etcd.
  */
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
@@ -15,7 +14,7 @@ import till from '../support/till-machine.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite('a changed definition on etcd');
-const onCluster = onEtcd(test, 'a changed definition on etcd');
+const onCluster = onEtcd(test, 'a changed definition on etcd', { size: 1 });
 
 function connect(etcd: EtcdCluster, prefix: string, code: string, more: Partial<ConnectStateMachineOptions> = {}) {
   const stateMachine = new URL(`../support/till-machine.js?${code}`, import.meta.url);

@@ -6,12 +6,15 @@ import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../src/index.js';
+import bank from '../support/bank-machine.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { putInEtcd, valuesInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
+import { storedKeys } from '../support/stored-bank.js';
 import { moduleOf, v1, v2 } from '../support/till.js';
 
 const test = suite('upgrades of a definition on etcd');
-const onCluster = onEtcd(test, 'upgrades of a definition on etcd');
+const onCluster = onEtcd(test, 'upgrades of a definition on etcd', { size: 1 });
 
 function connect(etcd: EtcdCluster, prefix: string, name: Parameters<typeof moduleOf>[0]) {
   const options = optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 });
@@ -41,6 +44,31 @@ onCluster('new processes run previous until one upgrades, and older code then en
 onCluster('an empty prefix starts at the version of its first process', async (etcd) => {
   await using replica = await connect(etcd, '/new', 'v2Alone');
   assert.equal([(await replica.status()).version, await replica.client(v2).refund()], [2, -1]);
+});
+
+onCluster('a prefix keeps format 1 until upgrade(), since its release reads no other', async (etcd) => {
+  const { endpoint } = await etcd.leader();
+  for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/first/${key}`, value);
+  const options = optionsAt(etcd, 0, { prefix: '/first', proposalTimeoutMs: 60_000 });
+  const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+  await using replica = await connectStateMachine({ ...options, stateMachine });
+  const formats = async (): Promise<Set<string>> => {
+    await replica.client(bank).deposit('bob', 1);
+    await replica.takeSnapshot();
+    const stored = await valuesInEtcd(endpoint, '/first/');
+    return new Set(stored.flatMap(({ value }) => value.toString().match(/conclave\/\d/g) ?? []));
+  };
+  assert.equal([...(await formats())], ['conclave/1']);
+  await replica.upgrade();
+  assert.ok((await formats()).has('conclave/2'));
+});
+
+onCluster('a watch ends with the error that has ended its replica', async (etcd) => {
+  await using older = await connect(etcd, '/watched', 'v1');
+  await using newer = await connect(etcd, '/watched', 'v2');
+  const watch = older.watch(v1).euros();
+  assert.equal(await watch.next(), { value: 0, done: false });
+  await Promise.all([rejects(watch.next(), { code: 'UnsupportedVersion' }), newer.upgrade()]);
 });
 
 test.run();

@@ -187,4 +187,14 @@ test("another process's snapshot covers the writes", () => {
   assert.equal(bench.capturedAt, []);
 });
 
+test('a write during a snapshot gets a snapshot of its own', () => {
+  const bench = new Bench(SHARED);
+  bench.apply();
+  bench.shell.wait(1_000);
+  bench.apply();
+  bench.saved(1, 100);
+  bench.shell.wait(60_000);
+  assert.equal(bench.submitted, [1, 2]);
+});
+
 test.run();

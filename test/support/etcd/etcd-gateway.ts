@@ -31,6 +31,15 @@ export async function keysInEtcd(endpoint: string, prefix: string): Promise<stri
   return kvs.map(({ key }) => Buffer.from(key, 'base64').toString());
 }
 
+export async function valuesInEtcd(endpoint: string, prefix: string): Promise<{ key: string; value: Buffer }[]> {
+  type Range = { kvs?: { key: string; value?: string }[] };
+  const { kvs = [] } = await askEtcd<Range>(endpoint, 'kv/range', rangeBelow(prefix));
+  return kvs.map(({ key, value = '' }) => ({
+    key: Buffer.from(key, 'base64').toString(),
+    value: Buffer.from(value, 'base64'),
+  }));
+}
+
 /** Compacts all history up to now, so that no client can read on from an earlier revision. */
 export async function compactEtcd(endpoint: string): Promise<void> {
   const { header } = await askEtcd<{ header: { revision: string } }>(endpoint, 'kv/range', { key: 'AA==' });
