@@ -32,7 +32,8 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
     const record = new MachineRecord(context.config.record);
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
     return new StateStore(context, {
-      machine: withRecord(nondeterminism.watch(machine), record),
+      // On a shared log, the store compares the results itself.
+      machine: withRecord(nondeterminism.watch(machine), record, files !== null),
       controller: null,
       pendingRules: () => null,
       publish: () => null,

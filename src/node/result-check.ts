@@ -5,14 +5,16 @@
 import type { ResultHashes } from '../consensus/engine.js';
 import { lastIndexOf, payloadAt, type EntryRun } from '../consensus/raft/entries.js';
 import { openEnvelope, type Result } from '../consensus/state-machine/envelope.js';
-import { RECORDED_RESULTS, slotOf } from '../consensus/state-machine/machine-record.js';
 import { hashResult } from '../consensus/state-machine/result-hash.js';
 import type { DefinedMachine } from '../consensus/state-machine/state-machine.js';
 import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
+import { ResultComparison } from './result-comparison.js';
 
 /** Entries of other processes are kept up to twice these limits, to name the command of a late hash. */
 const KEPT_BYTES = 4 * 1024 * 1024;
 const KEPT_RUNS = 4_096;
+/** The two sides of the comparison, in place of node ids. */
+const Side = { here: 1, acknowledged: 2 } as const;
 
 export interface ResultCheckOptions {
   /** Undefined for a state machine with bytes. */
@@ -24,9 +26,7 @@ export interface ResultCheckOptions {
 
 export class ResultCheck {
   readonly #options: ResultCheckOptions;
-  /** A ring buffer of this process's results for the entries of others. */
-  readonly #indexes = new Float64Array(RECORDED_RESULTS);
-  readonly #hashes = new Int32Array(RECORDED_RESULTS);
+  readonly #comparison = new ResultComparison();
   /** The acknowledged hashes of entries that are not applied yet, by log index. */
   readonly #expected = new Map<number, number>();
   #olderRuns: EntryRun[] = [];
@@ -51,8 +51,7 @@ export class ResultCheck {
     }
     if (this.#options.definition !== undefined) this.#keep(runs);
     for (const [index, hash] of hashes) {
-      this.#indexes[slotOf(index)] = index;
-      this.#hashes[slotOf(index)] = hash;
+      this.#comparison.add(Side.here, index, hash);
       const expected = this.#expected.get(index);
       if (expected === undefined) continue;
       this.#expected.delete(index);
@@ -103,8 +102,8 @@ export class ResultCheck {
   }
 
   #compare(index: number, expected: number): void {
-    const slot = slotOf(index);
-    if (this.#difference !== null || this.#indexes[slot] !== index || this.#hashes[slot] === expected) return;
+    this.#comparison.add(Side.acknowledged, index, expected);
+    if (this.#difference !== null || this.#comparison.divergence === null) return;
     this.#difference = { index, command: this.#commandAt(index) };
     this.#options.found(this.#difference);
   }

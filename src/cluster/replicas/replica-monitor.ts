@@ -4,7 +4,7 @@ import type { StateMachine } from '../../consensus/state-machine/state-machine.j
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { BLOCKED_AFTER_MS } from '../status.js';
 import { MachineFailures } from './machine-failures.js';
-import { describeDivergence, ResultComparison, type Divergence } from './result-comparison.js';
+import { describeDivergence, ResultComparison, type Divergence } from '../../node/result-comparison.js';
 
 const INTERVAL_MS = 250;
 

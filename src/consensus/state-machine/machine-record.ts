@@ -112,8 +112,8 @@ export function slotOf(position: number): number {
   return position & (RECORDED_RESULTS - 1);
 }
 
-/** Wraps a user's machine, so that its calls and results are written to `record`. */
-export function withRecord(machine: HostedStateMachine, record: MachineRecord): HostedStateMachine {
+/** Wraps a user's machine, so that its calls are written to `record`, and its results too if a host reads them. */
+export function withRecord(machine: HostedStateMachine, record: MachineRecord, withResults = true): HostedStateMachine {
   function run<Result>(method: number, call: () => Result): Result {
     record.noteProgress(method);
     try {
@@ -131,7 +131,7 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord): 
       record.noteProgress(Method.apply);
       const result = machine.apply(command, context);
       record.noteProgress();
-      record.addResult(context.index, hashResult(withoutErrorFields(result)));
+      if (withResults) record.addResult(context.index, hashResult(withoutErrorFields(result)));
       return result;
     },
     query: (request) => run(Method.query, () => machine.query(request)),
