@@ -8,6 +8,7 @@ import { LAST_SNAPSHOT_TIMEOUT_MS, saveLastSnapshot } from '../cluster/hosts/las
 import { readMachine, type NamedMachine } from '../cluster/machine-name.js';
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import { processMetrics } from '../cluster/metrics/process-metrics.js';
+import { ReplicaMonitor } from '../cluster/replicas/replica-monitor.js';
 import { proposeUpgrade } from '../cluster/upgrade-definition.js';
 import type { CallOptions, Wait } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
@@ -28,6 +29,8 @@ import {
 import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import { refuseMalformed } from '../metadata/apply.js';
+import type { StallDetector } from '../node/stall-detector.js';
+import { MachineRecord } from '../consensus/state-machine/machine-record.js';
 import { explainDifference } from '../consensus/state-machine/result-difference.js';
 import { createRandom } from '../random/random.js';
 import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-system.js';
@@ -42,12 +45,13 @@ import { readCredentials } from './etcd-access.js';
 import type { EtcdReport } from './etcd-status.js';
 import type { EtcdLogConfig } from './log/inputs.js';
 import { noMembers } from './log/layout.js';
-import { MachineStall } from './machine-stall.js';
+import { describeStall, describeStalledCommand } from './machine-stall.js';
 import type { GrpcTls } from './grpc-connection.js';
 import type { EtcdActors } from './etcd-actors.js';
 
 /** The router numbers its nodes. Here there is only this one. */
 const ONLY_NODE = 1;
+const ONLY_REPLICA = { id: ONLY_NODE, paused: false };
 const CALL_TIMEOUT_MS = 5_000;
 /** How long the end of this process may wait for the other processes to be notified. */
 const RESIGN_TIMEOUT_MS = 1_000;
@@ -92,8 +96,10 @@ export class EtcdHost {
   readonly ended: Promise<ClusterError | null>;
   readonly #options: ResolvedConnectOptions;
   readonly #machine: NamedMachine | null;
+  /** The store compares the results itself. */
+  readonly #monitor = new ReplicaMonitor(false);
   /** Null for the metadata. */
-  readonly #stall: MachineStall | null;
+  readonly #stall: StallDetector | null;
   readonly #system;
   readonly #log: Actor<EtcdActors['etcd-log']>;
   readonly #store: Actor<EtcdActors['metadata-store']>;
@@ -111,14 +117,14 @@ export class EtcdHost {
     const { access, proposalTimeoutMs, brokerSessionTimeoutMs, snapshotEntries } = options;
     const { controllerTimeoutMs, trailingEntries, stateMachine, compareResults: checksResults } = options;
     this.#machine = machine;
-    this.#stall = machine && new MachineStall(machine);
+    this.#stall = machine && this.#monitor.attach(ONLY_REPLICA, new MachineRecord());
     this.#options = options;
     const random = createRandom(Math.floor(Math.random() * 2 ** 32));
     this.router = new Router({
       proposalTimeoutMs,
       random,
       refuseMalformed,
-      describeStall: () => this.#stall?.describe() ?? null,
+      describeStall: () => this.#stall && describeStall(this.#stall),
       callSites: new CallSites(),
       trace: hostTrace(logger),
     });
@@ -171,7 +177,7 @@ export class EtcdHost {
 
   #noteEnd(end: ActorEnd): ClusterError | null {
     this.#end = end;
-    this.#stall?.close();
+    this.#monitor.detach(ONLY_REPLICA);
     if (this.#machine === null) this.router.stop();
     else this.#failCalls(end);
     this.#changes.announce();
@@ -210,7 +216,8 @@ export class EtcdHost {
   async #explainLateStart(deadline: StartDeadline, hasResponded: boolean): Promise<ClusterError> {
     const { problem } = this.router;
     if (problem !== null) return toClusterError(problem);
-    const stall = (await this.#stall?.describeWithCommand(this.#options.access)) ?? null;
+    const { access } = this.#options;
+    const stall = this.#stall && this.#machine && (await describeStalledCommand(this.#stall, this.#machine, access));
     if (stall !== null) return new ClusterError('Timeout', `${stall} ${timeoutMessage(deadline)}`);
     if (this.router.leader() !== null) return new ClusterError('Timeout', timeoutMessage(deadline));
     return hasResponded
@@ -311,7 +318,13 @@ export class EtcdHost {
   /** A process that is too short-lived to become the controller must still save what is due. */
   async #saveLast(timeoutMs: number): Promise<void> {
     const record = this.#stall?.record;
-    if (record?.isDefinition === true) await saveLastSnapshot(this.#store, record, this.#system, timeoutMs);
+    if (record?.isDefinition === true)
+      await saveLastSnapshot(
+        this.#store,
+        this.#system,
+        (saving) => this.#monitor.unlessStalled(record, saving),
+        timeoutMs,
+      );
     else if (await this.#log.within(RESIGN_TIMEOUT_MS).hasUnsavedSnapshot())
       await this.#store.within(timeoutMs).saveTaken();
   }

@@ -194,6 +194,7 @@ export class ClusterHost {
       callTimeoutMs: STATUS_TIMEOUT_MS,
       offsetVersions: this.#offsetVersions.memory,
       countNodes: () => this.nodes.size,
+      replicas: this.replicas,
       onStart: (instance, nodePort, storePort) => {
         this.router.attachNode(id, instance.hello.instanceId, nodePort, storePort);
         for (const port of [nodePort, storePort]) this.system.hold(port);

@@ -21,6 +21,7 @@ import type { ActorEnd } from '../../runtime/task.js';
 import type { NodeMetrics } from '../metrics/metrics.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { NodeStatus } from '../status.js';
+import type { ReplicaMonitor } from '../replicas/replica-monitor.js';
 import { saveLastSnapshot } from './last-snapshot.js';
 import { randomUuid } from '../../random/random-uuid.js';
 import type { ClusterActors } from './cluster-actors.js';
@@ -48,6 +49,8 @@ export interface NodeHostOptions {
   /** The memory of the cluster's `OffsetVersions`. */
   readonly offsetVersions: SharedArrayBuffer;
   readonly countNodes: () => number;
+  /** Null for the metadata. */
+  readonly replicas: ReplicaMonitor | null;
   /** Called when a new incarnation starts, with its data ports. Its links must then be attached. */
   onStart(instance: NodeInstance, nodePort: MessagePort, storePort: MessagePort): void;
   /** Called when the user's code has ended the node. `summary`: what the status says of it. */
@@ -280,7 +283,9 @@ export class NodeHost {
   async saveWrites(): Promise<void> {
     const instance = this.#instance;
     if (instance?.record?.isDefinition !== true || !this.#isOnDisk || this.#endingAs === 'killed') return;
-    await saveLastSnapshot(instance.store, instance.record, this.#options.system);
+    const { store, record } = instance;
+    const { system, replicas } = this.#options;
+    await saveLastSnapshot(store, system, (saving) => replicas?.unlessStalled(record, saving) ?? saving);
   }
 
   async kill(reason: 'killed' | 'stopped'): Promise<void> {

@@ -1,30 +1,27 @@
-/** Reads the records of a user's state machine on all nodes, to notice replicas that diverge or are blocked. */
+/** Polls the records of a user's state machine on either engine, to notice replicas that diverge or are blocked. */
 import type { MachineRecord } from '../../consensus/state-machine/machine-record.js';
 import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
+import { describeDivergence, ResultComparison, type Divergence } from '../../node/result-comparison.js';
+import { StallDetector } from '../../node/stall-detector.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { BLOCKED_AFTER_MS } from '../status.js';
 import { MachineFailures } from './machine-failures.js';
-import { describeDivergence, ResultComparison, type Divergence } from '../../node/result-comparison.js';
 
 const INTERVAL_MS = 250;
+/** How long a stop waits for a command or a query to return. */
+const STALL_MS = 1_000;
 
 interface MonitoredNode {
   readonly id: number;
   readonly paused: boolean;
 }
 
-interface Replica {
-  readonly record: MachineRecord;
-  progress: number;
-  /** Counted in intervals, so that a stall of the whole process adds only one. */
-  stalledMs: number;
-}
-
 export class ReplicaMonitor {
   readonly failures = new MachineFailures();
   /** The version of the definition that the start has put in force. Null for a state machine with bytes. */
   version: number | null = null;
-  readonly #replicas = new Map<MonitoredNode, Replica>();
+  readonly #replicas = new Map<MonitoredNode, StallDetector>();
+  readonly #waits = new Map<StallDetector, (error: Error) => void>();
   readonly #comparison = new ResultComparison();
   readonly #comparesResults: boolean;
   #timer: NodeJS.Timeout | undefined;
@@ -39,9 +36,11 @@ export class ReplicaMonitor {
     return Math.max(this.#comparison.lastIndex, ...running);
   }
 
-  attach(node: MonitoredNode, record: MachineRecord): void {
+  attach(node: MonitoredNode, record: MachineRecord): StallDetector {
+    const stall = new StallDetector(record);
     if (this.#replicas.size === 0) this.#arm();
-    this.#replicas.set(node, { record, progress: 0, stalledMs: 0 });
+    this.#replicas.set(node, stall);
+    return stall;
   }
 
   /** Call this once the node's threads have ended. */
@@ -69,20 +68,26 @@ export class ReplicaMonitor {
   /** The method in which each blocked node is stuck, by node id. Null: other code blocks the thread. */
   blocked(): Map<number, keyof StateMachine | null> {
     const blocked = new Map<number, keyof StateMachine | null>();
-    for (const [{ id }, { record, progress, stalledMs }] of this.#replicas) {
-      if (stalledMs >= BLOCKED_AFTER_MS && record.progress === progress) blocked.set(id, record.runningMethod);
+    for (const [{ id }, stall] of this.#replicas) {
+      if (stall.isStalledFor(BLOCKED_AFTER_MS)) blocked.set(id, stall.method);
     }
     return blocked;
   }
 
   /** Names a method that has been running since the last check or longer, for the error of a call that timed out. */
   describeStall(): string | null {
-    for (const [{ id, paused }, { record, progress }] of this.#replicas) {
-      const method = record.runningMethod;
-      if (method !== null && record.progress === progress && !paused)
+    for (const [{ id, paused }, { method }] of this.#replicas) {
+      if (method !== null && !paused)
         return `The state machine's ${method}() has not returned on node ${id}. Check it for an endless loop or slow work.`;
     }
     return null;
+  }
+
+  /** Settles with `work`, unless a command or a query of an attached replica blocks its thread from now on. */
+  unlessStalled(record: MachineRecord, work: Promise<void>): Promise<void> {
+    const stall = new StallDetector(record);
+    const stalled = new Promise<never>((_, reject) => this.#waits.set(stall, reject));
+    return Promise.race([work, stalled]).finally(() => this.#waits.delete(stall));
   }
 
   #readResults(): void {
@@ -98,11 +103,12 @@ export class ReplicaMonitor {
   #check(): void {
     this.#arm();
     this.compare();
-    for (const [{ paused }, replica] of this.#replicas) {
-      const { progress } = replica.record;
-      if (progress !== replica.progress) replica.stalledMs = 0;
-      else if (progress !== 0 && !paused) replica.stalledMs += INTERVAL_MS;
-      replica.progress = progress;
+    for (const [{ paused }, stall] of this.#replicas) stall.sample(paused ? 0 : INTERVAL_MS);
+    for (const [stall, reject] of this.#waits) {
+      stall.sample(INTERVAL_MS);
+      const { method } = stall;
+      if (stall.isStalledFor(STALL_MS) && (method === 'apply' || method === 'query'))
+        reject(new Error(`${method}() has not returned.`));
     }
   }
 }

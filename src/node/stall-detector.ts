@@ -1,0 +1,31 @@
+/** Tells from samples of its record whether the thread of a user's state machine is blocked, and in which method. */
+import type { MachineRecord } from '../consensus/state-machine/machine-record.js';
+import type { StateMachine } from '../consensus/state-machine/state-machine.js';
+
+export class StallDetector {
+  readonly record: MachineRecord;
+  #progress = 0;
+  #stalledMs = 0;
+
+  constructor(record: MachineRecord) {
+    this.record = record;
+  }
+
+  /** The method that has been running since the last sample or longer. Null if there is none. */
+  get method(): keyof StateMachine | null {
+    const { runningMethod, progress } = this.record;
+    return progress === this.#progress ? runningMethod : null;
+  }
+
+  isStalledFor(ms: number): boolean {
+    return this.#stalledMs >= ms && this.record.progress === this.#progress;
+  }
+
+  /** `intervalMs`: the planned time since the last sample, so that a stall of the whole process adds only that. */
+  sample(intervalMs: number): void {
+    const { progress } = this.record;
+    if (progress !== this.#progress) this.#stalledMs = 0;
+    else if (progress !== 0) this.#stalledMs += intervalMs;
+    this.#progress = progress;
+  }
+}
