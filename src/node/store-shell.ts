@@ -2,7 +2,7 @@
 import type { StoreToEngine, StoreToSharedLog } from '../consensus/engine.js';
 import type { Log } from './effects.js';
 
-export type SnapshotTimer = 'snapshotSlice' | 'snapshotCooldown' | 'snapshotOfWrites';
+export type SnapshotTimer = 'snapshotSlice' | 'snapshotPacer';
 export type StoreTimer = 'controller' | SnapshotTimer;
 
 export interface StoreShell {

@@ -1,11 +1,16 @@
 /**
- * The writes of a definition that no saved snapshot covers yet, and when a snapshot is due for them. A start would
- * replay them, perhaps with changed code. The delay grows with the cost of the previous snapshots.
+ * Decides when the next snapshot is due. One reason is the length of the log. The other is a definition's writes that
+ * no saved snapshot covers, which a start would replay, perhaps with changed code. Both wait longer after costly
+ * snapshots.
  */
 
+/** A snapshot is also due after this many applied bytes, which limits what a restart must replay. */
+const SNAPSHOT_BYTES = 64 * 1024 * 1024;
+/** Under load, the snapshots for the log's length use a tenth of the machine. Without a cooldown they took half. */
+const COOLDOWN_PER_SNAPSHOT = 9;
 /** Later writes within this time share the snapshot. */
 const DELAY_MS = 1_000;
-/** These snapshots take at most 1/N of the time. */
+/** The snapshots for writes take at most 1/N of the time. */
 const SHARE_OF_TIME = 20;
 /** Idle time is saved up to this limit, so that one slow snapshot of a small state does not delay the next one. */
 const SAVED_IDLE_MS = 2_000;
@@ -28,8 +33,12 @@ interface Writes {
   readonly isOwn: boolean;
 }
 
-export class UnsavedWrites {
+export class SnapshotPacer {
+  /** Infinity if no cooldown runs. */
+  cooldownEndsAt = Number.POSITIVE_INFINITY;
+  readonly #snapshotEntries: number;
   readonly #jitter: number;
+  #bytesSince = 0;
   #writes: Writes[] = [];
   #lastOwnIndex = 0;
   #savedIndex = 0;
@@ -40,16 +49,19 @@ export class UnsavedWrites {
   #bytesPauseMs = 0;
 
   /** `jitter`: from [0, 1), and different in each process. */
-  constructor(jitter: number) {
+  constructor(snapshotEntries: number, jitter: number) {
+    this.#snapshotEntries = snapshotEntries;
     this.#jitter = jitter;
   }
 
-  get isEmpty(): boolean {
-    return this.#writes.length === 0;
+  /** `entries`: how many were applied since the last snapshot. */
+  isDueForLog(entries: number): boolean {
+    const isCool = this.cooldownEndsAt === Number.POSITIVE_INFINITY;
+    return (isCool && entries >= this.#snapshotEntries) || this.#bytesSince >= SNAPSHOT_BYTES;
   }
 
   /** Infinity if all writes are saved. */
-  get dueAt(): number {
+  get writesDueAt(): number {
     const [first] = this.#writes;
     if (first === undefined) return Number.POSITIVE_INFINITY;
     const dueAt = Math.max(first.firstAt + DELAY_MS, this.#timePaidAt, this.#bytesPaidAt);
@@ -58,8 +70,12 @@ export class UnsavedWrites {
     return dueAt + (least + this.#jitter * (most - least)) * Math.max(DELAY_MS, this.#bytesPauseMs);
   }
 
+  applied(bytes: number): void {
+    this.#bytesSince += bytes;
+  }
+
   /** `isOwn`: false for the write of another process in a shared log. */
-  add(index: number, isOwn: boolean, now: number): void {
+  written(index: number, isOwn: boolean, now: number): void {
     if (index <= this.#savedIndex) return;
     if (isOwn) this.#lastOwnIndex = index;
     const last = this.#writes.at(-1);
@@ -75,11 +91,23 @@ export class UnsavedWrites {
   /** A snapshot that was due for another reason leaves no debt, but its cost also delays the next one. */
   beginSnapshot(isForWrites: boolean, now: number): void {
     const earliest = now - SAVED_IDLE_MS;
+    this.#bytesSince = 0;
+    this.endCooldown();
     this.#timePaidAt = isForWrites ? Math.max(this.#timePaidAt, earliest) : earliest;
   }
 
   spentTime(tookMs: number): void {
     this.#timePaidAt += SHARE_OF_TIME * tookMs;
+  }
+
+  /** Extends a running cooldown. */
+  coolDown(tookMs: number, now: number): void {
+    const from = this.cooldownEndsAt === Number.POSITIVE_INFINITY ? now : Math.max(now, this.cooldownEndsAt);
+    this.cooldownEndsAt = from + COOLDOWN_PER_SNAPSHOT * tookMs;
+  }
+
+  endCooldown(): void {
+    this.cooldownEndsAt = Number.POSITIVE_INFINITY;
   }
 
   /** Records that any process has saved a snapshot of this size in the shared log. */
