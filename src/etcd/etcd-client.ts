@@ -226,7 +226,8 @@ function kindOf(error: GrpcError): KvFailure['kind'] {
   if (error instanceof ResponseTooLarge) return 'tooLarge';
   if (needsAuthentication(error)) return 'unavailable';
   if (message.includes('database space exceeded')) return 'noSpace';
-  if (message.includes('has been compacted')) return 'compacted';
+  // A revision is in the future after a restore of etcd.
+  if (/has been compacted|is a future revision/.test(message)) return 'compacted';
   const { invalidArgument, permissionDenied, unauthenticated } = GrpcStatus;
   const isRefused = [invalidArgument, permissionDenied, unauthenticated].includes(status);
   return isRefused ? 'refused' : 'unavailable';

@@ -2,7 +2,7 @@
  * Encodes and decodes the messages of etcd's gRPC API (`rpc.proto` and `kv.proto`, unchanged since 3.0). Keys are sent
  * with a prefix, and returned without it.
  */
-import type { KeyChange, KeyRange, KeyValue, KvOperation, Txn, TxnResult } from './log/kv.js';
+import type { Comparison, KeyChange, KeyRange, KeyValue, KvOperation, Txn, TxnResult } from './log/kv.js';
 import { encodeMessage, Message } from './protobuf.js';
 
 export const etcdPaths = {
@@ -15,7 +15,10 @@ export const etcdPaths = {
 } as const;
 
 const COMPARE_VERSION = 0;
+const COMPARE_CREATE = 1;
 const COMPARE_VALUE = 3;
+const RESULT_GREATER = 1;
+const RESULT_LESS = 2;
 const EVENT_DELETE = 1;
 const ALARMS = ['NONE', 'NOSPACE', 'CORRUPT'];
 
@@ -34,26 +37,36 @@ export interface MemberStatus {
 
 export function encodeTxn({ compare, then, else: otherwise }: Txn, prefix: string): Buffer {
   return encodeMessage(
-    ...compare.map(({ key, value }) => {
-      const target = value === null ? COMPARE_VERSION : COMPARE_VALUE;
-      const expected = value === null ? ([4, 0] as const) : ([7, value] as const);
-      return [1, encodeMessage([2, target], [3, prefix + key], expected)] as const;
-    }),
+    ...compare.flatMap((each) => encodeComparison(each, prefix)).map((each) => [1, each] as const),
     ...then.map((operation) => [2, encodeOperation(operation, prefix)] as const),
     ...otherwise.map((operation) => [3, encodeOperation(operation, prefix)] as const),
   );
+}
+
+/** An absent key has the version 0 and the create revision 0. */
+function encodeComparison(comparison: Comparison, prefix: string): Buffer[] {
+  const key = [3, prefix + comparison.key] as const;
+  if ('existsSince' in comparison) {
+    return [
+      encodeMessage([1, RESULT_GREATER], [2, COMPARE_CREATE], key, [5, 0]),
+      encodeMessage([1, RESULT_LESS], [2, COMPARE_CREATE], key, [5, comparison.existsSince + 1]),
+    ];
+  }
+  const { value } = comparison;
+  return [
+    value === null
+      ? encodeMessage([2, COMPARE_VERSION], key, [4, 0])
+      : encodeMessage([2, COMPARE_VALUE], key, [7, value]),
+  ];
 }
 
 function encodeOperation(operation: KvOperation, prefix: string): Buffer {
   const key = [1, prefix + operation.key] as const;
   if (operation.kind === 'put') return encodeMessage([2, encodeMessage(key, [2, operation.value])]);
   const end = [2, operation.to === undefined ? undefined : prefix + operation.to] as const;
-  return operation.kind === 'get'
-    ? encodeMessage([
-        1,
-        encodeMessage(key, end, [3, operation.limit], [8, operation.keysOnly === true ? 1 : undefined]),
-      ])
-    : encodeMessage([3, encodeMessage(key, end)]);
+  if (operation.kind === 'delete') return encodeMessage([3, encodeMessage(key, end)]);
+  const { limit, revision, keysOnly } = operation;
+  return encodeMessage([1, encodeMessage(key, end, [3, limit], [4, revision], [8, keysOnly === true ? 1 : undefined])]);
 }
 
 export function decodeTxn(bytes: Buffer, prefix: string): TxnResult {

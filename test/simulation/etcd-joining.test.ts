@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
 import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
-import { put, unconditional, type KvOperation, type TxnResult } from '../../src/etcd/log/kv.js';
+import { put, unconditional, type KvOperation } from '../../src/etcd/log/kv.js';
 import { chunkKey, encodeBatch, encodeHead, encodeSnapshotRecord, keys, logKey } from '../../src/etcd/log/layout.js';
 import { must } from '../../src/errors/assert.js';
 import { EtcdModel } from './detectors/etcd/etcd-model.js';
@@ -33,7 +33,7 @@ function trimming(): KvOperation[] {
   ];
 }
 
-test('the log is trimmed between two reads, before the store has started: the process joins once it has', () => {
+test('the log is trimmed and compacted between two reads, before the store has started: the process joins once it has', () => {
   const etcd = new EtcdModel(() => undefined);
   etcd.perform(unconditional(...wholeLog()), false);
   const log = new EtcdLog(
@@ -44,9 +44,11 @@ test('the log is trimmed between two reads, before the store has started: the pr
   const step = (input: EtcdLogInput): void => {
     for (const effect of log.step(input, 0)) {
       if (effect.kind === 'request') {
-        const result = etcd.perform(effect.txn, false) as TxnResult;
+        const { id } = effect;
+        const result = etcd.perform(effect.txn, false);
         if (log.status().head.index === 0) etcd.perform(unconditional(...trimming()), false);
-        step({ kind: 'answered', id: effect.id, result });
+        etcd.compact(etcd.revision);
+        step('kind' in result ? { kind: 'failed', id, failure: result } : { kind: 'answered', id, result });
       } else if (effect.kind === 'toStore' && effect.message.kind !== 'leadership') toStore.push(effect.message.kind);
     }
   };

@@ -189,13 +189,13 @@ export class Appender {
     const otherwise = [missed, get(keys.head), ...request];
     if (isClaim(batch)) then.push(put(keys.controller, encodeController({ ...batch, resigned: false, beat: 0 })));
     const publication = hashes.takeForAppend();
-    for (const branch of [then, otherwise]) branch.push(...(publication?.operations ?? []));
+    then.push(...(publication?.operations ?? []));
     const sentAt = now();
     outbox.request(
       { compare: [{ key: keys.head, value: encodeHead(expected, stateMachine) }], then, else: otherwise },
       {
         answered: (result) => {
-          publication?.confirm();
+          publication?.settle(result.succeeded);
           turns.attempted(now() - sentAt);
           if (!result.succeeded && request.length > 0) turns.awaitRequest();
           this.#answered(next, result);
@@ -227,10 +227,11 @@ export class Appender {
     });
   }
 
-  #answered(sent: InFlight, { succeeded, found }: TxnResult): void {
+  #answered(sent: InFlight, { succeeded, found, revision }: TxnResult): void {
     const { outbox, tail, turns, maintenance, failed, stateMachine } = this.#options;
     if (succeeded) tail.accept(sent.batch);
     const missed = succeeded ? [] : this.#takeMissed(found[0]);
+    if (succeeded) tail.existsAt(revision);
     if (this.#inFlight !== sent) return;
     if (succeeded || isAmong(missed, sent)) {
       this.#inFlight = null;
@@ -240,9 +241,10 @@ export class Appender {
       return;
     }
     this.#takeBack(sent);
-    maintenance.sawHead(decodeHead(found[1], stateMachine).index, tail.head);
-    if (tail.head.index < sent.batch.firstIndex)
-      failed({ kind: 'compacted', message: 'the entries appended in the meantime are no longer in the log' });
+    const { index } = decodeHead(found[1], stateMachine);
+    // The watch also brings entries that are trimmed by now.
+    maintenance.sawHead(index, tail.head);
+    if (index < sent.batch.firstIndex) failed({ kind: 'compacted', message: 'the end of the log is gone' });
   }
 
   #takeMissed(found: readonly KeyValue[] = []): LogBatch[] {

@@ -4,8 +4,8 @@
  * The controller also writes heartbeats beside the log. They only tell other processes when to claim: simultaneous or
  * early claims do no harm.
  */
-import type { KeyValue, KvFailure } from './kv.js';
-import { put, unconditional } from './kv.js';
+import type { Comparison, KeyValue, KvFailure } from './kv.js';
+import { put } from './kv.js';
 import type { ControllerRecord, Head } from './layout.js';
 import { decodeController, encodeController, keys } from './layout.js';
 import type { Outbox } from './outbox.js';
@@ -127,14 +127,17 @@ export class ControllerTerm {
   }
 
   /** Announces that this process ends, so that the others need not wait for the timeout. */
-  resign(head: Head): void {
+  resign(head: Head, sameLog: Comparison): void {
     const leads = this.leads(head);
     this.#resigned = true;
     if (!leads || this.#record === null) return;
     const { outbox } = this.#options;
     const last = { ...this.#record, resigned: true };
     const nobody = (): void => undefined;
-    outbox.request(unconditional(put(keys.controller, encodeController(last))), { answered: nobody, failed: nobody });
+    outbox.request(
+      { compare: [sameLog], then: [put(keys.controller, encodeController(last))], else: [] },
+      { answered: nobody, failed: nobody },
+    );
   }
 
   nextDueAt(head: Head): number {

@@ -63,6 +63,7 @@ export class EtcdLog {
         trailing.add({ lastIndex: lastIndexOf(batch), bytes: batch.data.length });
         maintenance.grew(batch.data.length);
         maintenance.progressed();
+        this.#saving.follow(batch.batch);
       },
       newTerm: () => this.#calls.refuseAll(),
     });
@@ -70,7 +71,7 @@ export class EtcdLog {
     const turns = new Turns(shared);
     const calls = new CallForwarding(shared);
     const controller = new ControllerTerm(shared);
-    const saving = new SnapshotSaving(shared);
+    const saving = new SnapshotSaving({ ...shared, controller });
     this.#delivery = delivery;
     this.#tail = tail;
     this.#maintenance = maintenance;
@@ -116,7 +117,7 @@ export class EtcdLog {
     if (!this.#joined) return this.#failureTracker.nextDueAt;
     // Everything else that is due must wait too.
     if (this.#failureTracker.pausesWrites)
-      return Math.min(this.#failureTracker.nextDueAt, this.#maintenance.nextDueAt());
+      return Math.min(this.#failureTracker.nextDueAt, this.#maintenance.nextDueAt(), this.#saving.nextDueAt());
     const { head } = this.#tail;
     return Math.min(
       this.#failureTracker.nextDueAt,
@@ -124,6 +125,7 @@ export class EtcdLog {
       this.#appender.hasQueued ? Number.POSITIVE_INFINITY : this.#hashes.nextDueAt(),
       this.#appender.claiming ? Number.POSITIVE_INFINITY : this.#controller.nextDueAt(head),
       this.#maintenance.nextDueAt(),
+      this.#saving.nextDueAt(),
     );
   }
 
@@ -180,9 +182,11 @@ export class EtcdLog {
 
   #resign(): void {
     this.#hashes.flushAll();
+    this.#saving.resign();
     if (!this.#joined) return;
-    this.#maintenance.resign();
-    this.#controller.resign(this.#tail.head);
+    const { head, sameLog } = this.#tail;
+    this.#maintenance.resign(sameLog);
+    this.#controller.resign(head, sameLog);
   }
 
   #takeFromHost(message: HostToEngine): void {
@@ -234,8 +238,8 @@ export class EtcdLog {
     this.#joined = true;
     this.#failureTracker.over();
     this.#delivery.endReplay(this.#tail.head.index);
-    this.#saving.abandon();
-    this.#saving.learn(snapshot);
+    this.#tail.existsAt(revision);
+    this.#saving.replace(snapshot);
     this.#maintenance.joined(compaction);
     this.#controller.joined(controller);
     this.#outbox.watch(revision + 1);
@@ -276,8 +280,10 @@ export class EtcdLog {
   }
 
   #perform(head: Head): void {
-    // Compact even while writes are paused, since a full etcd needs it.
+    // A full etcd needs the compaction, and the deletion of an upload's chunks, even while writes are paused.
     this.#maintenance.compactIfDue();
+    this.#saving.flush();
+    if (!this.#joined) return;
     this.#barrier.flush(this.#failureTracker.pausesWrites);
     if (this.#failureTracker.pausesWrites) {
       this.#failureTracker.refuse(packPayloads(this.#appender.takeQueued()));
@@ -288,7 +294,6 @@ export class EtcdLog {
       this.#appender.claim();
     }
     this.#controller.heartbeatIfDue(head);
-    this.#saving.saveIfDue(this.#leads());
     this.#appender.flush();
     if (!this.#appender.hasQueued) this.#hashes.flush();
   }
@@ -308,7 +313,6 @@ export class EtcdLog {
     this.#hashes.abandon();
     this.#leadership.close();
     this.#calls.refuseAll();
-    this.#saving.abandon();
   }
 
   /** Abandons everything in progress and joins again. The log shows what took effect. */
@@ -322,7 +326,7 @@ export class EtcdLog {
     this.#hashes.abandon();
     this.#barrier.refuseAll();
     this.#calls.refuseAll();
-    this.#saving.abandon();
+    this.#saving.interrupt();
     this.#joining.stop();
     this.#failureTracker.retryLater();
   }

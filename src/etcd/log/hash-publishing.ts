@@ -3,8 +3,9 @@
  * are collected briefly, and then share the transaction of an append, or get one of their own.
  */
 import type { ResultHashes } from '../../consensus/engine.js';
-import { put, unconditional, type KvFailure, type KvOperation } from './kv.js';
+import { put, type KvFailure, type KvOperation } from './kv.js';
 import { encodeHashes, hashesKey } from './layout.js';
+import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
 
 /** Counted from the oldest hash. Few appends should carry any, since a further key slows them. */
@@ -16,12 +17,13 @@ const MAX_HASHES = 8_192;
 
 export interface Publication {
   readonly operations: readonly KvOperation[];
-  /** Call it once etcd has performed the operations. */
-  readonly confirm: () => void;
+  /** Call it once etcd has responded. Hashes that it has not stored are sent again. */
+  readonly settle: (isStored: boolean) => void;
 }
 
 export interface HashPublishingOptions {
   readonly outbox: Outbox;
+  readonly tail: LogTail;
   readonly now: () => number;
   /** The entries up to this index are trimmed, or may be. */
   readonly trimmedIndex: () => number;
@@ -75,19 +77,22 @@ export class HashPublishing {
     return this.#inFlight === null && this.#unsent.length > 0 ? at : Number.POSITIVE_INFINITY;
   }
 
-  #send({ operations, confirm }: Publication): void {
-    const { outbox, failed } = this.#options;
-    outbox.request(unconditional(...operations), { answered: confirm, failed });
+  /** In another log, these hashes would look like a divergence, so they are dropped. */
+  #send({ operations, settle }: Publication): void {
+    const { outbox, tail, failed } = this.#options;
+    outbox.request({ compare: [tail.sameLog], then: operations, else: [] }, { answered: () => settle(true), failed });
   }
 
   #take(): Publication {
     const hashes = this.#unsent.splice(0, MAX_HASHES);
     const lastIndex = hashes.at(-1)?.[0] ?? 0;
     this.#inFlight = hashes;
-    const confirm = (): void => {
-      if (this.#inFlight === hashes) this.#inFlight = null;
+    const settle = (isStored: boolean): void => {
+      if (this.#inFlight !== hashes) return;
+      if (isStored) this.#inFlight = null;
+      else this.abandon();
     };
-    return { operations: [...this.#trim(lastIndex), put(hashesKey(lastIndex), encodeHashes(hashes))], confirm };
+    return { operations: [...this.#trim(lastIndex), put(hashesKey(lastIndex), encodeHashes(hashes))], settle };
   }
 
   /** A controller of an earlier release trims only the entries. etcd refuses to put and delete one key at once. */

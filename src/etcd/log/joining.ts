@@ -2,11 +2,15 @@
  * Catches up with the log: reads the missing entries from etcd until there are none, or first loads the newest snapshot
  * if they were trimmed. This runs again after every interruption, so it always finds what happened in between. Each
  * read is one transaction, so that head, log and snapshot match.
+ *
+ * A later snapshot deletes what a slow reader still needs. So the reads that follow one of the present stay at its
+ * revision, until they have reached the head of that moment. If the next entries are trimmed by then, the watch brings
+ * them from etcd's history.
  */
 import type { SnapshotWrite } from '../../consensus/raft/messages.js';
 import { batchFrom, listBatchesUpTo } from './containing-batch.js';
 import type { EtcdLogConfig } from './inputs.js';
-import type { KeyValue, KvFailure, KvOperation, TxnResult } from './kv.js';
+import type { KeyValue, KvFailure, KvOperation, Txn, TxnResult } from './kv.js';
 import { get, unconditional } from './kv.js';
 import type { CompactionRecord, Head, SnapshotRecord } from './layout.js';
 import {
@@ -23,11 +27,14 @@ import {
   hashesKey,
   keys,
   logKey,
+  missingChunk,
+  missingEntry,
   noMembers,
   UnreadableLog,
 } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
+import { MAX_DOWNLOADS, OvertakenReader } from './overtaken-reader.js';
 import { isOwnKey, overlapChecks, type OverlapCheck } from './own-keys.js';
 import type { TrailingLog } from './trailing-log.js';
 
@@ -61,6 +68,13 @@ interface Read extends JoinedLog {
   readonly trailingBytes: number;
 }
 
+/** A snapshot being loaded, and its next chunk. */
+interface Download {
+  readonly snapshot: SnapshotRecord;
+  readonly chunk: number;
+  readonly offset: number;
+}
+
 export interface JoiningOptions extends Pick<
   EtcdLogConfig,
   'prefix' | 'stateMachine' | 'startsFromSnapshot' | 'checksResults'
@@ -88,8 +102,16 @@ export class Joining {
   #due = false;
   /** A snapshot must be loaded, after the store has taken all earlier entries. */
   #needsSnapshot = false;
-  /** The snapshot that the store is restoring. */
+  /** The revision of the next read. Undefined: the present. */
+  #revision: number | undefined;
+  /** The previous read, if it has reached the head of an earlier revision. */
+  #reached: JoinedLog | null = null;
+  #download: Download | null = null;
+  /** How many snapshots the start has begun to load. A process that has joined once never gives up. */
+  #downloads = 0;
+  /** The snapshot that the store is restoring, and the one that it has restored. */
   #restoring: SnapshotRecord | null = null;
+  #loaded: SnapshotRecord | null = null;
   #trailingBytes = 0;
   /** What must still be checked if the prefix has no log. */
   readonly #overlapChecks: OverlapCheck[];
@@ -100,37 +122,63 @@ export class Joining {
   }
 
   begin(): void {
-    this.#isReading = false;
-    this.#due = this.#restoring === null;
+    this.#due = true;
     this.#hashesFrom = hashesKey(Math.max(0, this.#options.tail.head.index - REREAD_HASHES));
   }
 
+  /** Called when all open requests are forgotten. */
   stop(): void {
     this.#isReading = false;
     this.#due = false;
+    this.#reached = null;
   }
 
   flush(): void {
-    const { outbox, backlog, failed } = this.#options;
-    if (!this.#due || this.#isReading || !(this.#needsSnapshot ? backlog.empty : backlog.hasRoom)) return;
+    const { backlog, failed, stateMachine } = this.#options;
+    if (!this.#due || this.#isReading || this.#restoring !== null) return;
+    if (!(this.#needsSnapshot ? backlog.empty : backlog.hasRoom)) return;
     this.#due = false;
-    this.#isReading = true;
+    if (this.#download !== null) {
+      this.#loadChunk(this.#download);
+      return;
+    }
     const limit = this.#batches > 1 ? { maxResponseBytes: MAX_BYTES_PER_READ } : {};
-    outbox.request(
+    this.#request(
       { ...unconditional(...this.#reads()), ...limit },
+      (result) => this.#onRead(toRead({ ...result, revision: this.#revision ?? result.revision }, stateMachine)),
+      (failure) => {
+        this.#batches = Math.ceil(this.#batches / READ_FACTOR);
+        if (failure.kind === 'tooLarge') this.#due = true;
+        else failed(failure);
+      },
+    );
+  }
+
+  /** The next read follows each response, unless that has completed the join. */
+  #request(txn: Txn, answered: (result: TxnResult) => void, failed = this.#options.failed): void {
+    const revision = this.#revision;
+    const then = txn.then.map((operation) => ({ ...operation, revision }));
+    this.#isReading = true;
+    this.#options.outbox.request(
+      { ...txn, then },
       {
         answered: (result) => {
           this.#isReading = false;
-          this.#onRead(toRead(result, this.#options.stateMachine));
+          this.#due = true;
+          answered(result);
         },
         failed: (failure) => {
-          this.#batches = Math.ceil(this.#batches / READ_FACTOR);
           this.#isReading = false;
-          if (failure.kind === 'tooLarge') this.#due = true;
+          if (failure.kind === 'compacted') this.#readPresent();
           else failed(failure);
         },
       },
     );
+  }
+
+  #readPresent(): void {
+    this.#revision = undefined;
+    this.#due = true;
   }
 
   /** In the order of `toRead`. Only the metadata has calls, and only a user's state machine has hashes. */
@@ -154,68 +202,77 @@ export class Joining {
         `the log ends at ${head.index} but previously ended at ${tail.head.index}, so it was replaced`,
       );
     }
-    this.#trailingBytes = read.trailingBytes;
     const [check] = this.#overlapChecks;
+    // A snapshot does not name its last batch, so only its own name shows that the next entries continue it.
+    const isReplaced = this.#loaded?.index === tail.head.index && this.#loaded.name !== snapshot?.name;
     if (head.index === 0 && check !== undefined) this.#checkOverlap(check);
-    else if (startsFromSnapshot === true && tail.head.index === 0 && snapshot !== null) this.#load(snapshot);
+    else if (isReplaced) this.#load(read);
+    else if (startsFromSnapshot === true && tail.head.index === 0 && snapshot !== null) this.#load(read);
     else this.#take(read);
   }
 
   #checkOverlap({ txn, refusal }: OverlapCheck): void {
-    const { outbox, failed } = this.#options;
     const pass = (): void => {
       this.#overlapChecks.shift();
       this.#due = true;
     };
-    outbox.request(txn, {
-      answered: (result) => {
+    this.#request(
+      txn,
+      (result) => {
         const reason = refusal(result);
         if (reason !== null) throw new ForeignLog(reason);
         pass();
       },
-      failed: (failure) => (failure.kind === 'refused' ? pass() : failed(failure)),
-    });
+      (failure) => (failure.kind === 'refused' ? pass() : this.#options.failed(failure)),
+    );
   }
 
   #take(read: Read): void {
-    const { tail, joined } = this.#options;
-    const { head, snapshot, log, hashes } = read;
+    const { tail } = this.#options;
+    const { head, snapshot, log, hashes, revision } = read;
     const before = tail.head.index;
+    const reached = this.#reached;
+    const isPresent = this.#revision === undefined;
     const hasMoreHashes = this.#takeHashes(hashes);
     this.#takeBatches(log, hashes);
+    this.#reached = null;
     const isAtEnd = tail.head.index === head.index;
     if (isAtEnd && !hasMoreHashes) {
       tail.confirmEnd(head);
-      joined(read);
+      this.#loaded = null;
+      this.#revision = undefined;
+      if (isPresent) this.#join(read);
+      else this.#reached = read;
     } else if (isAtEnd || tail.head.index > before) {
-      this.#due = true;
+      this.#revision = revision;
     } else if (snapshot?.index === before) {
+      this.#revision = revision;
       this.#takeRestOfBatch(before + 1);
+    } else if (reached === null) {
+      this.#load(read);
     } else {
-      this.#load(snapshot);
+      this.#join(reached);
     }
   }
 
-  /** For a snapshot within a batch. If a later snapshot replaces it meanwhile, the next read finds that. */
+  #join(log: JoinedLog): void {
+    this.#due = false;
+    this.#downloads = Number.NEGATIVE_INFINITY;
+    this.#options.joined(log);
+  }
+
+  /** For a snapshot within a batch. */
   #takeRestOfBatch(index: number): void {
-    const { outbox, tail, stateMachine, failed } = this.#options;
-    const take = ({ found }: TxnResult): void => {
-      const stored = found[0]?.[0];
-      if (stored !== undefined) {
-        const rest = batchFrom(decodeBatch(stored, stateMachine), index);
+    const { tail, stateMachine } = this.#options;
+    this.#request(unconditional(listBatchesUpTo(index)), ({ found: [batches] }) => {
+      const key = batches?.at(-1)?.key;
+      if (key === undefined) throw missingEntry(index);
+      this.#request(unconditional(get(key)), ({ found }) => {
+        const stored = found[0]?.[0];
+        const rest = stored === undefined ? null : batchFrom(decodeBatch(stored, stateMachine), index);
         if (rest === null) throw missingEntry(index);
         tail.accept(rest);
-      }
-      this.#due = true;
-    };
-    outbox.request(unconditional(listBatchesUpTo(index), get(keys.snapshot)), {
-      answered: ({ found: [batches, snapshots] }) => {
-        const key = batches?.at(-1)?.key;
-        if (decodeSnapshotRecord(snapshots)?.index !== index - 1) this.#due = true;
-        else if (key === undefined) throw missingEntry(index);
-        else outbox.request(unconditional(get(key)), { answered: take, failed });
-      },
-      failed,
+      });
     });
   }
 
@@ -238,32 +295,36 @@ export class Joining {
   }
 
   /** Loads the snapshot in place of the missing entries. */
-  #load(snapshot: SnapshotRecord | null): void {
-    const next = this.#options.tail.head.index + 1;
+  #load({ snapshot, revision, trailingBytes }: Read): void {
+    const { tail, backlog } = this.#options;
+    const next = tail.head.index + 1;
     if (snapshot === null || snapshot.index < next) throw missingEntry(next);
-    if (!this.#options.backlog.empty) {
-      this.#needsSnapshot = true;
-      this.#due = true;
-      return;
-    }
-    this.#needsSnapshot = false;
-    this.#loadChunk(snapshot, 0, 0);
+    this.#needsSnapshot = !backlog.empty;
+    this.#revision = this.#needsSnapshot ? undefined : revision;
+    if (this.#needsSnapshot) return;
+    this.#downloads += 1;
+    if (this.#downloads > MAX_DOWNLOADS) throw new OvertakenReader();
+    this.#trailingBytes = trailingBytes;
+    this.#download = { snapshot, chunk: 0, offset: 0 };
   }
 
-  #loadChunk(snapshot: SnapshotRecord, chunk: number, offset: number): void {
-    const { outbox, failed } = this.#options;
-    outbox.request(unconditional(get(chunkKey(snapshot, chunk))), {
-      answered: ({ found }) => {
-        const bytes = found[0]?.[0]?.value;
-        // The chunk is gone because a newer snapshot has replaced this one, so read again.
-        if (bytes === undefined) this.#due = true;
-        else this.#takeChunk(snapshot, chunk, { offset, bytes });
-      },
-      failed,
+  /** After a compaction it continues at the present revision, if that still has the snapshot. */
+  #loadChunk(download: Download): void {
+    const { snapshot, chunk } = download;
+    this.#request(unconditional(get(keys.snapshot), get(chunkKey(snapshot, chunk))), ({ found, revision }) => {
+      const bytes = found[1]?.[0]?.value;
+      if (decodeSnapshotRecord(found[0])?.name !== snapshot.name) {
+        this.#download = null;
+        this.#readPresent();
+        return;
+      }
+      if (bytes === undefined) throw missingChunk(snapshot, chunk);
+      this.#revision ??= revision;
+      this.#takeChunk(download, bytes);
     });
   }
 
-  #takeChunk(snapshot: SnapshotRecord, chunk: number, { offset, bytes }: { offset: number; bytes: Uint8Array }): void {
+  #takeChunk({ snapshot, chunk, offset }: Download, bytes: Uint8Array): void {
     const done = chunk + 1 === snapshot.chunks;
     const end = offset + bytes.length;
     if (done && end !== snapshot.bytes) {
@@ -277,8 +338,8 @@ export class Joining {
       done,
     };
     this.#options.outbox.toStore({ kind: 'snapshotWrite', write });
+    this.#download = done ? null : { snapshot, chunk: chunk + 1, offset: end };
     if (done) this.#restoring = snapshot;
-    else this.#loadChunk(snapshot, chunk + 1, end);
   }
 
   /** Called when the store has restored the snapshot, or has failed to. */
@@ -290,12 +351,8 @@ export class Joining {
     this.#options.tail.restored(snapshot);
     this.#options.trailing.restored({ lastIndex: index, bytes: this.#trailingBytes });
     this.#hashesFrom = hashesKey(index + 1);
-    this.#due = true;
+    this.#loaded = snapshot;
   }
-}
-
-function missingEntry(index: number): UnreadableLog {
-  return new UnreadableLog(`entry ${index} is missing from the log`);
 }
 
 function toRead({ found, revision }: TxnResult, stateMachine: string | undefined): Read {

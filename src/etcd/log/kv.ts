@@ -19,6 +19,8 @@ interface GetOptions {
   readonly limit?: number;
   /** The values are returned empty. */
   readonly keysOnly?: boolean;
+  /** Reads the keys as they were at this revision. Absent: as they are now. */
+  readonly revision?: number | undefined;
 }
 
 /** `to`: the exclusive end of a range of keys. */
@@ -27,10 +29,16 @@ export type KvOperation =
   | ({ readonly kind: 'get'; readonly key: string } & GetOptions)
   | { readonly kind: 'delete'; readonly key: string; readonly to?: string };
 
+export type Comparison =
+  /** `value` null: the key must be absent. */
+  | { readonly key: string; readonly value: Uint8Array | null }
+  /** The key must have existed at this revision, and not have been deleted since. */
+  | { readonly key: string; readonly existsSince: number };
+
 /** Atomic and linearizable, including its reads. */
 export interface Txn {
-  /** `then` runs only if all of these hold. `value` null: the key must be absent. */
-  readonly compare: readonly { readonly key: string; readonly value: Uint8Array | null }[];
+  /** `then` runs only if all of these hold. */
+  readonly compare: readonly Comparison[];
   readonly then: readonly KvOperation[];
   readonly else: readonly KvOperation[];
   /** Replaces the prefix of this log. */
@@ -53,7 +61,7 @@ export interface TxnResult {
  * - `unavailable`: there was no response, so the transaction may have been performed, or may still be.
  * - `noSpace`: etcd has raised its quota alarm. The transaction may have been performed, but no longer can be.
  * - `refused`: etcd will never accept this request from this user. It was not performed.
- * - `compacted`: the watch begins before the history that etcd keeps. It was not started.
+ * - `compacted`: the revision of a watch or a read is not in the history that etcd keeps.
  * - `tooLarge`: the response exceeds `maxResponseBytes`.
  */
 export interface KvFailure {

@@ -16,6 +16,7 @@
  * | `snapshot`                     | the newest complete snapshot: index, term, name, chunks, bytes              |
  * | `snapshots/<index>/<name>/<n>` | the chunks; each process that saves a snapshot uses another name            |
  * | `trailing-bytes`               | the size of the entries that were kept before the newest snapshot           |
+ * | `upload-claim`                 | the snapshot that one process is uploading: index, name, chunks so far      |
  *
  * Processes watch the first five as one range, the hashes, and `snapshot`. Earlier releases ignore the keys with a
  * hyphen. These only help, so a value of another form counts as absent.
@@ -57,6 +58,7 @@ export const keys = {
   turn: 'contending-writer',
   compaction: 'last-compaction',
   trailingBytes: 'trailing-bytes',
+  upload: 'upload-claim',
   import: 'import',
 } as const;
 
@@ -100,6 +102,8 @@ export interface SnapshotRecord {
   readonly bytes: number;
 }
 
+export type UploadClaim = Pick<SnapshotRecord, 'index' | 'name' | 'chunks'>;
+
 export interface TurnRequest {
   readonly writer: string;
   /** How long the other processes wait for its append. */
@@ -139,6 +143,17 @@ export class ForeignLog extends UnreadableLog {
   }
 }
 
+/** A chunk or an entry that the log needs is not there. */
+export class MissingKey extends UnreadableLog {}
+
+export function missingEntry(index: number): MissingKey {
+  return new MissingKey(`entry ${index} is missing from the log`);
+}
+
+export function missingChunk({ index }: SnapshotRecord, chunk: number): MissingKey {
+  return new MissingKey(`chunk ${chunk} is missing from the snapshot at ${index}`);
+}
+
 export function logKey(firstIndex: number): string {
   return keys.log + numberInKey(firstIndex);
 }
@@ -157,8 +172,13 @@ export function afterIndexes(folder: string): string {
   return `${folder}01`;
 }
 
-export function chunkKey({ index, name }: Pick<SnapshotRecord, 'index' | 'name'>, chunk: number): string {
-  return `${chunksFrom(index)}${name}/${numberInKey(chunk)}`;
+export function chunkKey(snapshot: Pick<SnapshotRecord, 'index' | 'name'>, chunk: number): string {
+  return chunksOf(snapshot) + numberInKey(chunk);
+}
+
+/** The folder of one snapshot's chunks. */
+export function chunksOf({ index, name }: Pick<SnapshotRecord, 'index' | 'name'>): string {
+  return `${chunksFrom(index)}${name}/`;
 }
 
 /** The start of the keys for chunks of snapshots with this index or a later one. */
@@ -268,6 +288,15 @@ export function decodeSnapshotRecord(found: readonly KeyValue[] | undefined): Sn
   if (!isIndexOrTerm(index) || !isIndexOrTerm(term) || typeof name !== 'string') throw malformed(stored);
   if (!isIndexOrTerm(chunks) || !isIndexOrTerm(bytes)) throw malformed(stored);
   return { index, term, name, chunks, bytes };
+}
+
+export function encodeUploadClaim({ index, name, chunks }: UploadClaim): Uint8Array {
+  return encodeJson({ index, name, chunks });
+}
+
+export function decodeUploadClaim(stored: KeyValue): UploadClaim | null {
+  const { index, name, chunks } = decodeHint(stored);
+  return isIndexOrTerm(index) && typeof name === 'string' && isIndexOrTerm(chunks) ? { index, name, chunks } : null;
 }
 
 export function encodeHashes(hashes: ResultHashes): Uint8Array {

@@ -4,7 +4,8 @@
  * one. If etcd was reset to an earlier state, or the prefix was deleted, and other processes have continued from there,
  * this store contains entries that are no longer in the log, and must end.
  */
-import { UnreadableLog, emptyHead, headAfter, type Head, type LogBatch } from './layout.js';
+import type { Comparison } from './kv.js';
+import { UnreadableLog, emptyHead, headAfter, keys, type Head, type LogBatch } from './layout.js';
 
 /** Replaces the name of the last batch after a snapshot, which does not contain it. */
 const OF_SNAPSHOT = 'snapshot';
@@ -18,6 +19,7 @@ export interface LogTailOptions {
 
 export class LogTail {
   #head = emptyHead;
+  #revision = 0;
   readonly #ahead = new Map<number, LogBatch>();
   readonly #terms = new Terms();
   readonly #options: LogTailOptions;
@@ -28,6 +30,16 @@ export class LogTail {
 
   get head(): Head {
     return this.#head;
+  }
+
+  /** Fails once the prefix was deleted, even if it has a new log. Every write beside the log must compare it. */
+  get sameLog(): Comparison {
+    return { key: keys.head, existsSince: this.#revision };
+  }
+
+  /** Records that etcd had this log at that revision. */
+  existsAt(revision: number): void {
+    this.#revision = revision;
   }
 
   /** The term in which an entry was appended. 0 before the first. */

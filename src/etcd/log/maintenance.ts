@@ -6,7 +6,7 @@
  * Every process compacts, because one of them may have the permission and another not. A key in etcd carries the
  * present interval over to the next process, since many live for less than one.
  */
-import { put, unconditional } from './kv.js';
+import { put, type Comparison } from './kv.js';
 import { encodeJson, keys, type CompactionRecord, type Head } from './layout.js';
 import type { Outbox } from './outbox.js';
 
@@ -62,10 +62,10 @@ export class Maintenance {
   }
 
   /** Called when this process ends. */
-  resign(): void {
+  resign(sameLog?: Comparison): void {
     const stored = this.#stored;
     if (stored !== null && stored.grownBytes < this.#grownBytes)
-      this.#store({ ...stored, grownBytes: this.#grownBytes });
+      this.#store({ ...stored, grownBytes: this.#grownBytes }, sameLog && [sameLog]);
   }
 
   /** Records that entries, or a part of them, have arrived. */
@@ -119,12 +119,15 @@ export class Maintenance {
   }
 
   /** A failure only delays a later process's compaction. */
-  #store(record: CompactionRecord): void {
+  #store(record: CompactionRecord, compare: readonly Comparison[] = []): void {
     const ignore = (): void => undefined;
     this.#stored = record;
-    this.#options.outbox.request(unconditional(put(keys.compaction, encodeJson(record))), {
-      answered: ignore,
-      failed: ignore,
-    });
+    this.#options.outbox.request(
+      { compare, then: [put(keys.compaction, encodeJson(record))], else: [] },
+      {
+        answered: ignore,
+        failed: ignore,
+      },
+    );
   }
 }

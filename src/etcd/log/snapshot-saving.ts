@@ -1,48 +1,36 @@
 /**
- * Writes snapshots of the store here to etcd, chunk by chunk, and trims the log before them. The controller saves
- * every snapshot of its store, and the other processes those that their store demands. A snapshot exists once a
- * transaction names it. Chunks of an interrupted attempt are deleted with the next one.
+ * Decides when this process uploads a snapshot (`snapshot-upload.ts`). The controller saves every snapshot of its store,
+ * and the other processes those that their store demands. One process uploads at a time, and the others check its claim
+ * until a snapshot covers theirs, or until the claim is gone or has stalled.
  */
-import type { StoreToEngine } from '../../consensus/engine.js';
-import type { KvFailure } from './kv.js';
-import { get, put, unconditional } from './kv.js';
-import type { SnapshotRecord } from './layout.js';
-import {
-  chunkKey,
-  chunksFrom,
-  decodeSnapshotRecord,
-  encodeJson,
-  encodeSnapshotRecord,
-  hashesKey,
-  keys,
-  logKey,
-} from './layout.js';
-import type { LogTail } from './log-tail.js';
-import type { Outbox } from './outbox.js';
+import type { ControllerTerm } from './controller-term.js';
 import type { EtcdLogConfig } from './inputs.js';
-import { deleteOwnKeys } from './own-keys.js';
-import type { TrailingLog } from './trailing-log.js';
+import { get, unconditional, type KeyValue, type KvFailure, type Txn, type TxnResult } from './kv.js';
+import { decodeSnapshotRecord, decodeUploadClaim, keys, type SnapshotRecord } from './layout.js';
+import type { LogTail } from './log-tail.js';
 import type { Maintenance } from './maintenance.js';
+import type { Outbox } from './outbox.js';
+import { releaseClaim, SnapshotUpload, type SnapshotChunk } from './snapshot-upload.js';
+import type { TrailingLog } from './trailing-log.js';
 
-const CHUNK_BYTES = 512 * 1024;
-/** A placeholder member, since the store expects snapshot reads to name one. */
-const READER = { id: 0, incarnation: '' };
-
-type SnapshotChunk = Extract<StoreToEngine, { readonly kind: 'snapshotChunk' }>;
-
-/** `name`: unique for each attempt. */
-interface Saving {
-  readonly index: number;
-  readonly name: string;
-  chunks: number;
-  bytes: number;
-}
+const CHECK_INTERVAL_MS = 100;
+/**
+ * A claim that has not changed for this long is taken over. The time doubles with each takeover until a snapshot is
+ * published, so that processes on slow links do not interrupt each other for ever.
+ */
+const STALLED_AFTER_MS = 3_000;
+const LONGEST_STALL_MS = 24_000;
+/** The pause doubles with each failed attempt, since each adds to etcd's history. */
+const FIRST_RETRY_MS = 50;
+const LONGEST_RETRY_MS = 20_000;
 
 export interface SnapshotSavingOptions extends Pick<EtcdLogConfig, 'writer' | 'stateMachine'> {
   readonly outbox: Outbox;
   readonly trailing: TrailingLog;
   readonly tail: LogTail;
+  readonly controller: ControllerTerm;
   readonly maintenance: Maintenance;
+  readonly now: () => number;
   readonly failed: (failure: KvFailure) => void;
 }
 
@@ -50,12 +38,21 @@ export class SnapshotSaving {
   readonly #options: SnapshotSavingOptions;
   /** The newest snapshot in etcd. */
   #record: SnapshotRecord | null = null;
-  /** The snapshot being saved: its index, and how much of it is in etcd. */
-  #saving: Saving | null = null;
+  #upload: SnapshotUpload | null = null;
   #attempts = 0;
   /** The index of the last snapshot that the store here has taken. */
   #durable = 0;
   #demanded = 0;
+  /** Whether an attempt that has ended may have left its claim and its chunks. */
+  #mayHoldClaim = false;
+  #isChecking = false;
+  /** The earliest times of the next check of the claim, and of the next attempt. */
+  #checkAt = 0;
+  #retryAt = 0;
+  #retryMs = FIRST_RETRY_MS;
+  /** The claim of another process, and since when it has had this value. */
+  #otherClaim: { readonly value: Uint8Array; readonly since: number } | null = null;
+  #stalledAfterMs = STALLED_AFTER_MS;
 
   constructor(options: SnapshotSavingOptions) {
     this.#options = options;
@@ -72,106 +69,163 @@ export class SnapshotSaving {
 
   /** Called with any snapshot that is or was in etcd. */
   learn(record: SnapshotRecord | null): void {
-    if (record === null || record.index <= this.#savedIndex) return;
-    const { outbox, tail, trailing, maintenance } = this.#options;
-    const { index, bytes } = record;
+    if (record !== null && record.index > this.#savedIndex) this.replace(record);
+  }
+
+  /** Called with the snapshot that is in etcd now. After a restore of etcd, that can be an older one than before. */
+  replace(record: SnapshotRecord | null): void {
+    if (record?.index === this.#record?.index && record?.name === this.#record?.name) return;
+    const { outbox, trailing, maintenance } = this.#options;
+    const { index = 0, bytes = 0, name = '' } = record ?? {};
+    const upload = this.#upload;
     this.#record = record;
-    if (this.#saving !== null && this.#saving.index <= index) this.abandon();
-    tail.forgetTermsBefore(index);
+    if (upload !== null && upload.index <= index) {
+      this.#abandon();
+      this.#mayHoldClaim = name !== upload.name;
+    }
+    this.#stalledAfterMs = STALLED_AFTER_MS;
+    this.#retryMs = FIRST_RETRY_MS;
     trailing.forgetBefore(index);
-    maintenance.grew(bytes);
+    if (!this.#isOwn(name)) maintenance.grew(bytes);
     outbox.toStore({ kind: 'snapshotSaved', index, bytes });
   }
 
-  abandon(): void {
-    this.#saving = null;
+  /** Called when all open requests are forgotten. */
+  interrupt(): void {
+    this.#abandon();
+    this.#isChecking = false;
   }
 
-  /** Called when the local store has taken a snapshot at `index`. */
+  /** Called when this process ends, so that the others need not wait for its claim to stall. */
+  resign(): void {
+    const ignore = (): void => undefined;
+    for (const txn of this.#upload?.releases() ?? [])
+      this.#options.outbox.request(txn, { answered: ignore, failed: ignore });
+    this.#abandon();
+    this.#durable = 0;
+    this.#demanded = 0;
+  }
+
+  /** Called when the local store has taken a snapshot at `index`. No later attempt is for an earlier one. */
   offer(index: number): void {
     this.#durable = index;
+    this.#options.tail.forgetTermsBefore(index);
   }
 
+  /** A caller may wait for it, so the pause after a failure ends. */
   demand(index: number): void {
     this.#demanded = index;
+    this.#retryAt = 0;
   }
 
-  /** Also saves snapshots from before this process led, and interrupted ones. */
-  saveIfDue(leads: boolean): void {
-    if (this.#saving !== null || (leads ? this.#durable : this.#demanded) <= this.#savedIndex) return;
-    this.#readNext(this.#begin(this.#durable));
+  takeChunk(chunk: SnapshotChunk): void {
+    this.#upload?.takeChunk(chunk);
+  }
+
+  /** Called for each batch that this process accepts. */
+  follow(batch: string): void {
+    this.#upload?.follow(batch);
+  }
+
+  nextDueAt(): number {
+    if (this.#upload !== null || this.#isChecking) return Number.POSITIVE_INFINITY;
+    if (this.#mayHoldClaim) return this.#checkAt;
+    return this.#isWanted ? Math.max(this.#checkAt, this.#retryAt) : Number.POSITIVE_INFINITY;
+  }
+
+  flush(): void {
+    if (this.#options.now() >= this.nextDueAt()) this.#check();
+    this.#upload?.confirmLog();
   }
 
   get #savedIndex(): number {
     return this.#record?.index ?? 0;
   }
 
-  /** The store may have a newer snapshot by now, and then begins with that. */
-  takeChunk({ index, offset, bytes, done }: SnapshotChunk): void {
-    // The chunk belongs to an earlier attempt that was abandoned.
-    if (this.#saving === null || index < this.#saving.index) return;
-    const isLater = index > this.#saving.index;
-    // Begin a new attempt, so that responses about the previous one do not count.
-    const saving = isLater ? this.#begin(index) : this.#saving;
-    if (offset !== saving.bytes) {
-      if (isLater) this.#readNext(saving);
-      return;
-    }
-    const { outbox, failed } = this.#options;
-    const chunk = put(chunkKey(saving, saving.chunks), bytes);
-    saving.chunks += 1;
-    saving.bytes += bytes.length;
-    outbox.request(unconditional(chunk), {
-      answered: () => {
-        if (this.#saving !== saving) return;
-        if (done) this.#finish(saving);
-        else this.#readNext(saving);
-      },
-      failed,
+  /** Includes snapshots from before this process led, and interrupted ones. */
+  get #isWanted(): boolean {
+    const { controller, tail } = this.#options;
+    return this.isAhead && (controller.leads(tail.head) || this.#demanded > this.#savedIndex);
+  }
+
+  #isOwn(name: string): boolean {
+    return name.startsWith(`${this.#options.writer}.`);
+  }
+
+  #check(): void {
+    const before = this.#record;
+    this.#request(unconditional(get(keys.snapshot), get(keys.upload)), ({ found: [snapshots, claims] }) => {
+      const claim = claims?.[0];
+      const record = decodeSnapshotRecord(snapshots);
+      if (this.#record === before) this.replace(record);
+      else this.learn(record);
+      this.#mayHoldClaim = false;
+      if (claim !== undefined) this.#awaitClaim(claim);
+      else if (this.#isWanted && this.#options.now() >= this.#retryAt) this.#begin();
     });
   }
 
-  #begin(index: number): Saving {
+  /** Releases the claim if no upload can complete it any more, or if it has stalled. */
+  #awaitClaim(stored: KeyValue): void {
+    const now = this.#options.now();
+    const { value } = stored;
+    const claim = decodeUploadClaim(stored);
+    if (this.#otherClaim === null || Buffer.compare(this.#otherClaim.value, value) !== 0)
+      this.#otherClaim = { value, since: now };
+    this.#mayHoldClaim = claim !== null && this.#isOwn(claim.name);
+    if (claim !== null && !this.#mayHoldClaim && claim.index > this.#savedIndex) {
+      this.#checkAt = now + CHECK_INTERVAL_MS;
+      if (now < this.#otherClaim.since + this.#stalledAfterMs) return;
+      this.#stalledAfterMs = Math.min(2 * this.#stalledAfterMs, LONGEST_STALL_MS);
+    }
+    this.#request(releaseClaim(value, claim), () => undefined);
+  }
+
+  #begin(): void {
+    const { writer, trailing } = this.#options;
     this.#attempts += 1;
-    const saving = { index, name: `${this.#options.writer}.${this.#attempts}`, chunks: 0, bytes: 0 };
-    this.#saving = saving;
-    return saving;
-  }
-
-  #readNext({ index, bytes }: Saving): void {
-    const read = { to: READER, index, offset: bytes, length: CHUNK_BYTES };
-    this.#options.outbox.toStore({ kind: 'snapshotRead', read });
-  }
-
-  /** Has no effect if another process has saved a snapshot meanwhile, and is repeated if that one is older. */
-  #finish(saving: Saving): void {
-    const { index, name, chunks, bytes } = saving;
-    const { outbox, trailing, tail, failed, stateMachine } = this.#options;
-    const record = { index, term: tail.termAt(index), name, chunks, bytes };
-    const before = this.#record;
-    const { firstKept, bytes: trailingBytes } = trailing.cut(index);
-    outbox.request(
+    this.#upload = new SnapshotUpload(
       {
-        compare: [{ key: keys.snapshot, value: before === null ? null : encodeSnapshotRecord(before) }],
-        then: [
-          put(keys.snapshot, encodeSnapshotRecord(record)),
-          put(keys.trailingBytes, encodeJson({ bytes: trailingBytes })),
-          { kind: 'delete', key: chunksFrom(0), to: chunksFrom(index) },
-          { kind: 'delete', key: logKey(0), to: logKey(firstKept) },
-          { kind: 'delete', key: hashesKey(0), to: hashesKey(firstKept) },
-        ],
-        else: [get(keys.snapshot)],
+        ...this.#options,
+        published: () => this.#record,
+        learn: (record) => this.learn(record),
+        cut: (index) => trailing.cut(index),
+        ended: (failure) => this.#retryLater(failure),
       },
-      {
-        answered: ({ succeeded, found }) => {
-          this.learn(succeeded ? record : decodeSnapshotRecord(found[0]));
-          if (succeeded && stateMachine === undefined) deleteOwnKeys(outbox, keys.answers);
-          if (this.#saving !== saving) return;
-          if (this.#record === before) failed({ kind: 'compacted', message: 'the newest snapshot is gone' });
-          else this.#finish(saving);
-        },
-        failed,
-      },
+      `${writer}.${this.#attempts}`,
+      this.#durable,
     );
+  }
+
+  #request(txn: Txn, answered: (result: TxnResult) => void): void {
+    this.#isChecking = true;
+    this.#options.outbox.request(txn, {
+      answered: (result) => {
+        this.#isChecking = false;
+        answered(result);
+      },
+      failed: (failure) => {
+        this.#isChecking = false;
+        this.#retryLater(failure);
+        this.#checkAt = this.#retryAt;
+      },
+    });
+  }
+
+  /** A refusal does not pause the writes, which etcd may still accept. */
+  #retryLater(failure: KvFailure | null): void {
+    const { now, failed } = this.#options;
+    this.#abandon();
+    this.#retryAt = now() + (failure === null ? FIRST_RETRY_MS : this.#retryMs);
+    if (failure === null) return;
+    this.#retryMs = Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
+    if (failure.kind !== 'noSpace' && failure.kind !== 'refused') failed(failure);
+  }
+
+  #abandon(): void {
+    if (this.#upload === null) return;
+    this.#upload.abandon();
+    this.#upload = null;
+    this.#mayHoldClaim = true;
   }
 }

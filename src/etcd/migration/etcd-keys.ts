@@ -10,9 +10,12 @@ import { errorOf } from '../log/failure-tracker.js';
 
 export interface EtcdKeys {
   readonly prefix: string;
-  /** Rejects with a `ClusterError`. */
+  /** Rejects with a `ClusterError`, or with `CompactedRevision`. */
   txn(txn: Txn): Promise<TxnResult>;
 }
+
+/** A read has named a revision that etcd no longer has. */
+export class CompactedRevision extends Error {}
 
 /** Rejects with `NoLeader` if etcd does not respond. */
 export async function withEtcdKeys<T>(access: EtcdAccess, work: (keys: EtcdKeys) => Promise<T>): Promise<T> {
@@ -31,6 +34,7 @@ async function tryTxn(client: EtcdClient, txn: Txn, attempts: number): Promise<T
   } catch (error) {
     const failure = error as KvFailure;
     if (failure.kind === 'unavailable' && attempts > 1) return tryTxn(client, txn, attempts - 1);
+    if (failure.kind === 'compacted') throw new CompactedRevision(failure.message);
     const reported: ClusterError = errorOf(failure);
     throw reported;
   }

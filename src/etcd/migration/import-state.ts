@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { must } from '../../errors/assert.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
-import { get, put, unconditional, type KvOperation, type Txn } from '../log/kv.js';
+import { get, put, unconditional, type Comparison, type KvOperation } from '../log/kv.js';
 import {
   afterAll,
   afterIndexes,
@@ -32,8 +32,6 @@ export interface ImportedState {
   /** The name of a user's state machine. Absent for the metadata. */
   readonly stateMachine?: string | undefined;
 }
-
-type Comparison = Txn['compare'][number];
 
 const absent = (key: string): Comparison => ({ key, value: null });
 const noLog: readonly Comparison[] = [absent(keys.head), absent(keys.snapshot)];

@@ -2,13 +2,14 @@
  * Reads the state of a log in etcd without taking part in it: the newest snapshot and the entries after it, up to the
  * end of the log at one moment. Its processes continue to write in the meantime.
  */
+import { lastIndexOf } from '../../consensus/raft/entries.js';
 import { createReplicatedState, type ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
 import { refuseState } from '../../offline/stored-state.js';
-import type { EtcdKeys } from './etcd-keys.js';
+import { CompactedRevision, type EtcdKeys } from './etcd-keys.js';
 import { batchFrom, listBatchesUpTo } from '../log/containing-batch.js';
-import type { KeyValue, KvOperation } from '../log/kv.js';
+import type { KeyValue, KvOperation, TxnResult } from '../log/kv.js';
 import { get, unconditional } from '../log/kv.js';
 import {
   chunkKey,
@@ -18,12 +19,16 @@ import {
   decodeSnapshotRecord,
   keys,
   logKey,
+  missingChunk,
+  missingEntry,
+  MissingKey,
   noMembers,
   UnreadableLog,
   type Head,
   type LogBatch,
   type SnapshotRecord,
 } from '../log/layout.js';
+import { MAX_DOWNLOADS, OvertakenReader } from '../log/overtaken-reader.js';
 
 export interface StateInEtcd<Machine> {
   /** The end of the log. Its index is 0 if there is no log. */
@@ -44,44 +49,61 @@ export interface MachineSource<Machine> {
 export const METADATA: MachineSource<ReturnType<typeof createMetadataMachine>> = { create: createMetadataMachine };
 
 const BATCHES_PER_READ = 32;
-/** The number of attempts, since the log may be trimmed during each. */
-const ATTEMPTS = 5;
 
-/** Rejects with `NoLeader` if etcd does not respond, and with `CorruptLog` if the prefix contains other data. */
+type Find = (...gets: KvOperation[]) => Promise<TxnResult['found']>;
+
+/**
+ * Rejects with `NoLeader` if etcd does not respond, with `CorruptLog` if the prefix contains other data, and with
+ * `Compacted` if compactions keep overtaking it.
+ */
 export async function readStateInEtcd<Machine extends HostedStateMachine>(
   etcd: EtcdKeys,
   source: MachineSource<Machine>,
 ): Promise<StateInEtcd<Machine>> {
   try {
-    for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+    for (let attempt = 0; attempt < MAX_DOWNLOADS; attempt += 1) {
       const read = await tryToRead(etcd, source);
       if (read !== null) return read;
     }
+    throw new OvertakenReader();
   } catch (error) {
-    if (error instanceof UnreadableLog) throw error.toClusterError();
-    throw error;
+    throw error instanceof UnreadableLog ? error.toClusterError() : error;
   }
-  throw new UnreadableLog('entries are missing between its snapshot and its end').toClusterError();
 }
 
-/** Null if a newer snapshot has replaced the one being read. */
+/**
+ * Reads at one revision. After a compaction it continues with the present keys, since neither a chunk nor a batch ever
+ * changes. Null if one of them is gone by then.
+ */
 async function tryToRead<Machine extends HostedStateMachine>(
   etcd: EtcdKeys,
   source: MachineSource<Machine>,
 ): Promise<StateInEtcd<Machine> | null> {
-  const [heads, snapshots, controllers] = await find(etcd, get(keys.head), get(keys.snapshot), get(keys.controller));
+  const first = await etcd.txn(unconditional(get(keys.head), get(keys.snapshot), get(keys.controller)));
+  const [heads, snapshots, controllers] = first.found;
   const head = decodeHead(heads, source.name);
   const snapshot = decodeSnapshotRecord(snapshots);
+  let revision: number | undefined = first.revision;
+  const find: Find = (...gets) =>
+    findAt(etcd, revision, gets).catch((error: unknown) => {
+      if (!(error instanceof CompactedRevision)) throw error;
+      revision = undefined;
+      return findAt(etcd, revision, gets);
+    });
   const machine = await source.create();
   const state = createReplicatedState(machine, noMembers);
-  if (snapshot !== null) {
-    const bytes = await readChunks(etcd, snapshot);
-    if (bytes === null) return null;
-    if (!state.restore(bytes, { ...snapshot, configuration: noMembers }, refuseState)) {
-      throw new UnreadableLog(`this state machine cannot restore the snapshot at ${snapshot.index}`);
+  try {
+    if (snapshot !== null) {
+      const bytes = await readChunks(find, snapshot);
+      if (!state.restore(bytes, { ...snapshot, configuration: noMembers }, refuseState)) {
+        throw new UnreadableLog(`this state machine cannot restore the snapshot at ${snapshot.index}`);
+      }
     }
+    await applyUpTo(find, state, head, source.name);
+  } catch (error) {
+    if (error instanceof MissingKey && revision !== first.revision) return null;
+    throw error;
   }
-  if (!(await applyUpTo(etcd, state, head.index, source.name))) return null;
   return { head, controller: controllerIn(controllers), state, machine };
 }
 
@@ -91,13 +113,12 @@ function controllerIn(found: readonly KeyValue[] | undefined): string | null {
   return record === null || record.resigned ? null : record.writer;
 }
 
-async function readChunks(etcd: EtcdKeys, snapshot: SnapshotRecord): Promise<Uint8Array | null> {
+async function readChunks(find: Find, snapshot: SnapshotRecord): Promise<Uint8Array> {
   const { index, chunks, bytes } = snapshot;
   const parts: Uint8Array[] = [];
   for (let chunk = 0; chunk < chunks; chunk += 1) {
-    const [found = []] = await find(etcd, get(chunkKey(snapshot, chunk)));
-    const [stored] = found;
-    if (stored === undefined) return null;
+    const [[stored] = []] = await find(get(chunkKey(snapshot, chunk)));
+    if (stored === undefined) throw missingChunk(snapshot, chunk);
     parts.push(stored.value);
   }
   const content = Buffer.concat(parts);
@@ -105,30 +126,34 @@ async function readChunks(etcd: EtcdKeys, snapshot: SnapshotRecord): Promise<Uin
   throw new UnreadableLog(`the snapshot at ${index} has ${content.length} bytes, not ${bytes}`);
 }
 
-/** Returns false if entries are missing. */
-async function applyUpTo(etcd: EtcdKeys, state: ReplicatedState, last: number, name?: string): Promise<boolean> {
-  const rest = state.appliedIndex < last ? await readBatchFrom(etcd, state.appliedIndex + 1, name) : null;
-  if (rest !== null) state.applyRuns([rest]);
-  while (state.appliedIndex < last) {
+/** The last batch must be the one that `head` names, since the prefix may have a new log by now. */
+async function applyUpTo(find: Find, state: ReplicatedState, head: Head, name?: string): Promise<void> {
+  const apply = (batch: LogBatch): void => {
+    const isOfOtherLog = lastIndexOf(batch) >= head.index && batch.batch !== head.batch;
+    if (batch.firstIndex !== state.appliedIndex + 1 || isOfOtherLog) throw missingEntry(state.appliedIndex + 1);
+    state.applyRuns([batch]);
+  };
+  const rest = state.appliedIndex < head.index ? await findBatchFrom(find, state.appliedIndex + 1, name) : null;
+  if (rest !== null) apply(rest);
+  while (state.appliedIndex < head.index) {
     const next = state.appliedIndex + 1;
-    const [found = []] = await find(etcd, get(logKey(next), { to: logKey(last + 1), limit: BATCHES_PER_READ }));
-    const batches = found.map((stored) => decodeBatch(stored, name)).filter(({ firstIndex }) => firstIndex <= last);
-    for (const batch of batches) {
-      if (batch.firstIndex !== state.appliedIndex + 1) return false;
-      state.applyRuns([batch]);
-    }
-    if (batches.length === 0) return false;
+    const [found = []] = await find(get(logKey(next), { to: logKey(head.index + 1), limit: BATCHES_PER_READ }));
+    if (found.length === 0) throw missingEntry(next);
+    for (const stored of found) apply(decodeBatch(stored, name));
   }
-  return true;
 }
 
 /** The entries from `index` to the end of their batch. Null if that was trimmed. */
-export async function readBatchFrom(etcd: EtcdKeys, index: number, name?: string): Promise<LogBatch | null> {
-  const key = (await find(etcd, listBatchesUpTo(index)))[0]?.at(-1)?.key;
-  const stored = key === undefined ? undefined : (await find(etcd, get(key)))[0]?.[0];
+export function readBatchFrom(etcd: EtcdKeys, index: number, name?: string): Promise<LogBatch | null> {
+  return findBatchFrom((...gets) => findAt(etcd, undefined, gets), index, name);
+}
+
+async function findBatchFrom(find: Find, index: number, name?: string): Promise<LogBatch | null> {
+  const key = (await find(listBatchesUpTo(index)))[0]?.at(-1)?.key;
+  const stored = key === undefined ? undefined : (await find(get(key)))[0]?.[0];
   return stored === undefined ? null : batchFrom(decodeBatch(stored, name), index);
 }
 
-async function find(etcd: EtcdKeys, ...gets: KvOperation[]): Promise<readonly (readonly KeyValue[])[]> {
-  return (await etcd.txn(unconditional(...gets))).found;
+async function findAt(etcd: EtcdKeys, revision: number | undefined, gets: readonly KvOperation[]): ReturnType<Find> {
+  return (await etcd.txn(unconditional(...gets.map((each) => ({ ...each, revision }))))).found;
 }

@@ -6,7 +6,7 @@ import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
 import type { KeyRange, KvFailure, Txn } from '../../../../src/etcd/log/kv.js';
 import { watchedKeys } from '../../../../src/etcd/log/layout.js';
 import { drawChance, drawFraction, drawInteger } from '../../../../src/random/random.js';
-import type { EtcdModel, Revision } from './etcd-model.js';
+import { COMPACTED, type EtcdModel, type Revision } from './etcd-model.js';
 import type { VirtualTime } from './virtual-time.js';
 
 /** Drawn for each seed. All are 0 after the faults have ended. */
@@ -27,7 +27,6 @@ export interface NetworkFaults {
 }
 
 const UNAVAILABLE: KvFailure = { kind: 'unavailable', message: 'no answer' };
-const COMPACTED: KvFailure = { kind: 'compacted', message: 'required revision has been compacted' };
 const SLOW_FACTOR = 10;
 /** How much later than its failure a request may still be performed, as a multiple of a delay. */
 const LATE_FACTOR = 20;

@@ -2,7 +2,15 @@
  * The parts of etcd that the log uses, in memory: keys with the history of their changes, transactions, ranges and
  * compaction. The only fault here is a full quota; time and network faults are in `connection.ts`.
  */
-import type { KeyChange, KeyValue, KvFailure, KvOperation, Txn, TxnResult } from '../../../../src/etcd/log/kv.js';
+import type {
+  Comparison,
+  KeyChange,
+  KeyValue,
+  KvFailure,
+  KvOperation,
+  Txn,
+  TxnResult,
+} from '../../../../src/etcd/log/kv.js';
 
 export interface Revision {
   readonly revision: number;
@@ -12,13 +20,22 @@ export interface Revision {
 /** Called with each write as it happens. */
 export type WriteWitness = (changes: readonly KeyChange[]) => void;
 
+/** `value` null: the key was deleted. */
+interface Version {
+  readonly value: Uint8Array | null;
+  readonly revision: number;
+  readonly createdAt: number;
+  readonly previous: Version | undefined;
+}
+
+export const COMPACTED: KvFailure = { kind: 'compacted', message: 'required revision has been compacted' };
 const NO_SPACE: KvFailure = { kind: 'noSpace', message: 'etcdserver: mvcc: database space exceeded' };
 
 export class EtcdModel {
-  readonly #values = new Map<string, Uint8Array>();
-  /** In order. */
+  #versions = new Map<string, Version>();
+  /** In order, including deleted ones. */
   #keys: string[] = [];
-  readonly #history: Revision[] = [];
+  #history: Revision[] = [];
   #revision = 1;
   #compacted = 0;
   readonly #witness: WriteWitness;
@@ -56,11 +73,29 @@ export class EtcdModel {
     if (revision <= this.#revision) this.#compacted = Math.max(this.#compacted, revision);
   }
 
-  #perform({ compare, then, else: otherwise }: Txn): TxnResult {
-    const succeeded = compare.every(({ key, value }) => isSame(this.#values.get(key), value));
+  /** Returns a function that puts everything back as it is now, as `etcdctl snapshot restore` does. */
+  backUp(): () => void {
+    const [history, revision, compacted] = [[...this.#history], this.#revision, this.#compacted];
+    const [versions, keys] = [new Map(this.#versions), [...this.#keys]];
+    return () => {
+      [this.#history, this.#revision, this.#compacted] = [[...history], revision, compacted];
+      [this.#versions, this.#keys] = [new Map(versions), [...keys]];
+    };
+  }
+
+  /** The present keys from `key` up to `to`. */
+  read(key: string, to?: string): KeyValue[] {
+    return this.#range({ kind: 'get', key, ...(to !== undefined && { to }) });
+  }
+
+  #perform({ compare, then, else: otherwise }: Txn): TxnResult | KvFailure {
+    const succeeded = compare.every((comparison) => this.#holds(comparison));
+    const operations = succeeded ? then : otherwise;
+    const revisions = operations.flatMap((each) => (each.kind === 'get' ? (each.revision ?? []) : []));
+    if (revisions.some((revision) => revision < this.#compacted || revision > this.#revision)) return COMPACTED;
     const changes: KeyChange[] = [];
     const found: KeyValue[][] = [];
-    for (const operation of succeeded ? then : otherwise) {
+    for (const operation of operations) {
       if (operation.kind === 'get') found.push(this.#range(operation));
       else changes.push(...this.#change(operation));
     }
@@ -72,28 +107,39 @@ export class EtcdModel {
     return { succeeded, revision: this.#revision, found };
   }
 
+  #holds(comparison: Comparison): boolean {
+    const { value = null, createdAt = 0 } = this.#versions.get(comparison.key) ?? {};
+    if ('existsSince' in comparison) return value !== null && createdAt <= comparison.existsSince;
+    if (value === null || comparison.value === null) return value === comparison.value;
+    return Buffer.compare(value, comparison.value) === 0;
+  }
+
   #change(operation: Exclude<KvOperation, { kind: 'get' }>): KeyChange[] {
     const { key } = operation;
-    if (operation.kind === 'put') {
-      if (!this.#values.has(key)) this.#keys.splice(this.#placeOf(key), 0, key);
-      this.#values.set(key, operation.value);
-      return [{ key, value: operation.value }];
+    if (operation.kind === 'put' && !this.#versions.has(key)) this.#keys.splice(this.#placeOf(key), 0, key);
+    const changes =
+      operation.kind === 'put'
+        ? [{ key, value: operation.value }]
+        : this.read(key, operation.to).map((each) => ({ key: each.key, value: null }));
+    const revision = this.#revision + 1;
+    for (const change of changes) {
+      const previous = this.#versions.get(change.key);
+      const createdAt = previous === undefined || previous.value === null ? revision : previous.createdAt;
+      this.#versions.set(change.key, { value: change.value, revision, createdAt, previous });
     }
-    const gone = this.#keysIn(key, operation.to);
-    if (gone.length === 0) return [];
-    this.#keys.splice(this.#placeOf(key), gone.length);
-    for (const each of gone) this.#values.delete(each);
-    return gone.map((each) => ({ key: each, value: null }));
+    return changes;
   }
 
-  #range({ key, to, limit }: Extract<KvOperation, { kind: 'get' }>): KeyValue[] {
-    const within = this.#keysIn(key, to).slice(0, limit);
-    return within.map((each) => ({ key: each, value: this.#values.get(each) ?? new Uint8Array() }));
-  }
-
-  #keysIn(key: string, to: string | undefined): string[] {
-    if (to === undefined) return this.#values.has(key) ? [key] : [];
-    return this.#keys.slice(this.#placeOf(key), Math.max(this.#placeOf(key), this.#placeOf(to)));
+  #range({ key, to, limit, revision = Infinity }: Extract<KvOperation, { kind: 'get' }>): KeyValue[] {
+    const within = to === undefined ? [key] : this.#keys.slice(this.#placeOf(key), this.#placeOf(to));
+    const found: KeyValue[] = [];
+    for (const each of within) {
+      let version = this.#versions.get(each);
+      while (version !== undefined && version.revision > revision) version = version.previous;
+      if (version !== undefined && version.value !== null) found.push({ key: each, value: version.value });
+      if (found.length === limit) break;
+    }
+    return found;
   }
 
   /** The position of the first key that is not before this one. */
@@ -107,9 +153,4 @@ export class EtcdModel {
     }
     return low;
   }
-}
-
-function isSame(stored: Uint8Array | undefined, expected: Uint8Array | null): boolean {
-  if (stored === undefined || expected === null) return stored === undefined && expected === null;
-  return Buffer.compare(stored, expected) === 0;
 }
