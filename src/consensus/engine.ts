@@ -11,7 +11,8 @@
  * | deliver entries in order        | store `pull`                  | `committed`, contiguous, within the credit     |
  * | confirm that reads are current  | host `read`                   | `reads` with an index, or `readsRefused`       |
  * | save a snapshot, trim the log   | store `snapshotDurable`       | `snapshotRead`; the store: `snapshotChunk`     |
- * | save one that others start from | store `saveSnapshot`          | the same, and then `snapshotSaved`             |
+ * | save one that others start from | store `saveSnapshot`          | the same, and then `snapshotSaved`, or         |
+ * |                                 |                               | `snapshotFailed`                               |
  * | load a snapshot                 | store `pull`, after a trim    | `snapshotWrite`; the store: `snapshotRestored` |
  * | report its status               | `EngineControl.status`        |                                                |
  * | close                           | `EngineControl.stop`          |                                                |
@@ -78,6 +79,8 @@ export type EngineToStore =
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
   /** Any process has saved this snapshot in the shared log. */
   | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number }
+  /** An attempt to save this store's snapshot in the shared log has failed. The engine tries again later. */
+  | { readonly kind: 'snapshotFailed'; readonly error: ErrorValue }
   /** Reads to answer once `index` is applied. */
   | { readonly kind: 'reads'; readonly index: number; readonly batch: ReadBatch }
   /** The same for reads from another process, whose answers go back to the engine. */

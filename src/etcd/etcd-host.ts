@@ -22,6 +22,7 @@ import {
   timeoutMessage,
   Changes,
   checkDeadline,
+  deadlineIn,
   endsBy,
   StartDeadline,
   stepTimeoutMs,
@@ -38,6 +39,7 @@ import { endError } from '../runtime/end-error.js';
 import { hostTrace, openHostLogger, type HostLogger } from '../runtime/logger.js';
 import type { ActorEnd } from '../runtime/task.js';
 import { asSentence } from '../text/words.js';
+import { performance } from '../time/real-time.js';
 import { NEWEST_RULES } from '../versions/rules.js';
 import { sealRules, sealUnaddressed } from '../consensus/state-machine/envelope.js';
 import type { ResolvedConnectOptions } from './connect-options.js';
@@ -55,6 +57,8 @@ const ONLY_REPLICA = { id: ONLY_NODE, paused: false };
 const CALL_TIMEOUT_MS = 5_000;
 /** How long the end of this process may wait for the other processes to be notified. */
 const RESIGN_TIMEOUT_MS = 1_000;
+/** How long the last snapshot waits for an etcd that has failed. */
+const FAILOVER_MS = 500;
 
 /** Resolves once the store accepts writes and has applied the existing log. */
 export async function startEtcdHost(options: ResolvedConnectOptions): Promise<EtcdHost> {
@@ -316,24 +320,31 @@ export class EtcdHost {
   }
 
   /** A process that is too short-lived to become the controller must still save what is due. */
-  async #saveLast(timeoutMs: number): Promise<void> {
+  async #saveLast(): Promise<void> {
     const record = this.#stall?.record;
-    if (record?.isDefinition === true)
-      await saveLastSnapshot(
-        this.#store,
-        this.#system,
-        (saving) => this.#monitor.unlessStalled(record, saving),
-        timeoutMs,
-      );
+    const waitFor = (saving: Promise<void>): Promise<void> =>
+      this.#unlessEtcdFails(record === undefined ? saving : this.#monitor.unlessStalled(record, saving));
+    if (record?.isDefinition === true) await saveLastSnapshot(this.#store, this.#system, waitFor);
     else if (await this.#log.within(RESIGN_TIMEOUT_MS).hasUnsavedSnapshot())
-      await this.#store.within(timeoutMs).saveTaken();
+      await this.#unlessEtcdFails(this.#store.within(LAST_SNAPSHOT_TIMEOUT_MS).saveTaken());
+  }
+
+  /** Settles with `work`, unless etcd has a problem that does not pass at once, as it does with another endpoint. */
+  async #unlessEtcdFails(work: Promise<void>): Promise<void> {
+    const ended = work.then(() => true);
+    const deadline = deadlineIn(MAX_DELAY_MS, null, 'the last snapshot');
+    let workedAt = performance.now();
+    while (!(await Promise.race([ended, this.#changes.next(deadline)]))) {
+      const { problem } = await Promise.race([this.#log.status(), ended.then(() => ({ problem: null }))]);
+      if (problem === null) workedAt = performance.now();
+      else if (performance.now() >= workedAt + FAILOVER_MS) throw toClusterError(problem);
+    }
   }
 
   async #close(): Promise<void> {
-    const timeoutMs = this.router.problem === null ? LAST_SNAPSHOT_TIMEOUT_MS : RESIGN_TIMEOUT_MS;
     this.router.stop();
     // Without a definition, a failure only leaves the log longer.
-    if (this.#isReady && this.#end === null) await this.#saveLast(timeoutMs).catch(() => undefined);
+    if (this.#isReady && this.#end === null) await this.#saveLast().catch(() => undefined);
     // The other processes will notice without this, only later.
     await this.#log
       .within(RESIGN_TIMEOUT_MS)

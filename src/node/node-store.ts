@@ -6,6 +6,7 @@
 import type { AnsweredReads, EngineToStore, ReadBatch } from '../consensus/engine.js';
 import type { HostToStore, StoreInput, StoreToHost } from '../ports/messages.js';
 import { unreachable } from '../errors/assert.js';
+import { toClusterError } from '../errors/errors.js';
 import type { Publisher } from '../metadata/watching/publisher.js';
 import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
 import { halveRuns, payloadBytes, type EntryRun } from '../consensus/raft/entries.js';
@@ -162,6 +163,9 @@ export class NodeStore {
         return;
       case 'snapshotSaved':
         this.snapshots.savedInSharedLog(message.index, message.bytes);
+        return;
+      case 'snapshotFailed':
+        this.snapshots.failedInSharedLog(toClusterError(message.error));
         return;
       case 'reads':
         this.#read(this.#host.reads, message);

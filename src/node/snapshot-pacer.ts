@@ -26,6 +26,9 @@ const WRITER_FALLBACK = [0.4, 0.8] as const;
 const READER_FALLBACK = [2, 4] as const;
 /** Consecutive writes of one origin within this time are kept as one. */
 const MERGED_MS = 100;
+/** The pause after a failed snapshot doubles until one succeeds. */
+const FIRST_RETRY_MS = 2_000;
+const LONGEST_RETRY_MS = 60_000;
 
 interface Writes {
   lastIndex: number;
@@ -47,6 +50,8 @@ export class SnapshotPacer {
   /** When the bytes of the previous snapshot have been paid off, and how long that takes. */
   #bytesPaidAt = Number.NEGATIVE_INFINITY;
   #bytesPauseMs = 0;
+  #retryAt = Number.NEGATIVE_INFINITY;
+  #retryMs = FIRST_RETRY_MS;
 
   /** `jitter`: from [0, 1), and different in each process. */
   constructor(snapshotEntries: number, jitter: number) {
@@ -64,7 +69,7 @@ export class SnapshotPacer {
   get writesDueAt(): number {
     const [first] = this.#writes;
     if (first === undefined) return Number.POSITIVE_INFINITY;
-    const dueAt = Math.max(first.firstAt + DELAY_MS, this.#timePaidAt, this.#bytesPaidAt);
+    const dueAt = Math.max(first.firstAt + DELAY_MS, this.#timePaidAt, this.#bytesPaidAt, this.#retryAt);
     if (first.isOwn) return dueAt;
     const [least, most] = this.#lastOwnIndex > this.#savedIndex ? WRITER_FALLBACK : READER_FALLBACK;
     return dueAt + (least + this.#jitter * (most - least)) * Math.max(DELAY_MS, this.#bytesPauseMs);
@@ -86,6 +91,13 @@ export class SnapshotPacer {
   saved(index: number): void {
     this.#savedIndex = index;
     this.#writes = this.#writes.filter(({ lastIndex }) => lastIndex > index);
+    this.#retryAt = Number.NEGATIVE_INFINITY;
+    this.#retryMs = FIRST_RETRY_MS;
+  }
+
+  failed(now: number): void {
+    this.#retryAt = now + this.#retryMs;
+    this.#retryMs = Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
   }
 
   /** A snapshot that was due for another reason leaves no debt, but its cost also delays the next one. */

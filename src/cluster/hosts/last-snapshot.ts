@@ -1,5 +1,6 @@
 /** The snapshot of a definition at a clean stop, in a data folder or on etcd. */
 import { ClusterError, messageOf } from '../../errors/errors.js';
+import { FAILED_SNAPSHOT } from '../../node/snapshot-keeping.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import type { ClusterActors } from './cluster-actors.js';
@@ -12,16 +13,15 @@ export async function saveLastSnapshot(
   store: Actor<ClusterActors['metadata-store']>,
   system: Pick<ActorSystem<ClusterActors>, 'warnOnce'>,
   waitFor: (saving: Promise<void>) => Promise<void>,
-  timeoutMs = LAST_SNAPSHOT_TIMEOUT_MS,
 ): Promise<void> {
   store.resume();
   try {
-    await waitFor(store.within(timeoutMs).saveWrites());
+    await waitFor(store.within(LAST_SNAPSHOT_TIMEOUT_MS).saveWrites());
   } catch (error) {
     const hasEnded = error instanceof ClusterError && error.code === 'Stopped';
     const cause = hasEnded ? endError('the store', await store.ended) : error;
     system.warnOnce(
-      'last snapshot',
+      FAILED_SNAPSHOT,
       'The state machine may have stopped without a snapshot of its last writes. Nothing is lost, but the next start ' +
         `replays them, so do not change their commands without a new version. Cause: ${messageOf(cause)}`,
     );

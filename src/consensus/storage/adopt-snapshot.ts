@@ -42,11 +42,11 @@ export function adoptNewestSnapshot(
     const writer = createSnapshotWriter(disk, folder, { identity, description });
     try {
       writer.write(bytes);
+      writer.finish();
     } catch (error) {
       writer.abandon();
       throw error;
     }
-    writer.finish();
     return { description, bytes };
   }
   return null;

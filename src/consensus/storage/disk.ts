@@ -36,6 +36,8 @@ export interface Disk {
   syncFolder(path: string): void;
   /** An id that differs between a folder and its copies. */
   folderId(path: string): string;
+  /** How many more bytes fit into this folder. Absent or null if that is unknown. */
+  usableBytes?(folder: string): number | null;
   /** Changes at each boot of the machine. Until then everything written is readable, synced or not. */
   readonly bootId: string;
 }
@@ -56,6 +58,10 @@ export function diskFailure(operation: string, path: string, cause: string): Clu
     operation,
     cause,
   });
+}
+
+export function isStorageFailure(error: unknown): error is ClusterError {
+  return error instanceof ClusterError && error.code === 'StorageFailed';
 }
 
 export function readDiskFile(disk: Disk, path: string, length?: number): Uint8Array {

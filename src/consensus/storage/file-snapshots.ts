@@ -1,7 +1,7 @@
 /** The snapshots of one node in its folder: only the newest, and the previous one while a new one is being written. */
 import { must } from '../../errors/assert.js';
 import type { SnapshotDescription, SnapshotRead } from '../raft/messages.js';
-import type { Disk } from './disk.js';
+import { diskFailure, type Disk } from './disk.js';
 import {
   createSnapshotWriter,
   newestSnapshot,
@@ -13,6 +13,9 @@ import {
 } from './snapshot-files.js';
 import type { NewSnapshot, SnapshotPart, SnapshotStore } from './snapshot-store.js';
 import type { StorageIdentity } from './storage.js';
+
+/** An optional snapshot leaves this much of the disk to the logs, whose failure would end their nodes. */
+const RESERVED_BYTES = 4 * 1024 * 1024;
 
 export interface OpenedSnapshots {
   readonly store: SnapshotStore;
@@ -60,14 +63,17 @@ function createStore(
       let whole = false;
       try {
         for (const slice of snapshot.serialize()) {
+          const usableBytes = snapshot.isOptional === true ? disk.usableBytes?.(folder) : null;
+          if (slice.length + RESERVED_BYTES > (usableBytes ?? Number.POSITIVE_INFINITY))
+            throw diskFailure('write', snapshotPath(folder, description), 'ENOSPC');
           writer.write(slice);
           yield;
         }
+        writer.finish(sending?.path === newest?.path ? undefined : sending?.path);
         whole = true;
       } finally {
         if (!whole) writer.abandon();
       }
-      writer.finish(sending?.path === newest?.path ? undefined : sending?.path);
       newest = { path: snapshotPath(folder, description), identity, description };
     },
     read({ index, offset, length }: SnapshotRead): SnapshotPart {

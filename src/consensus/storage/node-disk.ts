@@ -52,6 +52,7 @@ export function createNodeDisk({ lock, synced }: NodeDiskOptions = {}): Disk {
       attempt('sync', path, () => syncFolder(path));
     },
     folderId: (path) => attempt('inspect', path, () => String(fs.statSync(path, { bigint: true }).ino)),
+    usableBytes: (folder) => spaceOfDisk(folder)?.usableBytes ?? null,
     bootId: BOOT_ID,
   };
 }

@@ -9,7 +9,7 @@ import type { SnapshotDescription } from '../raft/messages.js';
 import { isSnapshotDescription } from '../raft/well-formed.js';
 import { checksum } from './checksum.js';
 import { corruptLog } from './corrupt-log.js';
-import type { Disk, DiskFile } from './disk.js';
+import { isStorageFailure, type Disk, type DiskFile } from './disk.js';
 import { parseContent } from './json-file.js';
 import { isStorageIdentity, sameIdentity, type StorageIdentity } from './storage.js';
 
@@ -38,7 +38,7 @@ export interface SnapshotWriter {
    * deletion.
    */
   finish(deleted?: string): void;
-  /** Removes everything written so far. */
+  /** Removes everything written so far. Call it after any failure, which it never hides by one of its own. */
   abandon(): void;
 }
 
@@ -96,11 +96,18 @@ export function createSnapshotWriter(disk: Disk, folder: string, header: Snapsho
   const path = snapshotPath(folder, header.description);
   const temporary = `${folder}/${TEMPORARY}`;
   const file = disk.open(temporary, 'create');
-  const seed = writeHeader(file, header);
+  let isOpen = true;
+  const close = (): void => {
+    if (!isOpen) return;
+    isOpen = false;
+    file.close();
+  };
+  let seed: number | undefined;
   const block = new Uint8Array(BLOCK_BYTES);
   let number = 0;
   let filled = 0;
   const flush = (last: boolean): void => {
+    seed ??= writeHeader(file, header);
     const bytes = encodeBlock(block, { filled, number, last, seed });
     file.write([bytes], HEADER_BYTES + number * BLOCK_BYTES);
     number += 1;
@@ -120,7 +127,7 @@ export function createSnapshotWriter(disk: Disk, folder: string, header: Snapsho
     finish(deleted) {
       flush(true);
       file.sync();
-      file.close();
+      close();
       disk.rename(temporary, path);
       disk.syncFolder(folder);
       for (const name of snapshotNames(disk, folder)) {
@@ -129,8 +136,13 @@ export function createSnapshotWriter(disk: Disk, folder: string, header: Snapsho
       }
     },
     abandon() {
-      file.close();
-      disk.remove(temporary);
+      try {
+        close();
+        disk.remove(temporary);
+      } catch (error) {
+        // The next snapshot replaces the file.
+        if (!isStorageFailure(error)) throw error;
+      }
     },
   };
 }

@@ -3,7 +3,9 @@
  * and the other processes those that their store demands. One process uploads at a time, and the others check its claim
  * until a snapshot covers theirs, or until the claim is gone or has stalled.
  */
+import { toErrorValue } from '../../errors/errors.js';
 import type { ControllerTerm } from './controller-term.js';
+import { errorOf } from './failure-tracker.js';
 import type { EtcdLogConfig } from './inputs.js';
 import { get, unconditional, type KeyValue, type KvFailure, type Txn, type TxnResult } from './kv.js';
 import { decodeSnapshotRecord, decodeUploadClaim, keys, type SnapshotRecord } from './layout.js';
@@ -214,12 +216,18 @@ export class SnapshotSaving {
 
   /** A refusal does not pause the writes, which etcd may still accept. */
   #retryLater(failure: KvFailure | null): void {
-    const { now, failed } = this.#options;
+    const { outbox, now, failed } = this.#options;
+    const wasUploading = this.#upload !== null;
     this.#abandon();
     this.#retryAt = now() + (failure === null ? FIRST_RETRY_MS : this.#retryMs);
     if (failure === null) return;
     this.#retryMs = Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
-    if (failure.kind !== 'noSpace' && failure.kind !== 'refused') failed(failure);
+    const isRefused = failure.kind === 'noSpace' || failure.kind === 'refused';
+    if (isRefused || (wasUploading && failure.kind === 'unavailable')) {
+      outbox.add({ kind: 'log', level: 'warn', text: 'snapshot failed', fields: { reason: failure.message } });
+      outbox.toStore({ kind: 'snapshotFailed', error: toErrorValue(errorOf(failure)) });
+    }
+    if (!isRefused) failed(failure);
   }
 
   #abandon(): void {

@@ -75,6 +75,7 @@ export class StoreDouble {
         this.#learn(message.leadership);
         return;
       case 'resultHashes':
+      case 'snapshotFailed':
         return;
       case 'snapshotSaved':
         this.savedIndex = message.index;
