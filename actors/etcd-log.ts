@@ -8,6 +8,7 @@ import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../src/conse
 import type { EtcdResponses, EtcdLogControl, EtcdLogReport } from '../src/etcd/etcd-messages.js';
 import { unreachable } from '../src/errors/assert.js';
 import { EtcdClient } from '../src/etcd/etcd-client.js';
+import type { TakeoverState } from '../src/etcd/log/controller-term.js';
 import { EtcdLog } from '../src/etcd/log/etcd-log.js';
 import type { EtcdLogInput } from '../src/etcd/log/inputs.js';
 import type { KvFailure } from '../src/etcd/log/kv.js';
@@ -72,6 +73,14 @@ class EtcdLogShell implements EtcdLogControl {
 
   hasUnsavedSnapshot(): boolean {
     return this.#log.hasUnsavedSnapshot;
+  }
+
+  beginTakeover(): void {
+    void this.#step({ kind: 'takeOver' });
+  }
+
+  takeover(): TakeoverState {
+    return this.#log.takeover;
   }
 
   async askEtcd(): Promise<EtcdResponses> {

@@ -81,6 +81,8 @@ export type EngineToStore =
   | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number }
   /** An attempt to save this store's snapshot in the shared log has failed. The engine tries again later. */
   | { readonly kind: 'snapshotFailed'; readonly error: ErrorValue }
+  /** The user has made this store's state the shared log's own. Differing results up to `index` no longer count. */
+  | { readonly kind: 'stateAccepted'; readonly index: number }
   /** Reads to answer once `index` is applied. */
   | { readonly kind: 'reads'; readonly index: number; readonly batch: ReadBatch }
   /** The same for reads from another process, whose answers go back to the engine. */
@@ -107,6 +109,8 @@ export type StoreToSharedLog =
   | AnsweredReads
   /** Publishes the results that this process has acknowledged. */
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
+  /** Whether a result of this store differs from the acknowledged one. */
+  | { readonly kind: 'divergence'; readonly isDiverged: boolean }
   /** Saves this snapshot or a later one, even if this process is not the controller. */
   | { readonly kind: 'saveSnapshot'; readonly index: number };
 

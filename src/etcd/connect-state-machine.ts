@@ -3,11 +3,11 @@ import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import type { ClusterError } from '../errors/errors.js';
 import { throwAtCaller } from '../errors/user-frames.js';
 import { MachineClients, type MachineClientOptions, type MachineWatchOptions } from '../store/machine-clients.js';
-import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
+import type { CallOptions, ReadOptions } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
 import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../typed/definition.js';
 import { resolveMachineOptions, type ConnectStateMachineOptions } from './connect-options.js';
-import { startEtcdHost } from './etcd-host.js';
+import { startEtcdHost, type TakeSnapshotOptions } from './etcd-host.js';
 import { checkStore, type EtcdStatus } from './etcd-status.js';
 
 export interface ConnectedStateMachine extends AsyncDisposable {
@@ -37,7 +37,7 @@ export interface ConnectedStateMachine extends AsyncDisposable {
    */
   upgrade(options?: CallOptions): Promise<{ version: number }>;
   /** Saves a snapshot in etcd, and resolves with the `index` that it covers. A start replays no entry up to it. */
-  takeSnapshot(options?: Wait): Promise<{ index: number }>;
+  takeSnapshot(options?: TakeSnapshotOptions): Promise<{ index: number }>;
   /** Saves a snapshot of a definition's last writes, and ends this replica's threads. The state stays in etcd. */
   close(): Promise<void>;
 }

@@ -10,7 +10,7 @@ import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import { processMetrics } from '../cluster/metrics/process-metrics.js';
 import { ReplicaMonitor } from '../cluster/replicas/replica-monitor.js';
 import { proposeUpgrade } from '../cluster/upgrade-definition.js';
-import type { CallOptions, Wait } from '../store/options.js';
+import { readFlag, type CallOptions, type Wait } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
 import { formatOf } from '../typed/methods.js';
@@ -26,13 +26,15 @@ import {
   endsBy,
   StartDeadline,
   stepTimeoutMs,
+  type Deadline,
 } from '../store/waiting.js';
 import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import { refuseMalformed } from '../metadata/apply.js';
+import { refuseSnapshot } from '../node/result-check.js';
+import { reviveSnapshotError } from '../node/snapshot-not-saved.js';
 import type { StallDetector } from '../node/stall-detector.js';
 import { MachineRecord } from '../consensus/state-machine/machine-record.js';
-import { explainDifference } from '../consensus/state-machine/result-difference.js';
 import { createRandom } from '../random/random.js';
 import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
@@ -59,6 +61,14 @@ const CALL_TIMEOUT_MS = 5_000;
 const RESIGN_TIMEOUT_MS = 1_000;
 /** How long the last snapshot waits for an etcd that has failed. */
 const FAILOVER_MS = 500;
+
+export interface TakeSnapshotOptions extends Wait {
+  /**
+   * Makes this replica's state the prefix's own, even if it has diverged. Stop all other processes first: results that
+   * they have acknowledged no longer count. Default: false.
+   */
+  force?: boolean;
+}
 
 /** Resolves once the store accepts writes and has applied the existing log. */
 export async function startEtcdHost(options: ResolvedConnectOptions): Promise<EtcdHost> {
@@ -267,19 +277,42 @@ export class EtcdHost {
     return { version: definition.version ?? 1 };
   }
 
-  async takeSnapshot(options?: Wait): Promise<{ index: number }> {
+  async takeSnapshot(options?: TakeSnapshotOptions): Promise<{ index: number }> {
     this.checkRuns();
-    const deadline = callerDeadline(options, this.#options.proposalTimeoutMs, 'a snapshot to be saved in etcd');
+    const { proposalTimeoutMs, controllerTimeoutMs } = this.#options;
+    const force = readFlag(options, 'force');
+    // A controller that was killed must be waited for.
+    const timeoutMs = Math.min(proposalTimeoutMs + (force ? 2 * controllerTimeoutMs : 0), MAX_DELAY_MS);
+    const deadline = callerDeadline(options, timeoutMs, 'a snapshot to be saved in etcd', ['force']);
+    const { force: _force, ...wait } = options ?? {};
     const definition = this.#machine?.definition ?? null;
-    if (definition !== null) await this.#catchUp(definition, options, 'takeSnapshot');
+    if (definition !== null) await this.#catchUp(definition, wait, 'takeSnapshot');
+    if (force) await endsBy(this.#takeOver(deadline), deadline);
     const difference = await endsBy(this.#store.within(MAX_DELAY_MS).resultDifference(), deadline);
-    if (difference !== null) throw invalid(`No snapshot was saved. ${explainDifference(difference)}`);
+    if (difference !== null) throw refuseSnapshot(difference);
     const saved = this.#store.within(MAX_DELAY_MS).takeSnapshot();
     const index = await endsBy(saved, deadline).catch((error: unknown) => {
       const { problem } = this.router;
-      throw isTimeout(error) && problem !== null ? toClusterError(problem) : error;
+      throw isTimeout(error) && problem !== null ? toClusterError(problem) : reviveSnapshotError(error);
     });
     return { index };
+  }
+
+  /** Resolves once the store has applied the entry of a new term, so that its next snapshot is the newest. */
+  async #takeOver(deadline: Deadline): Promise<void> {
+    const log = this.#log.within(MAX_DELAY_MS);
+    const store = this.#store.within(MAX_DELAY_MS);
+    await log.beginTakeover();
+    await this.#changes.until(async () => {
+      const state = await log.takeover();
+      if (state === 'refused')
+        throw invalid(
+          'No snapshot was saved, since another process uses this prefix. Stop all others before takeSnapshot({ force: true }).',
+        );
+      if (state === 'waiting') return null;
+      const { head } = await log.status();
+      return ((await store.appliedIndex()) >= head.index && (await store.resultDifference()) === null) || null;
+    }, deadline);
   }
 
   /** The store appears as node 1, without counters if its thread does not respond. */

@@ -3,6 +3,7 @@ import type { EngineControl } from '../consensus/engine.js';
 import type { EtcdAccess } from './etcd-access.js';
 import type { MemberStatus } from './etcd-protocol.js';
 import type { GrpcTls } from './grpc-connection.js';
+import type { TakeoverState } from './log/controller-term.js';
 import type { EtcdLogConfig, EtcdLogStatus } from './log/inputs.js';
 import type { KvFailure } from './log/kv.js';
 
@@ -35,6 +36,9 @@ export interface EtcdLogControl extends EngineControl<EtcdLogReport> {
   progress(): number;
   /** Whether the store has taken a snapshot that no other process is known to save. */
   hasUnsavedSnapshot(): boolean;
+  /** Begins to make this process's state the log's own. `takeover()` tells how far that is. */
+  beginTakeover(): void;
+  takeover(): TakeoverState;
   askEtcd(): Promise<EtcdResponses>;
   /** Lets another process become the controller at once. */
   resign(): Promise<void>;

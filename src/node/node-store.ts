@@ -3,15 +3,15 @@
  * the brokers, runs the controller, and takes and restores snapshots. Its effects are calls of a `StoreShell`, so that
  * a result leaves before the work that follows it, such as a snapshot.
  */
-import type { AnsweredReads, EngineToStore, ReadBatch } from '../consensus/engine.js';
+import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../consensus/engine.js';
 import type { HostToStore, StoreInput, StoreToHost } from '../ports/messages.js';
 import { unreachable } from '../errors/assert.js';
 import { toClusterError } from '../errors/errors.js';
 import type { Publisher } from '../metadata/watching/publisher.js';
 import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
 import { halveRuns, payloadBytes, type EntryRun } from '../consensus/raft/entries.js';
-import type { SnapshotWrite } from '../consensus/raft/messages.js';
-import { explainDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
+import type { SnapshotRead, SnapshotWrite } from '../consensus/raft/messages.js';
+import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
 import { toResultRuns, type ResultRun } from '../consensus/state-machine/result-runs.js';
 import { ControllerHolder } from '../consensus/state-machine/controller-holder.js';
 import type { ReplicatedState } from '../consensus/state-machine/exactly-once.js';
@@ -21,7 +21,7 @@ import type { HostedStateMachine } from '../consensus/state-machine/state-machin
 import { WatchedQueries } from '../consensus/state-machine/watched-queries.js';
 import type { SnapshotStore } from '../consensus/storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
-import { ResultCheck } from './result-check.js';
+import { adviseOnDifference, refuseSnapshot, ResultCheck } from './result-check.js';
 import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from './store-shell.js';
 import { WriteTracer } from './write-tracer.js';
@@ -32,6 +32,8 @@ export const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
  * the node a turn.
  */
 const PULL_AGAIN_SHARE = 1 / 4;
+/** How long after an entry of another process a snapshot waits for the hash of its result. */
+const LATE_HASHES_MS = 1_000;
 
 /** Sends a message to the host or to one broker. */
 export type Post = (message: StoreToHost) => void;
@@ -101,6 +103,9 @@ export class NodeStore {
   readonly #forwarded: ReadQueue;
   /** The size of applied entries that were not requested again yet. */
   #consumedBytes = 0;
+  /** The first chunk of a snapshot whose results are not all compared yet, and until when hashes may still come. */
+  #heldChunk: Extract<StoreToEngine, { kind: 'snapshotChunk' }> | null = null;
+  #hashesDueAt = 0;
 
   constructor(shell: StoreShell, options: NodeStoreOptions) {
     const { state, controller, meters } = options;
@@ -150,6 +155,7 @@ export class NodeStore {
 
   timerFired(timer: StoreTimer): void {
     if (timer === 'controller') this.#control();
+    else if (timer === 'lateHashes') this.#sendHeldChunk(true);
     else this.snapshots.timerFired(timer);
   }
 
@@ -160,6 +166,11 @@ export class NodeStore {
         return;
       case 'resultHashes':
         this.#resultCheck?.acknowledged(message.hashes, this.#state.appliedIndex);
+        this.#sendHeldChunk(false);
+        return;
+      case 'stateAccepted':
+        this.#resultCheck?.accept(message.index);
+        this.snapshots.setDivergence(null);
         return;
       case 'snapshotSaved':
         this.snapshots.savedInSharedLog(message.index, message.bytes);
@@ -189,7 +200,7 @@ export class NodeStore {
         this.#control();
         return;
       case 'snapshotRead':
-        this.#shell.postNode({ kind: 'snapshotChunk', to: message.read.to, ...this.snapshots.read(message.read) });
+        this.#readChunk(message.read);
         return;
       case 'snapshotWrite':
         this.#receiveChunk(message.write);
@@ -220,6 +231,7 @@ export class NodeStore {
     this.#tracer?.entries('entry applied', runs);
     // Before responding, so that the engine has the hashes if the caller closes at once.
     this.#resultCheck?.applied(runs, results, answer);
+    if (this.#resultCheck !== null && !answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
     if (answer && results.length > 0) {
@@ -243,8 +255,8 @@ export class NodeStore {
       definition: this.#machine.definition,
       publish: (hashes) => this.#shell.postNode({ kind: 'resultHashes', hashes }),
       found: (difference) => {
-        this.snapshots.stopSavingWrites();
-        this.#shell.warn('result difference', explainDifference(difference));
+        this.snapshots.setDivergence(refuseSnapshot(difference));
+        this.#shell.warn('result difference', adviseOnDifference(difference));
       },
     });
   }
@@ -321,6 +333,24 @@ export class NodeStore {
   }
 
   // ------------------------------------------------------------ snapshots
+
+  /** Hashes follow their entries, so without a wait a state could be saved just before it is known to have diverged. */
+  #readChunk(read: SnapshotRead): void {
+    this.#heldChunk = { kind: 'snapshotChunk', to: read.to, ...this.snapshots.read(read) };
+    if (!this.#sendHeldChunk(false))
+      this.#shell.startTimer('lateHashes', Math.max(0, this.#hashesDueAt - this.#shell.now()));
+  }
+
+  /** Returns false if it must still wait. */
+  #sendHeldChunk(isOverdue: boolean): boolean {
+    const chunk = this.#heldChunk;
+    if (chunk === null) return true;
+    if (isOverdue) this.#resultCheck?.stopAwaiting(chunk.index);
+    if (this.#resultCheck?.awaitsHashes(chunk.index) === true) return false;
+    this.#heldChunk = null;
+    this.#shell.postNode(chunk);
+    return true;
+  }
 
   /** Changes nothing before the last chunk, so that an interrupted transfer leaves the old state. */
   #receiveChunk({ snapshot, offset, bytes, done }: SnapshotWrite): void {

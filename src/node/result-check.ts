@@ -7,7 +7,9 @@ import { lastIndexOf, payloadAt, type EntryRun } from '../consensus/raft/entries
 import { openEnvelope, type Result } from '../consensus/state-machine/envelope.js';
 import { hashResult } from '../consensus/state-machine/result-hash.js';
 import type { DefinedMachine } from '../consensus/state-machine/state-machine.js';
-import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
+import { explainDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
+import { RECORDED_RESULTS } from '../consensus/state-machine/machine-record.js';
+import { invalid, type ClusterError } from '../errors/errors.js';
 import { ResultComparison } from './result-comparison.js';
 
 /** Entries of other processes are kept up to twice these limits, to name the command of a late hash. */
@@ -24,9 +26,24 @@ export interface ResultCheckOptions {
   readonly found: (difference: ResultDifference) => void;
 }
 
+/** For the warning, and for the refusal of a snapshot. */
+export function adviseOnDifference(difference: ResultDifference): string {
+  return (
+    `${explainDifference(difference)} If corrected code still differs from the results in the log, stop all other ` +
+    'processes, and call takeSnapshot({ force: true }) in the one whose state is right.'
+  );
+}
+
+export function refuseSnapshot(difference: ResultDifference): ClusterError {
+  return invalid(`No snapshot was saved. ${adviseOnDifference(difference)}`);
+}
+
 export class ResultCheck {
   readonly #options: ResultCheckOptions;
-  readonly #comparison = new ResultComparison();
+  #comparison = new ResultComparison();
+  /** The results here whose acknowledged hash has not arrived, by log index and in order. */
+  readonly #uncompared = new Set<number>();
+  #acceptedIndex = 0;
   /** The acknowledged hashes of entries that are not applied yet, by log index. */
   readonly #expected = new Map<number, number>();
   #olderRuns: EntryRun[] = [];
@@ -53,10 +70,11 @@ export class ResultCheck {
     for (const [index, hash] of hashes) {
       this.#comparison.add(Side.here, index, hash);
       const expected = this.#expected.get(index);
-      if (expected === undefined) continue;
-      this.#expected.delete(index);
-      this.#compare(index, expected);
+      if (expected === undefined) this.#uncompared.add(index);
+      else this.#compare(index, expected);
     }
+    // Not every writer publishes hashes.
+    if (this.#uncompared.size > RECORDED_RESULTS) this.#uncompared.clear();
   }
 
   acknowledged(hashes: ResultHashes, appliedIndex: number): void {
@@ -64,6 +82,23 @@ export class ResultCheck {
       if (index > appliedIndex) this.#expected.set(index, hash);
       else this.#compare(index, hash);
     }
+  }
+
+  /** Whether a hash may still show that the state at this index has diverged. */
+  awaitsHashes(index: number): boolean {
+    const [first = Number.POSITIVE_INFINITY] = this.#uncompared;
+    return first <= index;
+  }
+
+  stopAwaiting(index: number): void {
+    for (const each of this.#uncompared) if (each <= index) this.#uncompared.delete(each);
+  }
+
+  /** Forgets the difference, and ignores the results up to this index. */
+  accept(index: number): void {
+    this.#acceptedIndex = index;
+    this.#comparison = new ResultComparison();
+    this.#difference = null;
   }
 
   /** Called when a snapshot has replaced the entries up to its index. */
@@ -102,6 +137,9 @@ export class ResultCheck {
   }
 
   #compare(index: number, expected: number): void {
+    this.#expected.delete(index);
+    this.#uncompared.delete(index);
+    if (index <= this.#acceptedIndex) return;
     this.#comparison.add(Side.acknowledged, index, expected);
     if (this.#difference !== null || this.#comparison.divergence === null) return;
     this.#difference = { index, command: this.#commandAt(index) };

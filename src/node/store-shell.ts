@@ -3,7 +3,7 @@ import type { StoreToEngine, StoreToSharedLog } from '../consensus/engine.js';
 import type { Log } from './effects.js';
 
 export type SnapshotTimer = 'snapshotSlice' | 'snapshotPacer';
-export type StoreTimer = 'controller' | SnapshotTimer;
+export type StoreTimer = 'controller' | 'lateHashes' | SnapshotTimer;
 
 export interface StoreShell {
   /** The thread's monotonic clock, in milliseconds. */

@@ -3,6 +3,9 @@
  * names the head of the log and so the term, and nothing from an earlier controller can enter the log in a later term.
  * The controller also writes heartbeats beside the log. They only tell other processes when to claim: simultaneous or
  * early claims do no harm.
+ *
+ * The controller saves snapshots, so a diverged process gives way: it resigns, and claims only after every healthy
+ * process of any release would have done so.
  */
 import type { Comparison, KeyValue, KvFailure } from './kv.js';
 import { put } from './kv.js';
@@ -19,6 +22,12 @@ const RESIGNED_JITTER = 0.05;
  * count as silence.
  */
 const TICKS_PER_TIMEOUT = 8;
+/** How much later than a healthy process a diverged one claims, and one that takes over, in time-outs. */
+const DIVERGED_DELAY = 1;
+const TAKEOVER_DELAY = 0.25;
+
+/** `refused`: another process runs. */
+export type TakeoverState = 'waiting' | 'refused' | 'done';
 
 export interface ControllerTermOptions {
   readonly writer: string;
@@ -30,6 +39,7 @@ export interface ControllerTermOptions {
 }
 
 export class ControllerTerm {
+  isDiverged = false;
   readonly #options: ControllerTermOptions;
   #record: ControllerRecord | null = null;
   #resigned = false;
@@ -38,6 +48,9 @@ export class ControllerTerm {
   #tickedAt = 0;
   #beating = false;
   #hasHeardOther = false;
+  #takeover: TakeoverState = 'done';
+  /** A term that this process has claimed after it gave way, and so may keep. */
+  #keptTerm = 0;
 
   constructor(options: ControllerTermOptions) {
     this.#options = options;
@@ -50,8 +63,30 @@ export class ControllerTerm {
   }
 
   /** Whether this process is the controller in the log's current term. */
-  leads({ term }: Head): boolean {
-    return !this.#resigned && this.#record?.term === term && this.#record.writer === this.#options.writer;
+  leads(head: Head): boolean {
+    return !this.#resigned && this.leaderIn(head) === this.#options.writer;
+  }
+
+  get takeover(): TakeoverState {
+    return this.#takeover;
+  }
+
+  /** Claims a new term, which adds an entry to the log, unless another process shows that it runs. */
+  beginTakeover(): void {
+    this.#takeover = 'waiting';
+    this.giveWayAgain();
+  }
+
+  /** Returns true once, when the takeover has succeeded. */
+  completeTakeover(head: Head): boolean {
+    if (this.#takeover !== 'waiting' || !this.leads(head) || head.term !== this.#keptTerm) return false;
+    this.#takeover = 'done';
+    return true;
+  }
+
+  /** A healthy process may have started since this one claimed its term. */
+  giveWayAgain(): void {
+    this.#keptTerm = 0;
   }
 
   /** Whether another process leads, and has shown that it runs since this one joined. */
@@ -68,7 +103,7 @@ export class ControllerTerm {
     this.#beatAt = 0;
     this.#record = null;
     if (found === undefined) this.#claimAt = 0;
-    else this.onRecord(found);
+    else this.#accept(decodeController(found));
     this.#hasHeardOther = false;
   }
 
@@ -76,8 +111,13 @@ export class ControllerTerm {
   onRecord(stored: KeyValue): void {
     const record = decodeController(stored);
     if (this.#record !== null && isEarlier(record, this.#record)) return;
-    this.#record = record;
     this.#hasHeardOther = record.writer !== this.#options.writer;
+    if (this.#takeover === 'waiting' && this.#hasHeardOther && !record.resigned) this.#takeover = 'refused';
+    this.#accept(record);
+  }
+
+  #accept(record: ControllerRecord): void {
+    this.#record = record;
     const { controllerTimeoutMs, now, random } = this.#options;
     const timeouts = record.resigned ? RESIGNED_JITTER * random() : 1 + JITTER * random();
     this.#claimAt = now() + timeouts * controllerTimeoutMs;
@@ -89,26 +129,28 @@ export class ControllerTerm {
     const sinceMs = now - this.#tickedAt;
     this.#tickedAt = now;
     if (sinceMs > 2 * this.#tickIntervalMs && this.#record?.resigned === false) this.#claimAt += sinceMs;
-    return !this.#resigned && !this.leads(head) && now >= this.#claimAt;
+    return !this.#resigned && !this.leads(head) && now >= this.#claimAt + this.#delayMs;
   }
 
   /** Records that a claim was sent, so that the next one is not due immediately. */
-  claimed(): void {
+  claimed({ term }: Head): void {
     const { controllerTimeoutMs, now } = this.#options;
     this.#claimAt = now() + controllerTimeoutMs;
+    this.#keptTerm = this.#delayMs > 0 ? term + 1 : 0;
   }
 
   /**
    * Writes a heartbeat conditional on the previous one, so that a controller that was replaced while blocked writes
-   * nothing.
+   * nothing. That of a process which gives way is its resignation.
    */
   heartbeatIfDue(head: Head): void {
     const { controllerTimeoutMs, outbox, now, failed } = this.#options;
     const last = this.#record;
-    if (!this.leads(head) || last === null || this.#beating || now() < this.#beatAt) return;
+    const resigned = this.#delayMs > 0 && head.term !== this.#keptTerm;
+    if (!this.leads(head) || last === null || this.#beating || (now() < this.#beatAt && !resigned)) return;
     this.#beatAt = now() + controllerTimeoutMs / BEATS_PER_TIMEOUT;
     this.#beating = true;
-    const beat = { ...last, beat: last.beat + 1 };
+    const beat = { ...last, resigned, beat: last.beat + 1 };
     const compare = [{ key: keys.controller, value: encodeController(last) }];
     outbox.request(
       { compare, then: [put(keys.controller, encodeController(beat))], else: [] },
@@ -116,7 +158,7 @@ export class ControllerTerm {
         answered: ({ succeeded }) => {
           this.#beating = false;
           if (!succeeded) failed({ kind: 'compacted', message: "this controller's last heartbeat is gone" });
-          else if (this.#record === last) this.#record = beat;
+          else if (this.#record !== null && isEarlier(this.#record, beat)) this.#accept(beat);
         },
         failed: (failure) => {
           this.#beating = false;
@@ -132,7 +174,7 @@ export class ControllerTerm {
     this.#resigned = true;
     if (!leads || this.#record === null) return;
     const { outbox } = this.#options;
-    const last = { ...this.#record, resigned: true };
+    const last = { ...this.#record, resigned: true, beat: this.#record.beat + 1 };
     const nobody = (): void => undefined;
     outbox.request(
       { compare: [sameLog], then: [put(keys.controller, encodeController(last))], else: [] },
@@ -143,7 +185,14 @@ export class ControllerTerm {
   nextDueAt(head: Head): number {
     if (this.#resigned) return Number.POSITIVE_INFINITY;
     if (this.leads(head)) return this.#beating ? Number.POSITIVE_INFINITY : this.#beatAt;
-    return Math.min(this.#claimAt, this.#tickedAt + this.#tickIntervalMs);
+    return Math.min(this.#claimAt + this.#delayMs, this.#tickedAt + this.#tickIntervalMs);
+  }
+
+  /** 0 unless this process gives way. */
+  get #delayMs(): number {
+    const { controllerTimeoutMs } = this.#options;
+    if (this.#takeover === 'waiting') return TAKEOVER_DELAY * controllerTimeoutMs;
+    return this.isDiverged ? DIVERGED_DELAY * controllerTimeoutMs : 0;
   }
 
   get #tickIntervalMs(): number {

@@ -12,7 +12,7 @@ import { lastIndexOf, packPayloads } from '../../consensus/raft/entries.js';
 import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../../consensus/engine.js';
 import { Appender } from './appender.js';
 import { CallForwarding } from './call-forwarding.js';
-import { ControllerTerm } from './controller-term.js';
+import { ControllerTerm, type TakeoverState } from './controller-term.js';
 import { Following } from './following.js';
 import { HashPublishing } from './hash-publishing.js';
 import type { EtcdLogConfig, EtcdLogInput, EtcdLogStatus, Surroundings } from './inputs.js';
@@ -99,6 +99,11 @@ export class EtcdLog {
     return this.#joined && this.#saving.isAhead && !this.#controller.isLedByOther(this.#tail.head);
   }
 
+  /** The outcome of the last input `takeOver`. */
+  get takeover(): TakeoverState {
+    return this.#controller.takeover;
+  }
+
   /** `now`: in ms, on a clock that never goes back. Returns the effects to perform, in this order. */
   step(input: EtcdLogInput, now: number): EtcdLogEffect[] {
     this.#now = now;
@@ -168,6 +173,9 @@ export class EtcdLog {
         return;
       case 'wake':
         return;
+      case 'takeOver':
+        this.#controller.beginTakeover();
+        return;
       case 'resign':
         this.#resign();
     }
@@ -213,6 +221,10 @@ export class EtcdLog {
         return;
       case 'resultHashes':
         this.#hashes.add(message.hashes);
+        return;
+      case 'divergence':
+        this.#controller.isDiverged = message.isDiverged;
+        if (message.isDiverged) this.#saving.withdraw();
         return;
       case 'saveSnapshot':
         this.#saving.demand(message.index);
@@ -280,6 +292,10 @@ export class EtcdLog {
   }
 
   #perform(head: Head): void {
+    if (this.#controller.completeTakeover(head)) {
+      this.#saving.accept(head.index);
+      this.#outbox.toStore({ kind: 'stateAccepted', index: head.index });
+    }
     // A full etcd needs the compaction, and the deletion of an upload's chunks, even while writes are paused.
     this.#maintenance.compactIfDue();
     this.#saving.flush();
@@ -290,7 +306,8 @@ export class EtcdLog {
       return;
     }
     if (this.#controller.claimIsDue(head) && !this.#appender.claiming) {
-      this.#controller.claimed();
+      this.#controller.claimed(head);
+      this.#saving.claimsTerm(head.term + 1);
       this.#appender.claim();
     }
     this.#controller.heartbeatIfDue(head);

@@ -41,6 +41,8 @@ export type EtcdLogInput =
   | { readonly kind: 'downloading' }
   /** Only time has passed. */
   | { readonly kind: 'wake' }
+  /** The user makes this process's state the log's own, if no other process runs. */
+  | { readonly kind: 'takeOver' }
   /** This process ends, so another one must become the controller. */
   | { readonly kind: 'resign' };
 

@@ -2,6 +2,8 @@
  * Decides when this process uploads a snapshot (`snapshot-upload.ts`). The controller saves every snapshot of its store,
  * and the other processes those that their store demands. One process uploads at a time, and the others check its claim
  * until a snapshot covers theirs, or until the claim is gone or has stalled.
+ *
+ * A diverged process uploads only as the last resort: once, in a term that nobody else wanted while a snapshot was due.
  */
 import { toErrorValue } from '../../errors/errors.js';
 import type { ControllerTerm } from './controller-term.js';
@@ -45,6 +47,10 @@ export class SnapshotSaving {
   /** The index of the last snapshot that the store here has taken. */
   #durable = 0;
   #demanded = 0;
+  /** The term in which this process may upload although it has diverged. */
+  #lastResortTerm = 0;
+  /** The first snapshot from this index on keeps no entry, since a replay would diverge again. */
+  #acceptedIndex = 0;
   /** Whether an attempt that has ended may have left its claim and its chunks. */
   #mayHoldClaim = false;
   #isChecking = false;
@@ -87,6 +93,7 @@ export class SnapshotSaving {
     }
     this.#stalledAfterMs = STALLED_AFTER_MS;
     this.#retryMs = FIRST_RETRY_MS;
+    this.#lastResortTerm = 0;
     trailing.forgetBefore(index);
     if (!this.#isOwn(name)) maintenance.grew(bytes);
     outbox.toStore({ kind: 'snapshotSaved', index, bytes });
@@ -120,6 +127,22 @@ export class SnapshotSaving {
     this.#retryAt = 0;
   }
 
+  /** Called when this process finds that it has diverged. */
+  withdraw(): void {
+    this.#abandon();
+    this.#demanded = 0;
+  }
+
+  /** Called when this process claims a term. */
+  claimsTerm(term: number): void {
+    this.#lastResortTerm = this.#options.controller.isDiverged && this.isAhead ? term : 0;
+  }
+
+  /** Called when the user has made this process's state at `index` the log's own. */
+  accept(index: number): void {
+    this.#acceptedIndex = index;
+  }
+
   takeChunk(chunk: SnapshotChunk): void {
     this.#upload?.takeChunk(chunk);
   }
@@ -136,7 +159,10 @@ export class SnapshotSaving {
   }
 
   flush(): void {
-    if (this.#options.now() >= this.nextDueAt()) this.#check();
+    const { controller, tail, now } = this.#options;
+    const isHeldBack = controller.isDiverged && this.isAhead && this.#upload === null && !this.#isWanted;
+    if (isHeldBack && controller.leads(tail.head)) controller.giveWayAgain();
+    if (now() >= this.nextDueAt()) this.#check();
     this.#upload?.confirmLog();
   }
 
@@ -147,7 +173,9 @@ export class SnapshotSaving {
   /** Includes snapshots from before this process led, and interrupted ones. */
   get #isWanted(): boolean {
     const { controller, tail } = this.#options;
-    return this.isAhead && (controller.leads(tail.head) || this.#demanded > this.#savedIndex);
+    const leads = controller.leads(tail.head);
+    if (controller.isDiverged) return this.isAhead && leads && tail.head.term === this.#lastResortTerm;
+    return this.isAhead && (leads || this.#demanded > this.#savedIndex);
   }
 
   #isOwn(name: string): boolean {
@@ -186,12 +214,16 @@ export class SnapshotSaving {
   #begin(): void {
     const { writer, trailing } = this.#options;
     this.#attempts += 1;
+    this.#lastResortTerm = 0;
     this.#upload = new SnapshotUpload(
       {
         ...this.#options,
         published: () => this.#record,
         learn: (record) => this.learn(record),
-        cut: (index) => trailing.cut(index),
+        cut: (index) =>
+          this.#savedIndex < this.#acceptedIndex && this.#acceptedIndex <= index
+            ? { firstKept: index + 1, bytes: 0 }
+            : trailing.cut(index),
         ended: (failure) => this.#retryLater(failure),
       },
       `${writer}.${this.#attempts}`,

@@ -76,6 +76,7 @@ export class StoreDouble {
         return;
       case 'resultHashes':
       case 'snapshotFailed':
+      case 'stateAccepted':
         return;
       case 'snapshotSaved':
         this.savedIndex = message.index;
