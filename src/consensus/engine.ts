@@ -100,8 +100,8 @@ export type StoreToEngine = Extract<
   { readonly kind: 'pull' | 'propose' | 'snapshotDurable' | 'snapshotChunk' | 'snapshotRestored' }
 >;
 
-/** In the order of the log. The hashes are those of `hashResult`. */
-export type ResultHashes = readonly (readonly [index: number, hash: number])[];
+/** The hashes are those of `hashResult`. An upgrade can have a further one, of what `migrate` returned. */
+export type ResultHashes = readonly (readonly [index: number, hash: number, of?: 'migration'])[];
 
 /** Only for an engine whose log several processes share. */
 export type StoreToSharedLog =

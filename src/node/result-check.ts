@@ -46,6 +46,8 @@ export class ResultCheck {
   #acceptedIndex = 0;
   /** The acknowledged hashes of entries that are not applied yet, by log index. */
   readonly #expected = new Map<number, number>();
+  /** The first known hash of each migration, from here or acknowledged, by log index. */
+  readonly #migrations = new Map<number, number>();
   #olderRuns: EntryRun[] = [];
   #newerRuns: EntryRun[] = [];
   #newerBytes = 0;
@@ -62,10 +64,14 @@ export class ResultCheck {
   /** `isOwn`: this process has appended these entries. */
   applied(runs: readonly EntryRun[], results: readonly Result[], isOwn: boolean): void {
     const hashes = this.#hashAll(runs[0]?.firstIndex ?? 0, results);
+    const migration = this.#options.definition?.lastMigration() ?? null;
+    const isMigrated = migration !== null && hashes.some(([index]) => index === migration.index);
     if (isOwn) {
-      if (hashes.length > 0) this.#options.publish(hashes);
+      if (isMigrated) this.#options.publish([[migration.index, migration.hash, 'migration'], ...hashes]);
+      else if (hashes.length > 0) this.#options.publish(hashes);
       return;
     }
+    if (isMigrated) this.#compareMigration(migration.index, migration.hash);
     if (this.#options.definition !== undefined) this.#keep(runs);
     for (const [index, hash] of hashes) {
       this.#comparison.add(Side.here, index, hash);
@@ -78,8 +84,9 @@ export class ResultCheck {
   }
 
   acknowledged(hashes: ResultHashes, appliedIndex: number): void {
-    for (const [index, hash] of hashes) {
-      if (index > appliedIndex) this.#expected.set(index, hash);
+    for (const [index, hash, of] of hashes) {
+      if (of === 'migration') this.#compareMigration(index, hash);
+      else if (index > appliedIndex) this.#expected.set(index, hash);
       else this.#compare(index, hash);
     }
   }
@@ -139,11 +146,21 @@ export class ResultCheck {
   #compare(index: number, expected: number): void {
     this.#expected.delete(index);
     this.#uncompared.delete(index);
-    if (index <= this.#acceptedIndex) return;
+    if (index <= this.#acceptedIndex || this.#difference !== null) return;
     this.#comparison.add(Side.acknowledged, index, expected);
-    if (this.#difference !== null || this.#comparison.divergence === null) return;
-    this.#difference = { index, command: this.#commandAt(index) };
-    this.#options.found(this.#difference);
+    if (this.#comparison.divergence !== null) this.#report({ index, command: this.#commandAt(index) });
+  }
+
+  #compareMigration(index: number, hash: number): void {
+    const known = this.#migrations.get(index);
+    if (known === undefined) this.#migrations.set(index, hash);
+    else if (known !== hash && index > this.#acceptedIndex && this.#difference === null)
+      this.#report({ index, command: 'migrate' });
+  }
+
+  #report(difference: ResultDifference): void {
+    this.#difference = difference;
+    this.#options.found(difference);
   }
 
   #commandAt(index: number): string | null {

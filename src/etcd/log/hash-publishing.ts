@@ -4,7 +4,7 @@
  */
 import type { ResultHashes } from '../../consensus/engine.js';
 import { put, type KvFailure, type KvOperation } from './kv.js';
-import { encodeHashes, hashesKey } from './layout.js';
+import { encodeHashes, hashesKey, migrationKey } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
 
@@ -85,14 +85,19 @@ export class HashPublishing {
 
   #take(): Publication {
     const hashes = this.#unsent.splice(0, MAX_HASHES);
-    const lastIndex = hashes.at(-1)?.[0] ?? 0;
+    const results = hashes.filter(([, , of]) => of === undefined);
+    const migrations = hashes.filter(([, , of]) => of === 'migration');
+    const puts = migrations.map((each) => put(migrationKey(each[0]), encodeHashes([each])));
+    const lastIndex = results.at(-1)?.[0];
+    if (lastIndex !== undefined) puts.push(put(hashesKey(lastIndex), encodeHashes(results)));
+    const firstPutIndex = Math.min(lastIndex ?? Number.POSITIVE_INFINITY, ...migrations.map(([index]) => index));
     this.#inFlight = hashes;
     const settle = (isStored: boolean): void => {
       if (this.#inFlight !== hashes) return;
       if (isStored) this.#inFlight = null;
       else this.abandon();
     };
-    return { operations: [...this.#trim(lastIndex), put(hashesKey(lastIndex), encodeHashes(hashes))], settle };
+    return { operations: [...this.#trim(firstPutIndex), ...puts], settle };
   }
 
   /** A controller of an earlier release trims only the entries. etcd refuses to put and delete one key at once. */

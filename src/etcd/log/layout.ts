@@ -13,6 +13,7 @@
  * | `import`                       | the process that imports a state before `head` exists                       |
  * | `last-compaction`              | when the history was last compacted, and how much it has grown since        |
  * | `result-hashes/<last index>`   | hashes of the results that one process has acknowledged, up to that index   |
+ * | `result-hashes/<i>-migration`  | the hash of what `migrate` returned in the process that upgraded at index i |
  * | `snapshot`                     | the newest complete snapshot: index, term, name, chunks, bytes              |
  * | `snapshots/<index>/<name>/<n>` | the chunks; each process that saves a snapshot uses another name            |
  * | `trailing-bytes`               | the size of the entries that were kept before the newest snapshot           |
@@ -167,6 +168,11 @@ export function hashesKey(lastIndex: number): string {
   return keys.hashes + numberInKey(lastIndex);
 }
 
+/** Earlier releases read this key with the other hashes, and skip it for its form. */
+export function migrationKey(index: number): string {
+  return `${hashesKey(index)}-migration`;
+}
+
 /** The end of the keys in this folder that begin with an index below 10^14. Another prefix's keys sort after it. */
 export function afterIndexes(folder: string): string {
   return `${folder}01`;
@@ -311,12 +317,14 @@ export function encodeHashes(hashes: ResultHashes): Uint8Array {
 
 /** Empty for a key or a value of another form, since the log does not depend on the hashes. */
 export function decodeHashes({ key, value }: KeyValue): ResultHashes {
-  const lastIndex = Number(key.slice(keys.hashes.length));
-  if (key !== hashesKey(lastIndex) || value.length % HASH_BYTES !== 0) return [];
+  const lastIndex = Number(key.slice(keys.hashes.length, keys.hashes.length + DIGITS));
+  const of = key === migrationKey(lastIndex) ? (['migration'] as const) : ([] as const);
+  if ((of.length === 0 && key !== hashesKey(lastIndex)) || value.length % HASH_BYTES !== 0) return [];
   const view = new DataView(value.buffer, value.byteOffset, value.length);
   return Array.from({ length: value.length / HASH_BYTES }, (_, position) => [
     lastIndex - view.getUint32(position * HASH_BYTES, true),
     view.getInt32(position * HASH_BYTES + Uint32Array.BYTES_PER_ELEMENT, true),
+    ...of,
   ]);
 }
 

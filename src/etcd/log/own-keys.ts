@@ -13,7 +13,7 @@ const FOLDERS: Readonly<Record<string, RegExp>> = {
   [keys.answers]: new RegExp(`^${WRITER}$`),
   [keys.calls]: new RegExp(`^${WRITER}/${NUMBER}$`),
   [keys.log]: new RegExp(`^${NUMBER}$`),
-  [keys.hashes]: new RegExp(`^${NUMBER}$`),
+  [keys.hashes]: new RegExp(`^${NUMBER}(-migration)?$`),
   [keys.chunks]: new RegExp(`^${NUMBER}/[^/]+/${NUMBER}$`),
 };
 /** etcd allows 128 operations in a transaction. */
