@@ -111,7 +111,7 @@ export type StoreToSharedLog =
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
   /** Whether a result of this store differs from the acknowledged one. */
   | { readonly kind: 'divergence'; readonly isDiverged: boolean }
-  /** Saves this snapshot or a later one, even if this process is not the controller. */
+  /** Saves the newest snapshot, even if this process is not the controller, unless another one covers `index`. */
   | { readonly kind: 'saveSnapshot'; readonly index: number };
 
 // ---------------------------------------------------------------- answers to reads

@@ -213,7 +213,8 @@ export class EtcdClient {
 
 /** Whether etcd refused the request because this user must authenticate again. */
 function needsAuthentication({ message }: Error): boolean {
-  return /invalid auth token|auth store is old/.test(message);
+  // Older releases of etcd use the last wording.
+  return /invalid auth token|auth store is old|revision in header is old/.test(message);
 }
 
 function toFailure(error: unknown): KvFailure {

@@ -281,8 +281,8 @@ export class EtcdHost {
     this.checkRuns();
     const { proposalTimeoutMs, controllerTimeoutMs } = this.#options;
     const force = readFlag(options, 'force');
-    // A controller that was killed must be waited for.
-    const timeoutMs = Math.min(proposalTimeoutMs + (force ? 2 * controllerTimeoutMs : 0), MAX_DELAY_MS);
+    // It may have to wait for a controller that was killed, and then for any other process to claim its place.
+    const timeoutMs = Math.min(proposalTimeoutMs + (force ? 3 * controllerTimeoutMs : 0), MAX_DELAY_MS);
     const deadline = callerDeadline(options, timeoutMs, 'a snapshot to be saved in etcd', ['force']);
     const { force: _force, ...wait } = options ?? {};
     const definition = this.#machine?.definition ?? null;

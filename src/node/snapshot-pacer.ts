@@ -65,6 +65,11 @@ export class SnapshotPacer {
     return (isCool && entries >= this.#snapshotEntries) || this.#bytesSince >= SNAPSHOT_BYTES;
   }
 
+  /** 0 if all writes are saved. */
+  get lastUnsavedIndex(): number {
+    return this.#writes.at(-1)?.lastIndex ?? 0;
+  }
+
   /** Infinity if all writes are saved. */
   get writesDueAt(): number {
     const [first] = this.#writes;

@@ -4,13 +4,11 @@
  * @quick
  */
 import { deepStrictEqual, rejects } from 'node:assert/strict';
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, connectStore, upgradeRules, type ConnectOptions } from '../../src/index.js';
+import { connectStateMachine, connectStore, upgradeRules } from '../../src/index.js';
 import bank from '../support/bank-machine.js';
-import { eventually } from '../support/deadline.js';
+import { startWriter } from '../support/etcd/bank-writer.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { putInEtcd } from '../support/etcd/etcd-gateway.js';
 import { SLOW_LINK } from '../support/etcd/relay.js';
@@ -31,26 +29,6 @@ const onBoth: typeof onCluster = (name, body) => {
 function connect(etcd: EtcdCluster, prefix: string, module = 'bank-machine.js') {
   const stateMachine = new URL(`../support/${module}`, import.meta.url);
   return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine });
-}
-
-function startWriter(name: string, options: ConnectOptions, positions: Map<string, number>) {
-  const child = fork(new URL('../support/etcd/bank-program.js', import.meta.url), [name, JSON.stringify(options)]);
-  const closed = once(child, 'close');
-  let count = 0;
-  child.on('message', ([note, position]: [string, number]) => {
-    positions.set(note, position);
-    count += 1;
-  });
-  return {
-    async acknowledges(more: number): Promise<void> {
-      const wanted = count + more;
-      await eventually(() => count >= wanted, `${name} acknowledges commands`, 120_000);
-    },
-    async kill(): Promise<void> {
-      child.kill('SIGKILL');
-      await closed;
-    },
-  };
 }
 
 onBoth("three processes lose and repeat no command while they and etcd's leader are killed", async (etcd) => {

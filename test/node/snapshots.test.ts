@@ -1,9 +1,15 @@
 /** When a store takes snapshots, in virtual time. */
+import { setImmediate } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../src/consensus/raft/entries.js';
+import type { Result } from '../../src/consensus/state-machine/envelope.js';
+import { hashResult } from '../../src/consensus/state-machine/result-hash.js';
+import { openFileSnapshots } from '../../src/consensus/storage/file-snapshots.js';
 import { createVolatileSnapshots } from '../../src/consensus/storage/volatile-snapshots.js';
 import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../src/node/node-store.js';
+import { identity } from '../consensus/storage/support/logs.js';
+import { createMemoryDisk, type MemoryDisk } from '../consensus/storage/support/memory-disk.js';
 import { TimedShell } from './timed-shell.js';
 
 const test = suite('snapshots of a store');
@@ -16,12 +22,13 @@ class Bench {
   captureMs = 0;
   encodeMs = 0;
   replayEnd = 0;
+  results: Result[] = [];
   readonly #state = {
     appliedIndex: 0,
     appliedTerm: 1,
     applyRuns: () => {
       this.#state.appliedIndex += 1;
-      return [];
+      return this.results;
     },
     capture: () => {
       this.capturedAt.push(this.shell.nowMs);
@@ -33,7 +40,7 @@ class Bench {
 
   constructor(options: Partial<NodeStoreOptions>) {
     this.store = new NodeStore(this.shell, {
-      machine: { definition: { lastWriteIndex: () => this.#state.appliedIndex } } as never,
+      machine: { definition: { lastWriteIndex: () => this.#state.appliedIndex, lastMigration: () => null } } as never,
       controller: null,
       pendingRules: () => null,
       publish: () => null,
@@ -187,6 +194,17 @@ test("another process's snapshot covers the writes", () => {
   assert.equal(bench.capturedAt, []);
 });
 
+test("a stop needs no snapshot of its own once another process's covers its writes", async () => {
+  const bench = new Bench({ ...SHARED, machine: { definition: { lastWriteIndex: () => 1 } } as never });
+  bench.apply();
+  bench.apply();
+  const stopping = bench.store.snapshots.saveWrites();
+  await setImmediate();
+  assert.equal(bench.submitted, [1]);
+  bench.saved(1, 100);
+  await stopping;
+});
+
 test('a write during a snapshot gets a snapshot of its own', () => {
   const bench = new Bench(SHARED);
   bench.apply();
@@ -195,6 +213,61 @@ test('a write during a snapshot gets a snapshot of its own', () => {
   bench.saved(1, 100);
   bench.shell.wait(60_000);
   assert.equal(bench.submitted, [1, 2]);
+});
+
+const FULL_DISKS: Record<string, (isFull: () => boolean) => MemoryDisk> = {
+  'no room for the log': (isFull) => ({ ...createMemoryDisk(), usableBytes: () => (isFull() ? MIB : 100 * MIB) }),
+  ...Object.fromEntries(
+    ['open', 'write', 'sync', 'rename'].map((failing) => [
+      `a failed ${failing}`,
+      (isFull: () => boolean) => createMemoryDisk((call) => call === failing && isFull()),
+    ]),
+  ),
+};
+
+for (const [name, createDisk] of Object.entries(FULL_DISKS)) {
+  test(`after ${name}, a snapshot of writes warns, leaves no file, and is repeated ever later`, async () => {
+    let isFull = true;
+    const disk = createDisk(() => isFull);
+    const { store } = openFileSnapshots(disk, 'node', identity);
+    const bench = new Bench({ ...FOLDER, snapshotStore: store });
+    bench.apply();
+    bench.shell.wait(10_000);
+    assert.equal(bench.capturedAt, [1_000, 3_000, 7_000]);
+    const stopping = bench.store.snapshots.saveWrites();
+    bench.shell.wait(0);
+    await stopping;
+    assert.match(bench.shell.warnings[0] ?? '', /could not save a snapshot of its last writes.*Cause: [cC]ould not/);
+    assert.equal(disk.list('node'), []);
+    isFull = false;
+    bench.shell.wait(60_000);
+    assert.is(store.index, 1);
+  });
+}
+
+test("a snapshot leaves only after the hash of another process's result, or a second without it", () => {
+  const kindsAfter = (then: (bench: Bench) => void): string[] => {
+    const bench = new Bench({ ...SHARED, snapshotEntries: 1, checksResults: true });
+    bench.results = [{ session: 's', sequence: 1, index: 1, result: 'here' }];
+    bench.apply({ answer: false });
+    bench.shell.posted.length = 0;
+    const read = { to: { id: 0, incarnation: '' }, index: 1, offset: 0, length: 1 };
+    bench.store.receiveFromNode({ kind: 'snapshotRead', read });
+    then(bench);
+    return bench.shell.posted.map(({ kind }) => kind);
+  };
+  const acknowledge = (result: string) => (bench: Bench) =>
+    bench.store.receiveFromNode({ kind: 'resultHashes', hashes: [[1, hashResult(result)]] });
+  assert.equal(
+    kindsAfter((bench) => bench.shell.wait(999)),
+    [],
+  );
+  assert.equal(
+    kindsAfter((bench) => bench.shell.wait(1_000)),
+    ['snapshotChunk'],
+  );
+  assert.equal(kindsAfter(acknowledge('here')), ['snapshotChunk']);
+  assert.equal(kindsAfter(acknowledge('there')), ['divergence', 'snapshotChunk']);
 });
 
 test.run();

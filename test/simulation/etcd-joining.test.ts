@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
 import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
-import { put, unconditional, type KvOperation } from '../../src/etcd/log/kv.js';
+import { put, unconditional, type KvOperation, type TxnResult } from '../../src/etcd/log/kv.js';
 import { chunkKey, encodeBatch, encodeHead, encodeSnapshotRecord, keys, logKey } from '../../src/etcd/log/layout.js';
 import { must } from '../../src/errors/assert.js';
 import { EtcdModel } from './detectors/etcd/etcd-model.js';
@@ -59,6 +59,31 @@ test('the log is trimmed and compacted between two reads, before the store has s
   assert.equal(toStore, ['committed', 'snapshotWrite']);
   step({ kind: 'store', message: { kind: 'snapshotRestored', index: BATCHES, ok: true } });
   assert.ok(log.status().joined);
+});
+
+test('a process whose watches keep failing has a problem, although it can join, until one works', () => {
+  const etcd = new EtcdModel(() => undefined);
+  const log = new EtcdLog(
+    { writer: 'w', prefix: '/', controllerTimeoutMs: 1_000, trailingEntries: 0 },
+    { random: () => 0, unixMs: () => 0 },
+  );
+  let watch = 0;
+  const step = (input: EtcdLogInput): void => {
+    for (const effect of log.step(input, 0)) {
+      if (effect.kind === 'watch') watch = effect.id;
+      else if (effect.kind === 'request')
+        step({ kind: 'answered', id: effect.id, result: etcd.perform(effect.txn, false) as TxnResult });
+    }
+  };
+  step({ kind: 'wake' });
+  const problems = [1, 2, 3].map(() => {
+    step({ kind: 'watchFailed', id: watch, failure: { kind: 'unavailable', message: 'invalid auth token' } });
+    assert.ok(log.status().joined);
+    return log.status().problem?.message.includes('watch delivers nothing');
+  });
+  assert.equal(problems, [undefined, undefined, true]);
+  step({ kind: 'watched', id: watch, changes: [] });
+  assert.is(log.status().problem, null);
 });
 
 test.run();

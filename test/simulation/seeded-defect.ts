@@ -17,6 +17,7 @@ export type DetectorName =
   | 'metadata'
   | 'quorum'
   | 'etcd log'
+  | 'etcd snapshots'
   | 'brokers'
   | 'share groups'
   | 'offsets'

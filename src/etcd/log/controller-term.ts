@@ -22,9 +22,9 @@ const RESIGNED_JITTER = 0.05;
  * count as silence.
  */
 const TICKS_PER_TIMEOUT = 8;
-/** How much later than a healthy process a diverged one claims, and one that takes over, in time-outs. */
+/** How much later than a healthy process a diverged one claims, and one that takes over after both, in time-outs. */
 const DIVERGED_DELAY = 1;
-const TAKEOVER_DELAY = 0.25;
+const TAKEOVER_DELAY = 1.25;
 
 /** `refused`: another process runs. */
 export type TakeoverState = 'waiting' | 'refused' | 'done';

@@ -163,10 +163,14 @@ export class EtcdLog {
         this.#outbox.takeWaiting(input.id)?.failed(input.failure);
         return;
       case 'watched':
-        if (this.#outbox.isWatch(input.id)) this.#following.take(input.changes);
+        if (!this.#outbox.isWatch(input.id)) return;
+        this.#failureTracker.watched();
+        this.#following.take(input.changes);
         return;
       case 'watchFailed':
-        if (this.#outbox.isWatch(input.id)) this.#fail(input.failure);
+        if (!this.#outbox.isWatch(input.id)) return;
+        this.#failureTracker.lostWatch();
+        this.#fail(input.failure);
         return;
       case 'downloading':
         this.#maintenance.progressed();
@@ -234,6 +238,7 @@ export class EtcdLog {
         return;
       case 'snapshotRestored':
         this.#joining.restored(message.index, message.ok);
+        this.#saving.offer(message.index);
         return;
       default:
         if (this.#leads()) this.#calls.answer(message);
@@ -280,8 +285,10 @@ export class EtcdLog {
     if (this.#joined) {
       const { head } = this.#tail;
       if (!this.#delivery.hasRoom) this.#rejoin('the metadata-store is behind');
-      else if (this.#maintenance.isBehind(head)) this.#rejoin('the watch is behind');
-      else this.#perform(head);
+      else if (this.#maintenance.isBehind(head)) {
+        this.#failureTracker.lostWatch();
+        this.#rejoin('the watch is behind');
+      } else this.#perform(head);
     }
     const { term } = this.#tail.head;
     const canRespond = this.#joined && term > 0;

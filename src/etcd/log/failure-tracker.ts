@@ -11,6 +11,13 @@ const FIRST_RETRY_MS = 10;
 const LONGEST_RETRY_MS = 1_000;
 /** Refused writes are repeated after this time, since etcd may have more space by then, or this user more rights. */
 const REFUSED_PAUSE_MS = 1_000;
+/** After this many watches in a row that have brought nothing, a response of etcd no longer ends the problem. */
+const MAX_USELESS_WATCHES = 3;
+const NO_WATCH: ErrorValue = {
+  code: 'NoLeader',
+  message:
+    "etcd responds, but its watch delivers nothing. If the endpoints are gRPC proxies, use etcd's members instead.",
+};
 
 export interface FailureTrackerOptions {
   readonly outbox: Outbox;
@@ -24,6 +31,7 @@ export class FailureTracker {
   #attempts = 0;
   #retryAt = Number.POSITIVE_INFINITY;
   #pausedUntil = 0;
+  #uselessWatches = 0;
 
   constructor(options: FailureTrackerOptions) {
     this.#options = options;
@@ -46,6 +54,17 @@ export class FailureTracker {
   report({ kind, message }: KvFailure): void {
     // A deleted part of the history is a problem of this reader, not of etcd.
     if (kind !== 'compacted') this.#set(toErrorValue(errorOf({ kind, message })));
+  }
+
+  /** Called when the watch has failed, or has stayed silent while the log grew. */
+  lostWatch(): void {
+    this.#uselessWatches += 1;
+  }
+
+  /** Called when the watch has brought a change. */
+  watched(): void {
+    this.#uselessWatches = 0;
+    if (this.#problem === NO_WATCH) this.#set(null);
   }
 
   pauseWrites(): void {
@@ -86,7 +105,8 @@ export class FailureTracker {
     if (!this.pausesWrites) this.#set(null);
   }
 
-  #set(problem: ErrorValue | null): void {
+  #set(given: ErrorValue | null): void {
+    const problem = given ?? (this.#uselessWatches >= MAX_USELESS_WATCHES ? NO_WATCH : null);
     if (problem?.code === this.#problem?.code && problem?.message === this.#problem?.message) return;
     this.#problem = problem;
     this.#options.outbox.toHost({ kind: 'problem', problem });

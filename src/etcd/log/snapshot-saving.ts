@@ -46,6 +46,8 @@ export class SnapshotSaving {
   #attempts = 0;
   /** The index of the last snapshot that the store here has taken. */
   #durable = 0;
+  /** What a snapshot in etcd must cover to make that one needless, and what the store has demanded. */
+  #needed = 0;
   #demanded = 0;
   /** The term in which this process may upload although it has diverged. */
   #lastResortTerm = 0;
@@ -70,9 +72,9 @@ export class SnapshotSaving {
     return this.#record;
   }
 
-  /** Whether the store here has a newer snapshot than etcd. */
+  /** Whether the store here has a snapshot that etcd needs. */
   get isAhead(): boolean {
-    return this.#durable > this.#savedIndex;
+    return this.#needed > this.#savedIndex;
   }
 
   /** Called with any snapshot that is or was in etcd. */
@@ -111,19 +113,21 @@ export class SnapshotSaving {
     for (const txn of this.#upload?.releases() ?? [])
       this.#options.outbox.request(txn, { answered: ignore, failed: ignore });
     this.#abandon();
-    this.#durable = 0;
+    this.#needed = 0;
     this.#demanded = 0;
   }
 
-  /** Called when the local store has taken a snapshot at `index`. No later attempt is for an earlier one. */
+  /** Called when the local store has taken or restored a snapshot at `index`. No later attempt is for an earlier one. */
   offer(index: number): void {
     this.#durable = index;
-    this.#options.tail.forgetTermsBefore(index);
+    this.#needed = index;
+    if (this.#upload === null) this.#options.tail.forgetTermsBefore(index);
   }
 
-  /** A caller may wait for it, so the pause after a failure ends. */
+  /** The entries after `index` have changed nothing. A caller may wait, so the pause after a failure ends. */
   demand(index: number): void {
     this.#demanded = index;
+    this.#needed = index;
     this.#retryAt = 0;
   }
 

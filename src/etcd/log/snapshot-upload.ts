@@ -10,6 +10,7 @@
  * the log up to it.
  */
 import type { StoreToEngine } from '../../consensus/engine.js';
+import { assert } from '../../errors/assert.js';
 import type { EtcdLogConfig } from './inputs.js';
 import { get, put, type Comparison, type KvFailure, type KvOperation, type Txn, type TxnResult } from './kv.js';
 import type { Head, SnapshotRecord, UploadClaim } from './layout.js';
@@ -93,6 +94,7 @@ export class SnapshotUpload {
       this.#isReading = false;
       this.index = chunk.index;
       this.#term = tail.termAt(chunk.index);
+      assert(this.#term > 0, 'the term of a snapshot is known');
       this.#sendClaim(chunk);
     } else if (chunk.index > this.index) ended(null);
     else if (chunk.offset === this.#bytes) {

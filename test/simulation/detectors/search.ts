@@ -89,6 +89,10 @@ export async function search({
       const { simulate } = await import('../../../src/simulation/simulation.js');
       return searchSeeds((seed) => throwFailure(simulate({ seed, workload: createUpgradeWorkload() }).failure), seeds);
     }
+    case 'etcd snapshots': {
+      const { saveSnapshots } = await import('./etcd-snapshots.js');
+      return searchSeeds(async (seed) => void (await saveSnapshots(seed)), seeds);
+    }
     case 'etcd log': {
       const { shareLog } = await import('./etcd-log.js');
       return searchSeeds((seed) => void shareLog(seed), seeds);

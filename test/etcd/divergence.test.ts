@@ -1,0 +1,108 @@
+/**
+ * Which state a prefix keeps when its processes diverge.
+ * @long It starts etcd, and waits for changes of the controller.
+ */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connectStateMachine, type ConnectedStateMachine, type ConnectStateMachineOptions } from '../../src/index.js';
+import { eventually } from '../support/deadline.js';
+import { score } from '../support/drifting-machine.js';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { keysInEtcd } from '../support/etcd/etcd-gateway.js';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
+import { warningsOf } from '../support/warnings.js';
+
+const test = suite('diverged processes on etcd');
+const onCluster = onEtcd(test, 'diverged processes on etcd', { size: 1 });
+const OFTEN = { snapshotEntries: 10, trailingEntries: 0 };
+
+function connect(etcd: EtcdCluster, prefix: string, code: string, more: Partial<ConnectStateMachineOptions> = {}) {
+  const stateMachine = new URL(`../support/drifting-machine.js?${code}`, import.meta.url);
+  return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine, ...more });
+}
+
+async function add(replica: ConnectedStateMachine, times: number): Promise<void> {
+  for (let count = 0; count < times; count += 1) await replica.client(score).add();
+}
+
+const diverges = (replica: ConnectedStateMachine) =>
+  eventually(async () => (await replica.status()).divergence, 'a divergence');
+
+/** Each of the two then has results that differ from those which the other has acknowledged. */
+async function divergeBoth(one: ConnectedStateMachine, other: ConnectedStateMachine): Promise<void> {
+  await Promise.all([add(one, 1), add(other, 1)]);
+  await Promise.all([diverges(one), diverges(other)]);
+}
+
+onCluster('a diverged controller resigns, and the healthy process saves the snapshots', async (etcd) => {
+  await warningsOf(async () => {
+    const options = { ...OFTEN, controllerTimeoutMs: 60_000 };
+    await using wrong = await connect(etcd, '/resigns', 'step=100', options);
+    await using writer = await connect(etcd, '/resigns', 'step=1', options);
+    await add(writer, 30);
+    await diverges(wrong);
+    await eventually(async () => {
+      const status = await writer.status();
+      return status.controller === status.writer && status.snapshotIndex > 0;
+    }, 'the writer to lead');
+    await using third = await connect(etcd, '/resigns', 'step=1', options);
+    assert.is(await third.client(score).points(), 30);
+  });
+});
+
+onCluster('if all have diverged, the log is still trimmed, until a healthy process can do that', async (etcd) => {
+  await warningsOf(async () => {
+    await using one = await connect(etcd, '/all', 'step=1', OFTEN);
+    await using other = await connect(etcd, '/all', 'step=100', OFTEN);
+    await divergeBoth(one, other);
+    const countEntries = async () => (await keysInEtcd(etcd.endpoints[0] ?? '', '/all/entries/')).length;
+    for (let round = 0; round < 2; round += 1) {
+      await add(one, 20);
+      await eventually(async () => (await countEntries()) < 15, 'the log to be trimmed');
+    }
+    await using healthy = await connect(etcd, '/all', 'step=1', { ...OFTEN, compareResults: false });
+    await eventually(async () => {
+      await add(one, 1);
+      const { controller, writer } = await healthy.status();
+      return controller === writer;
+    }, 'the healthy process to lead');
+  });
+});
+
+onCluster("force makes a diverged replica's state the prefix's own, once the others have stopped", async (etcd) => {
+  const warnings = await warningsOf(async () => {
+    // Its long timeout lets the others claim first, also on a busy machine.
+    await using right = await connect(etcd, '/force', 'step=1', { controllerTimeoutMs: 3_000 });
+    {
+      await using wrong = await connect(etcd, '/force', 'step=100');
+      await divergeBoth(right, wrong);
+      await rejects(right.takeSnapshot(), { code: 'InvalidArgument', message: /takeSnapshot\(\{ force: true \}\)/ });
+      await rejects(right.takeSnapshot({ force: true }), { code: 'InvalidArgument', message: /another process/ });
+    }
+    await rejects(right.takeSnapshot({ force: 1 as never }), /force must be true or false/);
+    await right.takeSnapshot({ force: true });
+    assert.equal(await keysInEtcd(etcd.endpoints[0] ?? '', '/force/entries/'), []);
+    await using later = await connect(etcd, '/force', 'step=1');
+    assert.is(await later.client(score).add(), 3);
+    for (const replica of [right, later]) assert.is((await replica.status()).divergence, undefined);
+    await right.takeSnapshot();
+  });
+  assert.match(warnings[0] ?? '', /diverged.*takeSnapshot\(\{ force: true \}\)/);
+});
+
+onCluster("a migration that differs from the upgrader's is a divergence", async (etcd) => {
+  await (await connect(etcd, '/migrates', '')).close();
+  await warningsOf(async () => {
+    await using upgrader = await connect(etcd, '/migrates', 'id=a');
+    await using same = await connect(etcd, '/migrates', 'id=a');
+    await using different = await connect(etcd, '/migrates', 'id=b');
+    await using unchecked = await connect(etcd, '/migrates', 'id=b', { compareResults: false });
+    await upgrader.upgrade();
+    assert.is((await diverges(different))?.command, 'migrate');
+    await same.takeSnapshot();
+    for (const replica of [upgrader, same, unchecked]) assert.is((await replica.status()).divergence, undefined);
+  });
+});
+
+test.run();

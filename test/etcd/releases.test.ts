@@ -1,0 +1,77 @@
+/**
+ * Processes of earlier releases share a prefix with this build, and are killed at any moment of their uploads.
+ * @proof It builds the releases from the git history.
+ */
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connectStateMachine } from '../../src/index.js';
+import bank from '../support/bank-machine.js';
+import { startWriter } from '../support/etcd/bank-writer.js';
+import { keysInEtcd } from '../support/etcd/etcd-gateway.js';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
+import { runsOf } from '../support/in-full.js';
+import { runProgram } from '../support/installed-package.js';
+import { repositoryRoot } from '../support/repository.js';
+
+const test = suite('earlier releases in one prefix');
+const onCluster = onEtcd(test, 'earlier releases in one prefix', { size: 1 });
+
+/** The oldest comes first, since it can only follow a prefix in its own format. */
+const RELEASES = ['f8f6ac33', 'e3119a39'];
+const root = fileURLToPath(repositoryRoot);
+const folders: string[] = [];
+
+test.after(() => {
+  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+});
+
+/** Resolves with the path of that release's writing program. */
+async function build(release: string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), `conclave-${release}-`));
+  folders.push(folder);
+  await runProgram(root, 'git', ['archive', `--output=${join(folder, 'release.tar')}`, release]);
+  await runProgram(folder, 'tar', ['-xf', 'release.tar']);
+  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+  await runProgram(folder, process.execPath, ['src/build/build.js', '--tests']);
+  return join(folder, 'dist/test/support/etcd/bank-program.js');
+}
+
+onCluster('no acknowledged command is lost or repeated, and every release can start', async (etcd) => {
+  const programs = [...(await Promise.all(RELEASES.map(build))), undefined, undefined];
+  const positions = new Map<string, number>();
+  const options = optionsAt(etcd, 0, { prefix: '/mixed', snapshotEntries: 50, trailingEntries: 10 });
+  const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+  const connect = () => connectStateMachine({ ...options, proposalTimeoutMs: 60_000, stateMachine });
+  const start = (id: number) => startWriter(`writer-${id}`, options, positions, programs[id % programs.length]);
+  const writers = [start(0)];
+  const uploads = new Set<string>();
+  try {
+    await writers[0]?.acknowledges(1);
+    {
+      await using replica = await connect();
+      for (const letter of 'ab') await replica.client(bank).deposit(letter.repeat(900_000), 1);
+    }
+    writers.push(...[1, 2, 3].map(start));
+    for (let round = 0; round < runsOf(12); round += 1) {
+      await Promise.all(writers.map((writer) => writer.acknowledges(40)));
+      for (const key of await keysInEtcd(etcd.endpoints[0] ?? '', '/mixed/snapshots/'))
+        uploads.add(key.split('/')[4] ?? '');
+      await writers.shift()?.kill();
+      writers.push(start(programs.length + round));
+    }
+  } finally {
+    await Promise.all(writers.map((writer) => writer.kill()));
+  }
+  await using reader = await connect();
+  const notes = await reader.client(bank).notes();
+  assert.is(new Set(notes).size, notes.length, 'no command is repeated');
+  for (const [note, position] of positions) assert.is(notes[position], note);
+  assert.is((await reader.status()).divergence, undefined);
+  console.log(`${positions.size} acknowledged commands, and ${uploads.size} uploads seen`);
+});
+
+test.run();

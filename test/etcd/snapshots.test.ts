@@ -1,0 +1,123 @@
+/**
+ * Uploads of snapshots to a real etcd: at once, after a deletion of the prefix, and when etcd refuses or has ended.
+ * @long It starts etcd, and waits for a claim to stall.
+ */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connectStateMachine } from '../../src/index.js';
+import { EtcdClient } from '../../src/etcd/etcd-client.js';
+import { get, put, unconditional } from '../../src/etcd/log/kv.js';
+import { resolveMachineOptions } from '../../src/etcd/connect-options.js';
+import { eventually } from '../support/deadline.js';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { deleteInEtcd, keysInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.js';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
+import till from '../support/till-machine.js';
+import { warningsOf } from '../support/warnings.js';
+
+const test = suite('snapshots in etcd');
+const onCluster = onEtcd(test, 'snapshots in etcd', { size: 1 });
+const limited = suite('snapshots in an etcd that refuses them');
+const onLimited = onEtcd(limited, 'refused snapshots', { size: 1, settings: { 'max-request-bytes': '100000' } });
+
+const stateMachine = new URL('../support/till-machine.js?fixed', import.meta.url);
+const optionsOf = (etcd: EtcdCluster, prefix: string) => ({
+  ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }),
+  stateMachine,
+});
+const connect = (etcd: EtcdCluster, prefix: string) => connectStateMachine(optionsOf(etcd, prefix));
+const keysOf = ({ endpoints: [endpoint = ''] }: EtcdCluster, prefix: string) => keysInEtcd(endpoint, prefix);
+
+/** The chunks' folders, one for each snapshot or attempt. */
+async function snapshotsIn(etcd: EtcdCluster, prefix: string): Promise<string[]> {
+  return [...new Set((await keysOf(etcd, `${prefix}/snapshots/`)).map((key) => key.split('/')[4] ?? ''))];
+}
+
+onCluster('etcd reads at a revision, and compares whether a key has existed since one', async (etcd) => {
+  const client = await EtcdClient.open(resolveMachineOptions(optionsOf(etcd, '/semantics')).access);
+  const write = async (value: number) => (await client.txn(unconditional(put('key', Uint8Array.of(value))))).revision;
+  const exists = async (existsSince: number) =>
+    (await client.txn({ compare: [{ key: 'key', existsSince }], then: [], else: [] })).succeeded;
+  const readAt = async (revision: number) => (await client.txn(unconditional(get('key', { revision })))).found[0]?.[0];
+  try {
+    const created = await write(1);
+    await write(2);
+    assert.equal([await exists(created - 1), await exists(created)], [false, true]);
+    await client.txn(unconditional({ kind: 'delete', key: 'key' }));
+    assert.is(await exists(created), false);
+    const recreated = await write(3);
+    assert.is(await exists(created), false);
+    assert.is((await readAt(created))?.value[0], 1);
+    await client.compact(recreated);
+    for (const revision of [created, recreated + 1_000]) await rejects(readAt(revision), { kind: 'compacted' });
+  } finally {
+    client.close();
+  }
+});
+
+onCluster('processes that close together upload one snapshot', async (etcd) => {
+  const replicas = await Promise.all([1, 2, 3].map(() => connect(etcd, '/together')));
+  await replicas[0]?.client(till).pad(2_000_000);
+  await Promise.all(replicas.map((replica) => replica.client(till).balance()));
+  await Promise.all(replicas.map((replica) => replica.close()));
+  assert.is((await snapshotsIn(etcd, '/together')).length, 1);
+  assert.not.ok((await keysOf(etcd, '/together/')).includes('/together/upload-claim'));
+});
+
+onCluster("a stored claim is taken over once it stalls, and an earlier release's upload stays", async (etcd) => {
+  await using replica = await connect(etcd, '/stalled');
+  const stored = {
+    'upload-claim': '{"index":900,"name":"killed.1","chunks":1}',
+    'snapshots/0000000000000900/killed.1/0000000000000000': 'claimed',
+    'snapshots/0000000000000900/released.1/0000000000000000': 'not claimed',
+    'snapshots/0000000000000001/released.2/0000000000000000': 'below the next snapshot',
+  };
+  for (const [key, value] of Object.entries(stored)) await putInEtcd(etcd.endpoints[0] ?? '', `/stalled/${key}`, value);
+  await replica.takeSnapshot();
+  assert.equal(await snapshotsIn(etcd, '/stalled'), [`${(await replica.status()).writer}.1`, 'released.1']);
+});
+
+onCluster("a process of a deleted prefix saves nothing there, nor in the prefix's next log", async (etcd) => {
+  const options = { ...optionsOf(etcd, '/deleted'), controllerTimeoutMs: 600_000 };
+  const [first, second] = [await connectStateMachine(options), await connectStateMachine(options)];
+  // After a large snapshot, the next one is not due for a long time.
+  await first.client(till).pad(3_000_000);
+  await first.takeSnapshot();
+  await second.client(till).pay(30);
+  await first.client(till).pay(30);
+  await deleteInEtcd(etcd.endpoints[0] ?? '', '/deleted/');
+  await warningsOf(async () => {
+    await first.close();
+    assert.equal(await keysOf(etcd, '/deleted/'), []);
+    await using next = await connect(etcd, '/deleted');
+    await second.close();
+    await next.client(till).pay(1);
+  });
+  await using again = await connect(etcd, '/deleted');
+  assert.is(await again.client(till).balance(), 99);
+});
+
+onLimited('a refused snapshot gets one warning, and writes go on until one fits', async (etcd) => {
+  const warnings = await warningsOf(async (soFar) => {
+    await using replica = await connect(etcd, '/refused');
+    await replica.client(till).pad(200_000);
+    await eventually(() => soFar.length > 0, 'a warning');
+    await rejects(replica.takeSnapshot(), { code: 'InvalidArgument', message: /request is too large/ });
+    await replica.client(till).pad(0);
+    await replica.takeSnapshot();
+  });
+  assert.is(warnings.length, 1);
+  assert.match(warnings.join(), /could not save a snapshot of its last writes.*request is too large/);
+});
+
+onLimited('close() gives up on an etcd that has ended, and does not wait for its timeout', async (etcd) => {
+  const replica = await connect(etcd, '/ended');
+  await replica.client(till).pad(200_000);
+  await etcd.members[0]?.pause();
+  const warnings = await warningsOf(() => Promise.all([replica.close(), etcd.members[0]?.kill()]));
+  assert.match(warnings.join(), /snapshot of its last writes.*Cause: etcd does not respond/);
+});
+
+test.run();
+limited.run();
