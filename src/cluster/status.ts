@@ -1,7 +1,7 @@
 /** Builds a cluster's status, and decides whether it is healthy. Pure: it uses only what the host has gathered. */
 import type { ErrorCode } from '../errors/errors.js';
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
-import { describeDivergence, type Divergence } from '../node/result-comparison.js';
+import { describeDivergence, type Divergence } from '../consensus/state-machine/result-comparison.js';
 
 export interface NodeStatus {
   id: number;

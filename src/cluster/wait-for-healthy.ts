@@ -5,7 +5,7 @@ import { throwAtCaller } from '../errors/user-frames.js';
 import { readFlag, type Wait } from '../store/options.js';
 import { timeoutMessage, callerDeadline, deadlineIn, remainingMs, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
-import { describeDivergence } from '../node/result-comparison.js';
+import { describeDivergence } from '../consensus/state-machine/result-comparison.js';
 import { mayBeTransient, type ClusterReason, type ClusterStatus } from './status.js';
 
 /** The default timeout once all nodes run and are connected, and only have to catch up. */

@@ -31,9 +31,8 @@ import {
 import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import { refuseMalformed } from '../metadata/apply.js';
-import { refuseSnapshot } from '../node/result-check.js';
-import { reviveSnapshotError } from '../node/snapshot-not-saved.js';
-import type { StallDetector } from '../node/stall-detector.js';
+import { refuseSnapshot, reviveSnapshotError } from '../consensus/state-machine/snapshot-not-saved.js';
+import type { StallDetector } from '../consensus/state-machine/stall-detector.js';
 import { MachineRecord } from '../consensus/state-machine/machine-record.js';
 import { createRandom } from '../random/random.js';
 import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-system.js';

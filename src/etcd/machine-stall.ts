@@ -3,7 +3,7 @@ import { payloadAt } from '../consensus/raft/entries.js';
 import { openEnvelope } from '../consensus/state-machine/envelope.js';
 import { DEFINED, type DefinedMachine } from '../consensus/state-machine/state-machine.js';
 import type { NamedMachine } from '../cluster/machine-name.js';
-import type { StallDetector } from '../node/stall-detector.js';
+import type { StallDetector } from '../consensus/state-machine/stall-detector.js';
 import type { EtcdAccess } from './etcd-access.js';
 import { withEtcdKeys } from './migration/etcd-keys.js';
 import { readBatchFrom } from './migration/state-in-etcd.js';

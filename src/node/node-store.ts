@@ -18,10 +18,11 @@ import type { ReplicatedState } from '../consensus/state-machine/exactly-once.js
 import type { HostedController, Moment } from '../consensus/state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../consensus/state-machine/read-queue.js';
 import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
+import { adviseOnDifference, refuseSnapshot } from '../consensus/state-machine/snapshot-not-saved.js';
 import { WatchedQueries } from '../consensus/state-machine/watched-queries.js';
 import type { SnapshotStore } from '../consensus/storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
-import { adviseOnDifference, refuseSnapshot, ResultCheck } from './result-check.js';
+import { ResultCheck } from './result-check.js';
 import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from './store-shell.js';
 import { WriteTracer } from './write-tracer.js';
@@ -213,6 +214,7 @@ export class NodeStore {
   /** A snapshot begins only after the last part, since the log in etcd is read and trimmed by whole batches. */
   #applyCommitted(committed: Committed): void {
     for (const runs of this.#partsOf(committed)) this.#apply(runs, committed);
+    if (this.#resultCheck !== null && !committed.answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
     this.snapshots.applied(bytesOf(committed.runs));
   }
 
@@ -231,7 +233,6 @@ export class NodeStore {
     this.#tracer?.entries('entry applied', runs);
     // Before responding, so that the engine has the hashes if the caller closes at once.
     this.#resultCheck?.applied(runs, results, answer);
-    if (this.#resultCheck !== null && !answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
     if (answer && results.length > 0) {

@@ -7,10 +7,9 @@ import { lastIndexOf, payloadAt, type EntryRun } from '../consensus/raft/entries
 import { openEnvelope, type Result } from '../consensus/state-machine/envelope.js';
 import { hashResult } from '../consensus/state-machine/result-hash.js';
 import type { DefinedMachine } from '../consensus/state-machine/state-machine.js';
-import { explainDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
+import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
 import { RECORDED_RESULTS } from '../consensus/state-machine/machine-record.js';
-import { invalid, type ClusterError } from '../errors/errors.js';
-import { ResultComparison } from './result-comparison.js';
+import { ResultComparison } from '../consensus/state-machine/result-comparison.js';
 
 /** Entries of other processes are kept up to twice these limits, to name the command of a late hash. */
 const KEPT_BYTES = 4 * 1024 * 1024;
@@ -24,18 +23,6 @@ export interface ResultCheckOptions {
   readonly publish: (hashes: ResultHashes) => void;
   /** Called for the first difference only. */
   readonly found: (difference: ResultDifference) => void;
-}
-
-/** For the warning, and for the refusal of a snapshot. */
-export function adviseOnDifference(difference: ResultDifference): string {
-  return (
-    `${explainDifference(difference)} If corrected code still differs from the results in the log, stop all other ` +
-    'processes, and call takeSnapshot({ force: true }) in the one whose state is right.'
-  );
-}
-
-export function refuseSnapshot(difference: ResultDifference): ClusterError {
-  return invalid(`No snapshot was saved. ${adviseOnDifference(difference)}`);
 }
 
 export class ResultCheck {
@@ -64,14 +51,12 @@ export class ResultCheck {
   /** `isOwn`: this process has appended these entries. */
   applied(runs: readonly EntryRun[], results: readonly Result[], isOwn: boolean): void {
     const hashes = this.#hashAll(runs[0]?.firstIndex ?? 0, results);
-    const migration = this.#options.definition?.lastMigration() ?? null;
-    const isMigrated = migration !== null && hashes.some(([index]) => index === migration.index);
+    const migrations = this.#migrationAmong(hashes);
     if (isOwn) {
-      if (isMigrated) this.#options.publish([[migration.index, migration.hash, 'migration'], ...hashes]);
-      else if (hashes.length > 0) this.#options.publish(hashes);
+      if (hashes.length > 0) this.#options.publish([...migrations, ...hashes]);
       return;
     }
-    if (isMigrated) this.#compareMigration(migration.index, migration.hash);
+    for (const [index, hash] of migrations) this.#compareMigration(index, hash);
     if (this.#options.definition !== undefined) this.#keep(runs);
     for (const [index, hash] of hashes) {
       this.#comparison.add(Side.here, index, hash);
@@ -123,6 +108,13 @@ export class ResultCheck {
       hashes.push([each.index, hashResult(this.#comparedPart(each.result))]);
     }
     return hashes;
+  }
+
+  /** The hash of the migration, if one of these entries has run one. */
+  #migrationAmong(hashes: ResultHashes): ResultHashes {
+    const migration = this.#options.definition?.lastMigration() ?? null;
+    const isAmong = migration !== null && hashes.some(([index]) => index === migration.index);
+    return isAmong ? [[migration.index, migration.hash, 'migration']] : [];
   }
 
   /** A definition's result is an object only if its command threw. Versions of Node word their errors differently. */

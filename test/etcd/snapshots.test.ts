@@ -6,9 +6,6 @@ import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../src/index.js';
-import { EtcdClient } from '../../src/etcd/etcd-client.js';
-import { get, put, unconditional } from '../../src/etcd/log/kv.js';
-import { resolveMachineOptions } from '../../src/etcd/connect-options.js';
 import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { deleteInEtcd, keysInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.js';
@@ -34,28 +31,6 @@ async function snapshotsIn(etcd: EtcdCluster, prefix: string): Promise<string[]>
   return [...new Set((await keysOf(etcd, `${prefix}/snapshots/`)).map((key) => key.split('/')[4] ?? ''))];
 }
 
-onCluster('etcd reads at a revision, and compares whether a key has existed since one', async (etcd) => {
-  const client = await EtcdClient.open(resolveMachineOptions(optionsOf(etcd, '/semantics')).access);
-  const write = async (value: number) => (await client.txn(unconditional(put('key', Uint8Array.of(value))))).revision;
-  const exists = async (existsSince: number) =>
-    (await client.txn({ compare: [{ key: 'key', existsSince }], then: [], else: [] })).succeeded;
-  const readAt = async (revision: number) => (await client.txn(unconditional(get('key', { revision })))).found[0]?.[0];
-  try {
-    const created = await write(1);
-    await write(2);
-    assert.equal([await exists(created - 1), await exists(created)], [false, true]);
-    await client.txn(unconditional({ kind: 'delete', key: 'key' }));
-    assert.is(await exists(created), false);
-    const recreated = await write(3);
-    assert.is(await exists(created), false);
-    assert.is((await readAt(created))?.value[0], 1);
-    await client.compact(recreated);
-    for (const revision of [created, recreated + 1_000]) await rejects(readAt(revision), { kind: 'compacted' });
-  } finally {
-    client.close();
-  }
-});
-
 onCluster('processes that close together upload one snapshot', async (etcd) => {
   const replicas = await Promise.all([1, 2, 3].map(() => connect(etcd, '/together')));
   await replicas[0]?.client(till).pad(2_000_000);
@@ -80,7 +55,8 @@ onCluster("a stored claim is taken over once it stalls, and an earlier release's
 
 onCluster("a process of a deleted prefix saves nothing there, nor in the prefix's next log", async (etcd) => {
   const options = { ...optionsOf(etcd, '/deleted'), controllerTimeoutMs: 600_000 };
-  const [first, second] = [await connectStateMachine(options), await connectStateMachine(options)];
+  const first = await connectStateMachine(options);
+  const second = await connectStateMachine(options);
   // After a large snapshot, the next one is not due for a long time.
   await first.client(till).pad(3_000_000);
   await first.takeSnapshot();

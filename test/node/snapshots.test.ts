@@ -1,5 +1,4 @@
 /** When a store takes snapshots, in virtual time. */
-import { setImmediate } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../src/consensus/raft/entries.js';
@@ -10,6 +9,7 @@ import { createVolatileSnapshots } from '../../src/consensus/storage/volatile-sn
 import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../src/node/node-store.js';
 import { identity } from '../consensus/storage/support/logs.js';
 import { createMemoryDisk, type MemoryDisk } from '../consensus/storage/support/memory-disk.js';
+import { eventually } from '../support/deadline.js';
 import { TimedShell } from './timed-shell.js';
 
 const test = suite('snapshots of a store');
@@ -199,7 +199,7 @@ test("a stop needs no snapshot of its own once another process's covers its writ
   bench.apply();
   bench.apply();
   const stopping = bench.store.snapshots.saveWrites();
-  await setImmediate();
+  await eventually(() => bench.submitted.length > 0, 'a demand');
   assert.equal(bench.submitted, [1]);
   bench.saved(1, 100);
   await stopping;

@@ -1,6 +1,6 @@
 /** The snapshot of a definition at a clean stop, in a data folder or on etcd. */
+import { FAILED_SNAPSHOT } from '../../consensus/state-machine/snapshot-not-saved.js';
 import { ClusterError, messageOf } from '../../errors/errors.js';
-import { FAILED_SNAPSHOT } from '../../node/snapshot-keeping.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import type { ClusterActors } from './cluster-actors.js';

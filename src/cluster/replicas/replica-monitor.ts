@@ -1,8 +1,12 @@
 /** Polls the records of a user's state machine on either engine, to notice replicas that diverge or are blocked. */
 import type { MachineRecord } from '../../consensus/state-machine/machine-record.js';
 import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
-import { describeDivergence, ResultComparison, type Divergence } from '../../node/result-comparison.js';
-import { StallDetector } from '../../node/stall-detector.js';
+import {
+  describeDivergence,
+  ResultComparison,
+  type Divergence,
+} from '../../consensus/state-machine/result-comparison.js';
+import { StallDetector } from '../../consensus/state-machine/stall-detector.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { BLOCKED_AFTER_MS } from '../status.js';
 import { MachineFailures } from './machine-failures.js';

@@ -1,7 +1,7 @@
 /**
- * Decides when this process uploads a snapshot (`snapshot-upload.ts`). The controller saves every snapshot of its store,
- * and the other processes those that their store demands. One process uploads at a time, and the others check its claim
- * until a snapshot covers theirs, or until the claim is gone or has stalled.
+ * Decides when this process uploads a snapshot (`snapshot-upload.ts`). The controller saves every snapshot of its
+ * store, and the other processes those that their store demands. One process uploads at a time, and the others check
+ * its claim until a snapshot covers theirs, or until the claim is gone or has stalled.
  *
  * A diverged process uploads only as the last resort: once, in a term that nobody else wanted while a snapshot was due.
  */
@@ -17,6 +17,7 @@ import type { Outbox } from './outbox.js';
 import { releaseClaim, SnapshotUpload, type SnapshotChunk } from './snapshot-upload.js';
 import type { TrailingLog } from './trailing-log.js';
 
+const NO_SNAPSHOT = { index: 0, bytes: 0, name: '' };
 const CHECK_INTERVAL_MS = 100;
 /**
  * A claim that has not changed for this long is taken over. The time doubles with each takeover until a snapshot is
@@ -84,9 +85,10 @@ export class SnapshotSaving {
 
   /** Called with the snapshot that is in etcd now. After a restore of etcd, that can be an older one than before. */
   replace(record: SnapshotRecord | null): void {
-    if (record?.index === this.#record?.index && record?.name === this.#record?.name) return;
     const { outbox, trailing, maintenance } = this.#options;
-    const { index = 0, bytes = 0, name = '' } = record ?? {};
+    const { index, bytes, name } = record ?? NO_SNAPSHOT;
+    const known = this.#record ?? NO_SNAPSHOT;
+    if (index === known.index && name === known.name) return;
     const upload = this.#upload;
     this.#record = record;
     if (upload !== null && upload.index <= index) {
@@ -117,7 +119,7 @@ export class SnapshotSaving {
     this.#demanded = 0;
   }
 
-  /** Called when the local store has taken or restored a snapshot at `index`. No later attempt is for an earlier one. */
+  /** Called when the local store has taken or restored a snapshot at `index`. Later attempts begin there. */
   offer(index: number): void {
     this.#durable = index;
     this.#needed = index;

@@ -1,7 +1,7 @@
 /** The comparison of replicas without threads: hashes, the ring buffer, and the first difference. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ResultComparison } from '../../../src/node/result-comparison.js';
+import { ResultComparison } from '../../../src/consensus/state-machine/result-comparison.js';
 import { MachineRecord, RECORDED_RESULTS } from '../../../src/consensus/state-machine/machine-record.js';
 import { hashResult } from '../../../src/consensus/state-machine/result-hash.js';
 

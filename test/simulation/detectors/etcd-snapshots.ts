@@ -3,7 +3,6 @@
  * earlier release, while the prefix is deleted and etcd is restored. `snapshot-witness.ts` checks the keys after each
  * write. In the end, a new process must have every acknowledged write that was not deleted, and save a snapshot.
  */
-import { setImmediate } from 'node:timers/promises';
 import { put, unconditional, type KvOperation } from '../../../src/etcd/log/kv.js';
 import * as layout from '../../../src/etcd/log/layout.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
@@ -188,7 +187,7 @@ class SnapshotRun {
   /** The store's calls continue in microtasks. */
   async #wait(forMs: number): Promise<void> {
     this.#time.runUntil(this.#time.now + forMs);
-    await setImmediate();
+    await new Promise((resolve) => setImmediate(resolve));
   }
 
   async #until(isDone: () => boolean, what: string): Promise<void> {

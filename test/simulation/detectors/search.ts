@@ -91,7 +91,7 @@ export async function search({
     }
     case 'etcd snapshots': {
       const { saveSnapshots } = await import('./etcd-snapshots.js');
-      return searchSeeds(async (seed) => void (await saveSnapshots(seed)), seeds);
+      return searchSeeds((seed) => saveSnapshots(seed).then(() => undefined), seeds);
     }
     case 'etcd log': {
       const { shareLog } = await import('./etcd-log.js');

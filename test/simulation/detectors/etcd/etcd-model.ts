@@ -75,11 +75,17 @@ export class EtcdModel {
 
   /** Returns a function that puts everything back as it is now, as `etcdctl snapshot restore` does. */
   backUp(): () => void {
-    const [history, revision, compacted] = [[...this.#history], this.#revision, this.#compacted];
-    const [versions, keys] = [new Map(this.#versions), [...this.#keys]];
+    const history = [...this.#history];
+    const revision = this.#revision;
+    const compacted = this.#compacted;
+    const versions = new Map(this.#versions);
+    const keys = [...this.#keys];
     return () => {
-      [this.#history, this.#revision, this.#compacted] = [[...history], revision, compacted];
-      [this.#versions, this.#keys] = [new Map(versions), [...keys]];
+      this.#history = [...history];
+      this.#revision = revision;
+      this.#compacted = compacted;
+      this.#versions = new Map(versions);
+      this.#keys = [...keys];
     };
   }
 

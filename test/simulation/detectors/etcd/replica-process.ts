@@ -1,4 +1,4 @@
-/** One process of a simulated run with the shipped log and the shipped store, whose state is a digest of its entries. */
+/** One simulated process with the shipped log and the shipped store, whose state is a digest of its entries. */
 import type { EngineToStore } from '../../../../src/consensus/engine.js';
 import { lastIndexOf, type EntryRun } from '../../../../src/consensus/raft/entries.js';
 import type { Result } from '../../../../src/consensus/state-machine/envelope.js';

@@ -35,17 +35,10 @@ export class SnapshotWitness {
   written(etcd: EtcdModel, changes: readonly KeyChange[]): void {
     const record = decodeSnapshotRecord(etcd.read(keys.snapshot));
     const [claim = null] = etcd.read(keys.upload).map(decodeUploadClaim);
-    for (const { key, value } of changes) {
-      if (value === null) {
-        if (key === keys.head) this.entries = [];
-        else if (key === keys.upload && !changes.some((each) => each.key === keys.snapshot)) this.takeovers += 1;
-      } else if (key.startsWith(keys.log)) this.#append(decodeBatch({ key, value }));
-      else if (key === keys.snapshot) this.published += 1;
-      else if (key === keys.upload || key.startsWith(keys.hashes))
-        demand(this.entries.length > 0, 'a deleted prefix stays empty', () => `${key} was written`);
-      if (key === keys.upload && value !== null && claim?.chunks === 0)
-        demand(claim.index > (record?.index ?? 0), 'a state is uploaded once', () => `${claim.index} is saved already`);
-    }
+    const isPublished = changes.some(({ key, value }) => key === keys.snapshot && value !== null);
+    for (const change of changes) this.#note(change, isPublished);
+    if (claim?.chunks === 0 && changes.some(({ key }) => key === keys.upload))
+      demand(claim.index > (record?.index ?? 0), 'a state is uploaded once', () => `${claim.index} is saved already`);
     const chunks = etcd.read(keys.chunks, 'snapshots0').map(({ key, value }) => ({ name: key.split('/')[2], value }));
     const stray = chunks.find(
       ({ name = '' }) => ![record?.name, claim?.name].includes(name) && !name.startsWith(RELEASED),
@@ -60,6 +53,16 @@ export class SnapshotWitness {
     const content = Buffer.concat(chunks.filter((chunk) => chunk.name === name).map(({ value }) => value));
     const isRight = content.equals(contentOf(this.stateAt(index))) && term === this.entries[index - 1]?.term;
     demand(isRight, 'a snapshot is whole, and of this log', () => `${name} at ${index} has "${content.toString()}"`);
+  }
+
+  #note({ key, value }: KeyChange, isPublished: boolean): void {
+    if (value === null) {
+      if (key === keys.head) this.entries = [];
+      else if (key === keys.upload && !isPublished) this.takeovers += 1;
+    } else if (key.startsWith(keys.log)) this.#append(decodeBatch({ key, value }));
+    else if (key === keys.snapshot) this.published += 1;
+    else if (key === keys.upload || key.startsWith(keys.hashes))
+      demand(this.entries.length > 0, 'a deleted prefix stays empty', () => `${key} was written`);
   }
 
   #append(batch: ReturnType<typeof decodeBatch>): void {

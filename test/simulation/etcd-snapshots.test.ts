@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { searchDefect } from '../simulation/defective-core.js';
-import { saveSnapshots, type SnapshotFigures } from '../simulation/detectors/etcd-snapshots.js';
-import { SEEDED_DEFECTS } from '../simulation/seeded-defects.js';
-import { resultsInTable } from '../simulation/seeded-table.js';
+import { searchDefect } from './defective-core.js';
+import { saveSnapshots, type SnapshotFigures } from './detectors/etcd-snapshots.js';
+import { SEEDED_DEFECTS } from './seeded-defects.js';
+import { resultsInTable } from './seeded-table.js';
 import { isInFull } from '../support/in-full.js';
 
 const test = suite('snapshots in etcd, simulated');

@@ -2,7 +2,7 @@
  * Compares the result hashes of a user's state machine by log index, and keeps the first difference. `ReplicaMonitor`
  * feeds it for the nodes of a cluster, and `ResultCheck` for the processes of a shared log.
  */
-import { RECORDED_RESULTS, slotOf } from '../consensus/state-machine/machine-record.js';
+import { RECORDED_RESULTS, slotOf } from './machine-record.js';
 
 export interface Divergence {
   readonly index: number;

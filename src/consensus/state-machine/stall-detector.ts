@@ -1,6 +1,6 @@
 /** Tells from samples of its record whether the thread of a user's state machine is blocked, and in which method. */
-import type { MachineRecord } from '../consensus/state-machine/machine-record.js';
-import type { StateMachine } from '../consensus/state-machine/state-machine.js';
+import type { MachineRecord } from './machine-record.js';
+import type { StateMachine } from './state-machine.js';
 
 export class StallDetector {
   readonly record: MachineRecord;

@@ -12,8 +12,8 @@ import { put, unconditional, type KvOperation, type Txn } from '../../src/etcd/l
 import * as layout from '../../src/etcd/log/layout.js';
 import { CompactedRevision } from '../../src/etcd/migration/etcd-keys.js';
 import { readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.js';
-import { EtcdModel } from '../simulation/detectors/etcd/etcd-model.js';
-import { packTexts } from '../simulation/detectors/etcd/store-double.js';
+import { EtcdModel } from './detectors/etcd/etcd-model.js';
+import { packTexts } from './detectors/etcd/store-double.js';
 import createCounter from '../support/counter-machine.js';
 
 const test = suite('readers of a log in etcd');

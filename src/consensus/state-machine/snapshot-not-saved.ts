@@ -1,0 +1,37 @@
+/** How a store tells its host, and the host its user, that a snapshot was not saved. */
+import { ClusterError, invalid, isError, type ErrorValue } from '../../errors/errors.js';
+import { explainDifference, type ResultDifference } from './result-difference.js';
+
+/** The cause of the one warning for all snapshots that fail after a write or at a stop. */
+export const FAILED_SNAPSHOT = 'failed snapshot';
+
+const CODES = ['StorageFailed', 'InvalidArgument'] as const;
+
+/**
+ * Ends a call for a snapshot in a shared log. It is no `ClusterError`, which would end the store. Only the name and the
+ * message of an error reach the host, so its name is the code.
+ */
+export class SnapshotNotSaved extends Error {
+  constructor({ code, message }: ErrorValue) {
+    super(message);
+    this.name = code;
+  }
+}
+
+/** In the host. Other errors stay as they are. */
+export function reviveSnapshotError(error: unknown): unknown {
+  const code = CODES.find((each) => isError(error) && error.name === each);
+  return code === undefined ? error : new ClusterError(code, (error as Error).message);
+}
+
+/** For the warning of a divergence, and for the refusal of a snapshot. */
+export function adviseOnDifference(difference: ResultDifference): string {
+  return (
+    `${explainDifference(difference)} If corrected code still differs from the results in the log, stop all other ` +
+    'processes, and call takeSnapshot({ force: true }) in the one whose state is right.'
+  );
+}
+
+export function refuseSnapshot(difference: ResultDifference): ClusterError {
+  return invalid(`No snapshot was saved. ${adviseOnDifference(difference)}`);
+}
