@@ -25,14 +25,14 @@ export const STORAGE_DEFECTS: readonly SeededDefect[] = [
     name: 'a snapshot is named before it is synced',
     file: file.snapshots,
     text: `            file.sync();
-            file.close();
+            close();
             disk.rename(temporary, path);
             disk.syncFolder(folder);
 `,
     replacement: `            disk.rename(temporary, path);
             disk.syncFolder(folder);
             file.sync();
-            file.close();
+            close();
 `,
     durability: 'fsync',
     detector: 'every disk call',
@@ -74,12 +74,12 @@ export const STORAGE_DEFECTS: readonly SeededDefect[] = [
     file: file.snapshots,
     text: `            flush(true);
             file.sync();
-            file.close();
+            close();
 `,
     replacement: `            for (const name of snapshotNames(disk, folder)) disk.remove(\`\${folder}/\${name}\`);
             flush(true);
             file.sync();
-            file.close();
+            close();
 `,
     durability: 'fsync',
     detector: 'every disk call',
