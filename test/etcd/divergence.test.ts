@@ -40,8 +40,9 @@ onCluster('a diverged controller resigns, and the healthy process saves the snap
     const options = { ...OFTEN, controllerTimeoutMs: 60_000 };
     await using wrong = await connect(etcd, '/resigns', 'step=100', options);
     await using writer = await connect(etcd, '/resigns', 'step=1', options);
-    await add(writer, 30);
+    await add(writer, 1);
     await diverges(wrong);
+    await add(writer, 29);
     await eventually(async () => {
       const status = await writer.status();
       return status.controller === status.writer && status.snapshotIndex > 0;

@@ -5,7 +5,7 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine } from '../../src/index.js';
+import { connectStateMachine, type ConnectedStateMachine } from '../../src/index.js';
 import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { deleteInEtcd, keysInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.js';
@@ -25,6 +25,12 @@ const optionsOf = (etcd: EtcdCluster, prefix: string) => ({
 });
 const connect = (etcd: EtcdCluster, prefix: string) => connectStateMachine(optionsOf(etcd, prefix));
 const keysOf = ({ endpoints: [endpoint = ''] }: EtcdCluster, prefix: string) => keysInEtcd(endpoint, prefix);
+
+/** After a large snapshot, the next one is not due for a long time. */
+async function delaySnapshots(replica: ConnectedStateMachine): Promise<void> {
+  await replica.client(till).pad(3_000_000);
+  await replica.takeSnapshot();
+}
 
 /** The chunks' folders, one for each snapshot or attempt. */
 async function snapshotsIn(etcd: EtcdCluster, prefix: string): Promise<string[]> {
@@ -57,9 +63,7 @@ onCluster("a process of a deleted prefix saves nothing there, nor in the prefix'
   const options = { ...optionsOf(etcd, '/deleted'), controllerTimeoutMs: 600_000 };
   const first = await connectStateMachine(options);
   const second = await connectStateMachine(options);
-  // After a large snapshot, the next one is not due for a long time.
-  await first.client(till).pad(3_000_000);
-  await first.takeSnapshot();
+  await delaySnapshots(first);
   await second.client(till).pay(30);
   await first.client(till).pay(30);
   await deleteInEtcd(etcd.endpoints[0] ?? '', '/deleted/');
@@ -87,11 +91,12 @@ onLimited('a refused snapshot gets one warning, and writes go on until one fits'
   assert.match(warnings.join(), /could not save a snapshot of its last writes.*request is too large/);
 });
 
-onLimited('close() gives up on an etcd that has ended, and does not wait for its timeout', async (etcd) => {
+onCluster('close() gives up on an etcd that has ended, and does not wait for its timeout', async (etcd) => {
   const replica = await connect(etcd, '/ended');
-  await replica.client(till).pad(200_000);
-  await etcd.members[0]?.pause();
-  const warnings = await warningsOf(() => Promise.all([replica.close(), etcd.members[0]?.kill()]));
+  await delaySnapshots(replica);
+  await replica.client(till).pay(1);
+  await etcd.members[0]?.kill();
+  const warnings = await warningsOf(() => replica.close());
   assert.match(warnings.join(), /snapshot of its last writes.*Cause: etcd does not respond/);
 });
 
