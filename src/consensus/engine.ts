@@ -11,7 +11,8 @@
  * | deliver entries in order        | store `pull`                  | `committed`, contiguous, within the credit     |
  * | confirm that reads are current  | host `read`                   | `reads` with an index, or `readsRefused`       |
  * | save a snapshot, trim the log   | store `snapshotDurable`       | `snapshotRead`; the store: `snapshotChunk`     |
- * | save one that others start from | store `saveSnapshot`          | the same, and then `snapshotSaved`             |
+ * | save one that others start from | store `saveSnapshot`          | the same, and then `snapshotSaved`, or         |
+ * |                                 |                               | `snapshotFailed`                               |
  * | load a snapshot                 | store `pull`, after a trim    | `snapshotWrite`; the store: `snapshotRestored` |
  * | report its status               | `EngineControl.status`        |                                                |
  * | close                           | `EngineControl.stop`          |                                                |
@@ -78,6 +79,10 @@ export type EngineToStore =
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
   /** Any process has saved this snapshot in the shared log. */
   | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number }
+  /** An attempt to save this store's snapshot in the shared log has failed. The engine tries again later. */
+  | { readonly kind: 'snapshotFailed'; readonly error: ErrorValue }
+  /** The user has made this store's state the shared log's own. Differing results up to `index` no longer count. */
+  | { readonly kind: 'stateAccepted'; readonly index: number }
   /** Reads to answer once `index` is applied. */
   | { readonly kind: 'reads'; readonly index: number; readonly batch: ReadBatch }
   /** The same for reads from another process, whose answers go back to the engine. */
@@ -95,8 +100,8 @@ export type StoreToEngine = Extract<
   { readonly kind: 'pull' | 'propose' | 'snapshotDurable' | 'snapshotChunk' | 'snapshotRestored' }
 >;
 
-/** In the order of the log. The hashes are those of `hashResult`. */
-export type ResultHashes = readonly (readonly [index: number, hash: number])[];
+/** The hashes are those of `hashResult`. An upgrade can have a further one, of what `migrate` returned. */
+export type ResultHashes = readonly (readonly [index: number, hash: number, of?: 'migration'])[];
 
 /** Only for an engine whose log several processes share. */
 export type StoreToSharedLog =
@@ -104,7 +109,9 @@ export type StoreToSharedLog =
   | AnsweredReads
   /** Publishes the results that this process has acknowledged. */
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
-  /** Saves this snapshot or a later one, even if this process is not the controller. */
+  /** Whether a result of this store differs from the acknowledged one. */
+  | { readonly kind: 'divergence'; readonly isDiverged: boolean }
+  /** Saves the newest snapshot, even if this process is not the controller, unless another one covers `index`. */
   | { readonly kind: 'saveSnapshot'; readonly index: number };
 
 // ---------------------------------------------------------------- answers to reads

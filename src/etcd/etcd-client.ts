@@ -213,7 +213,8 @@ export class EtcdClient {
 
 /** Whether etcd refused the request because this user must authenticate again. */
 function needsAuthentication({ message }: Error): boolean {
-  return /invalid auth token|auth store is old/.test(message);
+  // Older releases of etcd use the last wording.
+  return /invalid auth token|auth store is old|revision in header is old/.test(message);
 }
 
 function toFailure(error: unknown): KvFailure {
@@ -226,7 +227,8 @@ function kindOf(error: GrpcError): KvFailure['kind'] {
   if (error instanceof ResponseTooLarge) return 'tooLarge';
   if (needsAuthentication(error)) return 'unavailable';
   if (message.includes('database space exceeded')) return 'noSpace';
-  if (message.includes('has been compacted')) return 'compacted';
+  // A revision is in the future after a restore of etcd.
+  if (/has been compacted|is a future revision/.test(message)) return 'compacted';
   const { invalidArgument, permissionDenied, unauthenticated } = GrpcStatus;
   const isRefused = [invalidArgument, permissionDenied, unauthenticated].includes(status);
   return isRefused ? 'refused' : 'unavailable';

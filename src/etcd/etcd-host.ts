@@ -8,8 +8,9 @@ import { LAST_SNAPSHOT_TIMEOUT_MS, saveLastSnapshot } from '../cluster/hosts/las
 import { readMachine, type NamedMachine } from '../cluster/machine-name.js';
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import { processMetrics } from '../cluster/metrics/process-metrics.js';
+import { ReplicaMonitor } from '../cluster/replicas/replica-monitor.js';
 import { proposeUpgrade } from '../cluster/upgrade-definition.js';
-import type { CallOptions, Wait } from '../store/options.js';
+import { readFlag, type CallOptions, type Wait } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
 import { formatOf } from '../typed/methods.js';
@@ -21,20 +22,25 @@ import {
   timeoutMessage,
   Changes,
   checkDeadline,
+  deadlineIn,
   endsBy,
   StartDeadline,
   stepTimeoutMs,
+  type Deadline,
 } from '../store/waiting.js';
 import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import { refuseMalformed } from '../metadata/apply.js';
-import { explainDifference } from '../consensus/state-machine/result-difference.js';
+import { refuseSnapshot, reviveSnapshotError } from '../consensus/state-machine/snapshot-not-saved.js';
+import type { StallDetector } from '../consensus/state-machine/stall-detector.js';
+import { MachineRecord } from '../consensus/state-machine/machine-record.js';
 import { createRandom } from '../random/random.js';
 import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
 import { hostTrace, openHostLogger, type HostLogger } from '../runtime/logger.js';
 import type { ActorEnd } from '../runtime/task.js';
 import { asSentence } from '../text/words.js';
+import { performance } from '../time/real-time.js';
 import { NEWEST_RULES } from '../versions/rules.js';
 import { sealRules, sealUnaddressed } from '../consensus/state-machine/envelope.js';
 import type { ResolvedConnectOptions } from './connect-options.js';
@@ -42,15 +48,26 @@ import { readCredentials } from './etcd-access.js';
 import type { EtcdReport } from './etcd-status.js';
 import type { EtcdLogConfig } from './log/inputs.js';
 import { noMembers } from './log/layout.js';
-import { MachineStall } from './machine-stall.js';
+import { describeStall, describeStalledCommand } from './machine-stall.js';
 import type { GrpcTls } from './grpc-connection.js';
 import type { EtcdActors } from './etcd-actors.js';
 
 /** The router numbers its nodes. Here there is only this one. */
 const ONLY_NODE = 1;
+const ONLY_REPLICA = { id: ONLY_NODE, paused: false };
 const CALL_TIMEOUT_MS = 5_000;
 /** How long the end of this process may wait for the other processes to be notified. */
 const RESIGN_TIMEOUT_MS = 1_000;
+/** How long the last snapshot waits for an etcd that has failed. */
+const FAILOVER_MS = 500;
+
+export interface TakeSnapshotOptions extends Wait {
+  /**
+   * Makes this replica's state the prefix's own, even if it has diverged. Stop all other processes first: results that
+   * they have acknowledged no longer count. Default: false.
+   */
+  force?: boolean;
+}
 
 /** Resolves once the store accepts writes and has applied the existing log. */
 export async function startEtcdHost(options: ResolvedConnectOptions): Promise<EtcdHost> {
@@ -92,8 +109,10 @@ export class EtcdHost {
   readonly ended: Promise<ClusterError | null>;
   readonly #options: ResolvedConnectOptions;
   readonly #machine: NamedMachine | null;
+  /** The store compares the results itself. */
+  readonly #monitor = new ReplicaMonitor(false);
   /** Null for the metadata. */
-  readonly #stall: MachineStall | null;
+  readonly #stall: StallDetector | null;
   readonly #system;
   readonly #log: Actor<EtcdActors['etcd-log']>;
   readonly #store: Actor<EtcdActors['metadata-store']>;
@@ -111,14 +130,14 @@ export class EtcdHost {
     const { access, proposalTimeoutMs, brokerSessionTimeoutMs, snapshotEntries } = options;
     const { controllerTimeoutMs, trailingEntries, stateMachine, compareResults: checksResults } = options;
     this.#machine = machine;
-    this.#stall = machine && new MachineStall(machine);
+    this.#stall = machine && this.#monitor.attach(ONLY_REPLICA, new MachineRecord());
     this.#options = options;
     const random = createRandom(Math.floor(Math.random() * 2 ** 32));
     this.router = new Router({
       proposalTimeoutMs,
       random,
       refuseMalformed,
-      describeStall: () => this.#stall?.describe() ?? null,
+      describeStall: () => this.#stall && describeStall(this.#stall),
       callSites: new CallSites(),
       trace: hostTrace(logger),
     });
@@ -171,7 +190,7 @@ export class EtcdHost {
 
   #noteEnd(end: ActorEnd): ClusterError | null {
     this.#end = end;
-    this.#stall?.close();
+    this.#monitor.detach(ONLY_REPLICA);
     if (this.#machine === null) this.router.stop();
     else this.#failCalls(end);
     this.#changes.announce();
@@ -210,7 +229,8 @@ export class EtcdHost {
   async #explainLateStart(deadline: StartDeadline, hasResponded: boolean): Promise<ClusterError> {
     const { problem } = this.router;
     if (problem !== null) return toClusterError(problem);
-    const stall = (await this.#stall?.describeWithCommand(this.#options.access)) ?? null;
+    const { access } = this.#options;
+    const stall = this.#stall && this.#machine && (await describeStalledCommand(this.#stall, this.#machine, access));
     if (stall !== null) return new ClusterError('Timeout', `${stall} ${timeoutMessage(deadline)}`);
     if (this.router.leader() !== null) return new ClusterError('Timeout', timeoutMessage(deadline));
     return hasResponded
@@ -256,19 +276,42 @@ export class EtcdHost {
     return { version: definition.version ?? 1 };
   }
 
-  async takeSnapshot(options?: Wait): Promise<{ index: number }> {
+  async takeSnapshot(options?: TakeSnapshotOptions): Promise<{ index: number }> {
     this.checkRuns();
-    const deadline = callerDeadline(options, this.#options.proposalTimeoutMs, 'a snapshot to be saved in etcd');
+    const { proposalTimeoutMs, controllerTimeoutMs } = this.#options;
+    const force = readFlag(options, 'force');
+    // It may have to wait for a controller that was killed, and then for any other process to claim its place.
+    const timeoutMs = Math.min(proposalTimeoutMs + (force ? 3 * controllerTimeoutMs : 0), MAX_DELAY_MS);
+    const deadline = callerDeadline(options, timeoutMs, 'a snapshot to be saved in etcd', ['force']);
+    const { force: _force, ...wait } = options ?? {};
     const definition = this.#machine?.definition ?? null;
-    if (definition !== null) await this.#catchUp(definition, options, 'takeSnapshot');
+    if (definition !== null) await this.#catchUp(definition, wait, 'takeSnapshot');
+    if (force) await endsBy(this.#takeOver(deadline), deadline);
     const difference = await endsBy(this.#store.within(MAX_DELAY_MS).resultDifference(), deadline);
-    if (difference !== null) throw invalid(`No snapshot was saved. ${explainDifference(difference)}`);
+    if (difference !== null) throw refuseSnapshot(difference);
     const saved = this.#store.within(MAX_DELAY_MS).takeSnapshot();
     const index = await endsBy(saved, deadline).catch((error: unknown) => {
       const { problem } = this.router;
-      throw isTimeout(error) && problem !== null ? toClusterError(problem) : error;
+      throw isTimeout(error) && problem !== null ? toClusterError(problem) : reviveSnapshotError(error);
     });
     return { index };
+  }
+
+  /** Resolves once the store has applied the entry of a new term, so that its next snapshot is the newest. */
+  async #takeOver(deadline: Deadline): Promise<void> {
+    const log = this.#log.within(MAX_DELAY_MS);
+    const store = this.#store.within(MAX_DELAY_MS);
+    await log.beginTakeover();
+    await this.#changes.until(async () => {
+      const state = await log.takeover();
+      if (state === 'refused')
+        throw invalid(
+          'No snapshot was saved, since another process uses this prefix. Stop all others before takeSnapshot({ force: true }).',
+        );
+      if (state === 'waiting') return null;
+      const { head } = await log.status();
+      return ((await store.appliedIndex()) >= head.index && (await store.resultDifference()) === null) || null;
+    }, deadline);
   }
 
   /** The store appears as node 1, without counters if its thread does not respond. */
@@ -309,18 +352,31 @@ export class EtcdHost {
   }
 
   /** A process that is too short-lived to become the controller must still save what is due. */
-  async #saveLast(timeoutMs: number): Promise<void> {
+  async #saveLast(): Promise<void> {
     const record = this.#stall?.record;
-    if (record?.isDefinition === true) await saveLastSnapshot(this.#store, record, this.#system, timeoutMs);
+    const waitFor = (saving: Promise<void>): Promise<void> =>
+      this.#unlessEtcdFails(record === undefined ? saving : this.#monitor.unlessStalled(record, saving));
+    if (record?.isDefinition === true) await saveLastSnapshot(this.#store, this.#system, waitFor);
     else if (await this.#log.within(RESIGN_TIMEOUT_MS).hasUnsavedSnapshot())
-      await this.#store.within(timeoutMs).saveTaken();
+      await this.#unlessEtcdFails(this.#store.within(LAST_SNAPSHOT_TIMEOUT_MS).saveTaken());
+  }
+
+  /** Settles with `work`, unless etcd has a problem that does not pass at once, as it does with another endpoint. */
+  async #unlessEtcdFails(work: Promise<void>): Promise<void> {
+    const ended = work.then(() => true);
+    const deadline = deadlineIn(MAX_DELAY_MS, null, 'the last snapshot');
+    let workedAt = performance.now();
+    while (!(await Promise.race([ended, this.#changes.next(deadline)]))) {
+      const { problem } = await Promise.race([this.#log.status(), ended.then(() => ({ problem: null }))]);
+      if (problem === null) workedAt = performance.now();
+      else if (performance.now() >= workedAt + FAILOVER_MS) throw toClusterError(problem);
+    }
   }
 
   async #close(): Promise<void> {
-    const timeoutMs = this.router.problem === null ? LAST_SNAPSHOT_TIMEOUT_MS : RESIGN_TIMEOUT_MS;
     this.router.stop();
     // Without a definition, a failure only leaves the log longer.
-    if (this.#isReady && this.#end === null) await this.#saveLast(timeoutMs).catch(() => undefined);
+    if (this.#isReady && this.#end === null) await this.#saveLast().catch(() => undefined);
     // The other processes will notice without this, only later.
     await this.#log
       .within(RESIGN_TIMEOUT_MS)

@@ -3,20 +3,22 @@
  * the brokers, runs the controller, and takes and restores snapshots. Its effects are calls of a `StoreShell`, so that
  * a result leaves before the work that follows it, such as a snapshot.
  */
-import type { AnsweredReads, EngineToStore, ReadBatch } from '../consensus/engine.js';
+import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../consensus/engine.js';
 import type { HostToStore, StoreInput, StoreToHost } from '../ports/messages.js';
 import { unreachable } from '../errors/assert.js';
+import { toClusterError } from '../errors/errors.js';
 import type { Publisher } from '../metadata/watching/publisher.js';
 import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
 import { halveRuns, payloadBytes, type EntryRun } from '../consensus/raft/entries.js';
-import type { SnapshotWrite } from '../consensus/raft/messages.js';
-import { explainDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
+import type { SnapshotRead, SnapshotWrite } from '../consensus/raft/messages.js';
+import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
 import { toResultRuns, type ResultRun } from '../consensus/state-machine/result-runs.js';
 import { ControllerHolder } from '../consensus/state-machine/controller-holder.js';
 import type { ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../consensus/state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../consensus/state-machine/read-queue.js';
 import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
+import { adviseOnDifference, refuseSnapshot } from '../consensus/state-machine/snapshot-not-saved.js';
 import { WatchedQueries } from '../consensus/state-machine/watched-queries.js';
 import type { SnapshotStore } from '../consensus/storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
@@ -31,6 +33,8 @@ export const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
  * the node a turn.
  */
 const PULL_AGAIN_SHARE = 1 / 4;
+/** How long after an entry of another process a snapshot waits for the hash of its result. */
+const LATE_HASHES_MS = 1_000;
 
 /** Sends a message to the host or to one broker. */
 export type Post = (message: StoreToHost) => void;
@@ -100,6 +104,9 @@ export class NodeStore {
   readonly #forwarded: ReadQueue;
   /** The size of applied entries that were not requested again yet. */
   #consumedBytes = 0;
+  /** The first chunk of a snapshot whose results are not all compared yet, and until when hashes may still come. */
+  #heldChunk: Extract<StoreToEngine, { kind: 'snapshotChunk' }> | null = null;
+  #hashesDueAt = 0;
 
   constructor(shell: StoreShell, options: NodeStoreOptions) {
     const { state, controller, meters } = options;
@@ -149,6 +156,7 @@ export class NodeStore {
 
   timerFired(timer: StoreTimer): void {
     if (timer === 'controller') this.#control();
+    else if (timer === 'lateHashes') this.#sendHeldChunk(true);
     else this.snapshots.timerFired(timer);
   }
 
@@ -159,9 +167,17 @@ export class NodeStore {
         return;
       case 'resultHashes':
         this.#resultCheck?.acknowledged(message.hashes, this.#state.appliedIndex);
+        this.#sendHeldChunk(false);
+        return;
+      case 'stateAccepted':
+        this.#resultCheck?.accept(message.index);
+        this.snapshots.setDivergence(null);
         return;
       case 'snapshotSaved':
         this.snapshots.savedInSharedLog(message.index, message.bytes);
+        return;
+      case 'snapshotFailed':
+        this.snapshots.failedInSharedLog(toClusterError(message.error));
         return;
       case 'reads':
         this.#read(this.#host.reads, message);
@@ -185,7 +201,7 @@ export class NodeStore {
         this.#control();
         return;
       case 'snapshotRead':
-        this.#shell.postNode({ kind: 'snapshotChunk', to: message.read.to, ...this.snapshots.read(message.read) });
+        this.#readChunk(message.read);
         return;
       case 'snapshotWrite':
         this.#receiveChunk(message.write);
@@ -198,6 +214,7 @@ export class NodeStore {
   /** A snapshot begins only after the last part, since the log in etcd is read and trimmed by whole batches. */
   #applyCommitted(committed: Committed): void {
     for (const runs of this.#partsOf(committed)) this.#apply(runs, committed);
+    if (this.#resultCheck !== null && !committed.answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
     this.snapshots.applied(bytesOf(committed.runs));
   }
 
@@ -239,8 +256,8 @@ export class NodeStore {
       definition: this.#machine.definition,
       publish: (hashes) => this.#shell.postNode({ kind: 'resultHashes', hashes }),
       found: (difference) => {
-        this.snapshots.stopSavingWrites();
-        this.#shell.warn('result difference', explainDifference(difference));
+        this.snapshots.setDivergence(refuseSnapshot(difference));
+        this.#shell.warn('result difference', adviseOnDifference(difference));
       },
     });
   }
@@ -317,6 +334,24 @@ export class NodeStore {
   }
 
   // ------------------------------------------------------------ snapshots
+
+  /** Hashes follow their entries, so without a wait a state could be saved just before it is known to have diverged. */
+  #readChunk(read: SnapshotRead): void {
+    this.#heldChunk = { kind: 'snapshotChunk', to: read.to, ...this.snapshots.read(read) };
+    if (!this.#sendHeldChunk(false))
+      this.#shell.startTimer('lateHashes', Math.max(0, this.#hashesDueAt - this.#shell.now()));
+  }
+
+  /** Returns false if it must still wait. */
+  #sendHeldChunk(isOverdue: boolean): boolean {
+    const chunk = this.#heldChunk;
+    if (chunk === null) return true;
+    if (isOverdue) this.#resultCheck?.stopAwaiting(chunk.index);
+    if (this.#resultCheck?.awaitsHashes(chunk.index) === true) return false;
+    this.#heldChunk = null;
+    this.#shell.postNode(chunk);
+    return true;
+  }
 
   /** Changes nothing before the last chunk, so that an interrupted transfer leaves the old state. */
   #receiveChunk({ snapshot, offset, bytes, done }: SnapshotWrite): void {

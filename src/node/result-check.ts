@@ -5,14 +5,17 @@
 import type { ResultHashes } from '../consensus/engine.js';
 import { lastIndexOf, payloadAt, type EntryRun } from '../consensus/raft/entries.js';
 import { openEnvelope, type Result } from '../consensus/state-machine/envelope.js';
-import { RECORDED_RESULTS, slotOf } from '../consensus/state-machine/machine-record.js';
 import { hashResult } from '../consensus/state-machine/result-hash.js';
 import type { DefinedMachine } from '../consensus/state-machine/state-machine.js';
 import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
+import { RECORDED_RESULTS } from '../consensus/state-machine/machine-record.js';
+import { ResultComparison } from '../consensus/state-machine/result-comparison.js';
 
 /** Entries of other processes are kept up to twice these limits, to name the command of a late hash. */
 const KEPT_BYTES = 4 * 1024 * 1024;
 const KEPT_RUNS = 4_096;
+/** The two sides of the comparison, in place of node ids. */
+const Side = { here: 1, acknowledged: 2 } as const;
 
 export interface ResultCheckOptions {
   /** Undefined for a state machine with bytes. */
@@ -24,11 +27,14 @@ export interface ResultCheckOptions {
 
 export class ResultCheck {
   readonly #options: ResultCheckOptions;
-  /** A ring buffer of this process's results for the entries of others. */
-  readonly #indexes = new Float64Array(RECORDED_RESULTS);
-  readonly #hashes = new Int32Array(RECORDED_RESULTS);
+  #comparison = new ResultComparison();
+  /** The results here whose acknowledged hash has not arrived, by log index and in order. */
+  readonly #uncompared = new Set<number>();
+  #acceptedIndex = 0;
   /** The acknowledged hashes of entries that are not applied yet, by log index. */
   readonly #expected = new Map<number, number>();
+  /** The first known hash of each migration, from here or acknowledged, by log index. */
+  readonly #migrations = new Map<number, number>();
   #olderRuns: EntryRun[] = [];
   #newerRuns: EntryRun[] = [];
   #newerBytes = 0;
@@ -45,26 +51,46 @@ export class ResultCheck {
   /** `isOwn`: this process has appended these entries. */
   applied(runs: readonly EntryRun[], results: readonly Result[], isOwn: boolean): void {
     const hashes = this.#hashAll(runs[0]?.firstIndex ?? 0, results);
+    const migrations = this.#migrationAmong(hashes);
     if (isOwn) {
-      if (hashes.length > 0) this.#options.publish(hashes);
+      if (hashes.length > 0) this.#options.publish([...migrations, ...hashes]);
       return;
     }
+    for (const [index, hash] of migrations) this.#compareMigration(index, hash);
     if (this.#options.definition !== undefined) this.#keep(runs);
     for (const [index, hash] of hashes) {
-      this.#indexes[slotOf(index)] = index;
-      this.#hashes[slotOf(index)] = hash;
+      this.#comparison.add(Side.here, index, hash);
       const expected = this.#expected.get(index);
-      if (expected === undefined) continue;
-      this.#expected.delete(index);
-      this.#compare(index, expected);
+      if (expected === undefined) this.#uncompared.add(index);
+      else this.#compare(index, expected);
     }
+    // Not every writer publishes hashes.
+    if (this.#uncompared.size > RECORDED_RESULTS) this.#uncompared.clear();
   }
 
   acknowledged(hashes: ResultHashes, appliedIndex: number): void {
-    for (const [index, hash] of hashes) {
-      if (index > appliedIndex) this.#expected.set(index, hash);
+    for (const [index, hash, of] of hashes) {
+      if (of === 'migration') this.#compareMigration(index, hash);
+      else if (index > appliedIndex) this.#expected.set(index, hash);
       else this.#compare(index, hash);
     }
+  }
+
+  /** Whether a hash may still show that the state at this index has diverged. */
+  awaitsHashes(index: number): boolean {
+    const [first = Number.POSITIVE_INFINITY] = this.#uncompared;
+    return first <= index;
+  }
+
+  stopAwaiting(index: number): void {
+    for (const each of this.#uncompared) if (each <= index) this.#uncompared.delete(each);
+  }
+
+  /** Forgets the difference, and ignores the results up to this index. */
+  accept(index: number): void {
+    this.#acceptedIndex = index;
+    this.#comparison = new ResultComparison();
+    this.#difference = null;
   }
 
   /** Called when a snapshot has replaced the entries up to its index. */
@@ -82,6 +108,13 @@ export class ResultCheck {
       hashes.push([each.index, hashResult(this.#comparedPart(each.result))]);
     }
     return hashes;
+  }
+
+  /** The hash of the migration, if one of these entries has run one. */
+  #migrationAmong(hashes: ResultHashes): ResultHashes {
+    const migration = this.#options.definition?.lastMigration() ?? null;
+    const isAmong = migration !== null && hashes.some(([index]) => index === migration.index);
+    return isAmong ? [[migration.index, migration.hash, 'migration']] : [];
   }
 
   /** A definition's result is an object only if its command threw. Versions of Node word their errors differently. */
@@ -103,10 +136,23 @@ export class ResultCheck {
   }
 
   #compare(index: number, expected: number): void {
-    const slot = slotOf(index);
-    if (this.#difference !== null || this.#indexes[slot] !== index || this.#hashes[slot] === expected) return;
-    this.#difference = { index, command: this.#commandAt(index) };
-    this.#options.found(this.#difference);
+    this.#expected.delete(index);
+    this.#uncompared.delete(index);
+    if (index <= this.#acceptedIndex || this.#difference !== null) return;
+    this.#comparison.add(Side.acknowledged, index, expected);
+    if (this.#comparison.divergence !== null) this.#report({ index, command: this.#commandAt(index) });
+  }
+
+  #compareMigration(index: number, hash: number): void {
+    const known = this.#migrations.get(index);
+    if (known === undefined) this.#migrations.set(index, hash);
+    else if (known !== hash && index > this.#acceptedIndex && this.#difference === null)
+      this.#report({ index, command: 'migrate' });
+  }
+
+  #report(difference: ResultDifference): void {
+    this.#difference = difference;
+    this.#options.found(difference);
   }
 
   #commandAt(index: number): string | null {

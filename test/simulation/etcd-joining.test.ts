@@ -33,7 +33,7 @@ function trimming(): KvOperation[] {
   ];
 }
 
-test('the log is trimmed between two reads, before the store has started: the process joins once it has', () => {
+test('the log is trimmed and compacted between two reads, before the store has started: the process joins once it has', () => {
   const etcd = new EtcdModel(() => undefined);
   etcd.perform(unconditional(...wholeLog()), false);
   const log = new EtcdLog(
@@ -44,9 +44,11 @@ test('the log is trimmed between two reads, before the store has started: the pr
   const step = (input: EtcdLogInput): void => {
     for (const effect of log.step(input, 0)) {
       if (effect.kind === 'request') {
-        const result = etcd.perform(effect.txn, false) as TxnResult;
+        const { id } = effect;
+        const result = etcd.perform(effect.txn, false);
         if (log.status().head.index === 0) etcd.perform(unconditional(...trimming()), false);
-        step({ kind: 'answered', id: effect.id, result });
+        etcd.compact(etcd.revision);
+        step('kind' in result ? { kind: 'failed', id, failure: result } : { kind: 'answered', id, result });
       } else if (effect.kind === 'toStore' && effect.message.kind !== 'leadership') toStore.push(effect.message.kind);
     }
   };
@@ -57,6 +59,31 @@ test('the log is trimmed between two reads, before the store has started: the pr
   assert.equal(toStore, ['committed', 'snapshotWrite']);
   step({ kind: 'store', message: { kind: 'snapshotRestored', index: BATCHES, ok: true } });
   assert.ok(log.status().joined);
+});
+
+test('a process whose watches keep failing has a problem, although it can join, until one works', () => {
+  const etcd = new EtcdModel(() => undefined);
+  const log = new EtcdLog(
+    { writer: 'w', prefix: '/', controllerTimeoutMs: 1_000, trailingEntries: 0 },
+    { random: () => 0, unixMs: () => 0 },
+  );
+  let watch = 0;
+  const step = (input: EtcdLogInput): void => {
+    for (const effect of log.step(input, 0)) {
+      if (effect.kind === 'watch') watch = effect.id;
+      else if (effect.kind === 'request')
+        step({ kind: 'answered', id: effect.id, result: etcd.perform(effect.txn, false) as TxnResult });
+    }
+  };
+  step({ kind: 'wake' });
+  const problems = [1, 2, 3].map(() => {
+    step({ kind: 'watchFailed', id: watch, failure: { kind: 'unavailable', message: 'invalid auth token' } });
+    assert.ok(log.status().joined);
+    return log.status().problem?.message.includes('watch delivers nothing');
+  });
+  assert.equal(problems, [undefined, undefined, true]);
+  step({ kind: 'watched', id: watch, changes: [] });
+  assert.is(log.status().problem, null);
 });
 
 test.run();

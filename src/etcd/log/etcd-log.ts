@@ -12,7 +12,7 @@ import { lastIndexOf, packPayloads } from '../../consensus/raft/entries.js';
 import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../../consensus/engine.js';
 import { Appender } from './appender.js';
 import { CallForwarding } from './call-forwarding.js';
-import { ControllerTerm } from './controller-term.js';
+import { ControllerTerm, type TakeoverState } from './controller-term.js';
 import { Following } from './following.js';
 import { HashPublishing } from './hash-publishing.js';
 import type { EtcdLogConfig, EtcdLogInput, EtcdLogStatus, Surroundings } from './inputs.js';
@@ -63,6 +63,7 @@ export class EtcdLog {
         trailing.add({ lastIndex: lastIndexOf(batch), bytes: batch.data.length });
         maintenance.grew(batch.data.length);
         maintenance.progressed();
+        this.#saving.follow(batch.batch);
       },
       newTerm: () => this.#calls.refuseAll(),
     });
@@ -70,7 +71,7 @@ export class EtcdLog {
     const turns = new Turns(shared);
     const calls = new CallForwarding(shared);
     const controller = new ControllerTerm(shared);
-    const saving = new SnapshotSaving(shared);
+    const saving = new SnapshotSaving({ ...shared, controller });
     this.#delivery = delivery;
     this.#tail = tail;
     this.#maintenance = maintenance;
@@ -98,6 +99,11 @@ export class EtcdLog {
     return this.#joined && this.#saving.isAhead && !this.#controller.isLedByOther(this.#tail.head);
   }
 
+  /** The outcome of the last input `takeOver`. */
+  get takeover(): TakeoverState {
+    return this.#controller.takeover;
+  }
+
   /** `now`: in ms, on a clock that never goes back. Returns the effects to perform, in this order. */
   step(input: EtcdLogInput, now: number): EtcdLogEffect[] {
     this.#now = now;
@@ -116,7 +122,7 @@ export class EtcdLog {
     if (!this.#joined) return this.#failureTracker.nextDueAt;
     // Everything else that is due must wait too.
     if (this.#failureTracker.pausesWrites)
-      return Math.min(this.#failureTracker.nextDueAt, this.#maintenance.nextDueAt());
+      return Math.min(this.#failureTracker.nextDueAt, this.#maintenance.nextDueAt(), this.#saving.nextDueAt());
     const { head } = this.#tail;
     return Math.min(
       this.#failureTracker.nextDueAt,
@@ -124,6 +130,7 @@ export class EtcdLog {
       this.#appender.hasQueued ? Number.POSITIVE_INFINITY : this.#hashes.nextDueAt(),
       this.#appender.claiming ? Number.POSITIVE_INFINITY : this.#controller.nextDueAt(head),
       this.#maintenance.nextDueAt(),
+      this.#saving.nextDueAt(),
     );
   }
 
@@ -156,15 +163,22 @@ export class EtcdLog {
         this.#outbox.takeWaiting(input.id)?.failed(input.failure);
         return;
       case 'watched':
-        if (this.#outbox.isWatch(input.id)) this.#following.take(input.changes);
+        if (!this.#outbox.isWatch(input.id)) return;
+        this.#failureTracker.watched();
+        this.#following.take(input.changes);
         return;
       case 'watchFailed':
-        if (this.#outbox.isWatch(input.id)) this.#fail(input.failure);
+        if (!this.#outbox.isWatch(input.id)) return;
+        this.#failureTracker.lostWatch();
+        this.#fail(input.failure);
         return;
       case 'downloading':
         this.#maintenance.progressed();
         return;
       case 'wake':
+        return;
+      case 'takeOver':
+        this.#controller.beginTakeover();
         return;
       case 'resign':
         this.#resign();
@@ -180,9 +194,11 @@ export class EtcdLog {
 
   #resign(): void {
     this.#hashes.flushAll();
+    this.#saving.resign();
     if (!this.#joined) return;
-    this.#maintenance.resign();
-    this.#controller.resign(this.#tail.head);
+    const { head, sameLog } = this.#tail;
+    this.#maintenance.resign(sameLog);
+    this.#controller.resign(head, sameLog);
   }
 
   #takeFromHost(message: HostToEngine): void {
@@ -210,6 +226,10 @@ export class EtcdLog {
       case 'resultHashes':
         this.#hashes.add(message.hashes);
         return;
+      case 'divergence':
+        this.#controller.isDiverged = message.isDiverged;
+        if (message.isDiverged) this.#saving.withdraw();
+        return;
       case 'saveSnapshot':
         this.#saving.demand(message.index);
         return;
@@ -218,6 +238,7 @@ export class EtcdLog {
         return;
       case 'snapshotRestored':
         this.#joining.restored(message.index, message.ok);
+        this.#saving.offer(message.index);
         return;
       default:
         if (this.#leads()) this.#calls.answer(message);
@@ -234,8 +255,8 @@ export class EtcdLog {
     this.#joined = true;
     this.#failureTracker.over();
     this.#delivery.endReplay(this.#tail.head.index);
-    this.#saving.abandon();
-    this.#saving.learn(snapshot);
+    this.#tail.existsAt(revision);
+    this.#saving.replace(snapshot);
     this.#maintenance.joined(compaction);
     this.#controller.joined(controller);
     this.#outbox.watch(revision + 1);
@@ -264,8 +285,10 @@ export class EtcdLog {
     if (this.#joined) {
       const { head } = this.#tail;
       if (!this.#delivery.hasRoom) this.#rejoin('the metadata-store is behind');
-      else if (this.#maintenance.isBehind(head)) this.#rejoin('the watch is behind');
-      else this.#perform(head);
+      else if (this.#maintenance.isBehind(head)) {
+        this.#failureTracker.lostWatch();
+        this.#rejoin('the watch is behind');
+      } else this.#perform(head);
     }
     const { term } = this.#tail.head;
     const canRespond = this.#joined && term > 0;
@@ -276,19 +299,25 @@ export class EtcdLog {
   }
 
   #perform(head: Head): void {
-    // Compact even while writes are paused, since a full etcd needs it.
+    if (this.#controller.completeTakeover(head)) {
+      this.#saving.accept(head.index);
+      this.#outbox.toStore({ kind: 'stateAccepted', index: head.index });
+    }
+    // A full etcd needs the compaction, and the deletion of an upload's chunks, even while writes are paused.
     this.#maintenance.compactIfDue();
+    this.#saving.flush();
+    if (!this.#joined) return;
     this.#barrier.flush(this.#failureTracker.pausesWrites);
     if (this.#failureTracker.pausesWrites) {
       this.#failureTracker.refuse(packPayloads(this.#appender.takeQueued()));
       return;
     }
     if (this.#controller.claimIsDue(head) && !this.#appender.claiming) {
-      this.#controller.claimed();
+      this.#controller.claimed(head);
+      this.#saving.claimsTerm(head.term + 1);
       this.#appender.claim();
     }
     this.#controller.heartbeatIfDue(head);
-    this.#saving.saveIfDue(this.#leads());
     this.#appender.flush();
     if (!this.#appender.hasQueued) this.#hashes.flush();
   }
@@ -308,7 +337,6 @@ export class EtcdLog {
     this.#hashes.abandon();
     this.#leadership.close();
     this.#calls.refuseAll();
-    this.#saving.abandon();
   }
 
   /** Abandons everything in progress and joins again. The log shows what took effect. */
@@ -322,7 +350,7 @@ export class EtcdLog {
     this.#hashes.abandon();
     this.#barrier.refuseAll();
     this.#calls.refuseAll();
-    this.#saving.abandon();
+    this.#saving.interrupt();
     this.#joining.stop();
     this.#failureTracker.retryLater();
   }

@@ -13,9 +13,11 @@
  * | `import`                       | the process that imports a state before `head` exists                       |
  * | `last-compaction`              | when the history was last compacted, and how much it has grown since        |
  * | `result-hashes/<last index>`   | hashes of the results that one process has acknowledged, up to that index   |
+ * | `result-hashes/<i>-migration`  | the hash of what `migrate` returned in the process that upgraded at index i |
  * | `snapshot`                     | the newest complete snapshot: index, term, name, chunks, bytes              |
  * | `snapshots/<index>/<name>/<n>` | the chunks; each process that saves a snapshot uses another name            |
  * | `trailing-bytes`               | the size of the entries that were kept before the newest snapshot           |
+ * | `upload-claim`                 | the snapshot that one process is uploading: index, name, chunks so far      |
  *
  * Processes watch the first five as one range, the hashes, and `snapshot`. Earlier releases ignore the keys with a
  * hyphen. These only help, so a value of another form counts as absent.
@@ -57,6 +59,7 @@ export const keys = {
   turn: 'contending-writer',
   compaction: 'last-compaction',
   trailingBytes: 'trailing-bytes',
+  upload: 'upload-claim',
   import: 'import',
 } as const;
 
@@ -100,6 +103,8 @@ export interface SnapshotRecord {
   readonly bytes: number;
 }
 
+export type UploadClaim = Pick<SnapshotRecord, 'index' | 'name' | 'chunks'>;
+
 export interface TurnRequest {
   readonly writer: string;
   /** How long the other processes wait for its append. */
@@ -139,6 +144,17 @@ export class ForeignLog extends UnreadableLog {
   }
 }
 
+/** A chunk or an entry that the log needs is not there. */
+export class MissingKey extends UnreadableLog {}
+
+export function missingEntry(index: number): MissingKey {
+  return new MissingKey(`entry ${index} is missing from the log`);
+}
+
+export function missingChunk({ index }: SnapshotRecord, chunk: number): MissingKey {
+  return new MissingKey(`chunk ${chunk} is missing from the snapshot at ${index}`);
+}
+
 export function logKey(firstIndex: number): string {
   return keys.log + numberInKey(firstIndex);
 }
@@ -152,13 +168,23 @@ export function hashesKey(lastIndex: number): string {
   return keys.hashes + numberInKey(lastIndex);
 }
 
+/** Earlier releases read this key with the other hashes, and skip it for its form. */
+export function migrationKey(index: number): string {
+  return `${hashesKey(index)}-migration`;
+}
+
 /** The end of the keys in this folder that begin with an index below 10^14. Another prefix's keys sort after it. */
 export function afterIndexes(folder: string): string {
   return `${folder}01`;
 }
 
-export function chunkKey({ index, name }: Pick<SnapshotRecord, 'index' | 'name'>, chunk: number): string {
-  return `${chunksFrom(index)}${name}/${numberInKey(chunk)}`;
+export function chunkKey(snapshot: Pick<SnapshotRecord, 'index' | 'name'>, chunk: number): string {
+  return chunksOf(snapshot) + numberInKey(chunk);
+}
+
+/** The folder of one snapshot's chunks. */
+export function chunksOf({ index, name }: Pick<SnapshotRecord, 'index' | 'name'>): string {
+  return `${chunksFrom(index)}${name}/`;
 }
 
 /** The start of the keys for chunks of snapshots with this index or a later one. */
@@ -270,6 +296,15 @@ export function decodeSnapshotRecord(found: readonly KeyValue[] | undefined): Sn
   return { index, term, name, chunks, bytes };
 }
 
+export function encodeUploadClaim({ index, name, chunks }: UploadClaim): Uint8Array {
+  return encodeJson({ index, name, chunks });
+}
+
+export function decodeUploadClaim(stored: KeyValue): UploadClaim | null {
+  const { index, name, chunks } = decodeHint(stored);
+  return isIndexOrTerm(index) && typeof name === 'string' && isIndexOrTerm(chunks) ? { index, name, chunks } : null;
+}
+
 export function encodeHashes(hashes: ResultHashes): Uint8Array {
   const lastIndex = hashes.at(-1)?.[0] ?? 0;
   const bytes = Buffer.alloc(hashes.length * HASH_BYTES);
@@ -282,12 +317,14 @@ export function encodeHashes(hashes: ResultHashes): Uint8Array {
 
 /** Empty for a key or a value of another form, since the log does not depend on the hashes. */
 export function decodeHashes({ key, value }: KeyValue): ResultHashes {
-  const lastIndex = Number(key.slice(keys.hashes.length));
-  if (key !== hashesKey(lastIndex) || value.length % HASH_BYTES !== 0) return [];
+  const lastIndex = Number(key.slice(keys.hashes.length, keys.hashes.length + DIGITS));
+  const of = key === migrationKey(lastIndex) ? (['migration'] as const) : ([] as const);
+  if ((of.length === 0 && key !== hashesKey(lastIndex)) || value.length % HASH_BYTES !== 0) return [];
   const view = new DataView(value.buffer, value.byteOffset, value.length);
   return Array.from({ length: value.length / HASH_BYTES }, (_, position) => [
     lastIndex - view.getUint32(position * HASH_BYTES, true),
     view.getInt32(position * HASH_BYTES + Uint32Array.BYTES_PER_ELEMENT, true),
+    ...of,
   ]);
 }
 

@@ -75,6 +75,8 @@ export class StoreDouble {
         this.#learn(message.leadership);
         return;
       case 'resultHashes':
+      case 'snapshotFailed':
+      case 'stateAccepted':
         return;
       case 'snapshotSaved':
         this.savedIndex = message.index;
