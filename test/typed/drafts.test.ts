@@ -221,6 +221,18 @@ test('an error whose fields are large parts of the state costs no copy of them',
   await assertGrowth(callOn(20), callOn(17_000), 2);
 });
 
+test('a field of an error is kept up to 16,384 characters, however many items it has', () => {
+  function fieldsWith(length: number): unknown {
+    const replica = replicaOf(() => {
+      throw Object.assign(new Error('refused'), { zeros: Array.from({ length }, () => 0) });
+    });
+    const { fields } = applyIn(2, replica) as Failure;
+    return fields === undefined ? undefined : decodeValue(fields);
+  }
+  assert.equal(fieldsWith(8_000), { zeros: Array.from({ length: 8_000 }, () => 0) });
+  assert.is(fieldsWith(8_200), undefined);
+});
+
 test('a command that drains collections from their start takes linear time, and can still be undone', async () => {
   const drain = ({ map, list }: Sample): never => {
     for (const _ of Array.from({ length: map.size })) {

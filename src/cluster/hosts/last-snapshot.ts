@@ -23,7 +23,7 @@ export async function saveLastSnapshot(
     system.warnOnce(
       FAILED_SNAPSHOT,
       'The state machine may have stopped without a snapshot of its last writes. Nothing is lost, but the next start ' +
-        `replays them, so do not change their commands without a new version. Cause: ${messageOf(cause)}`,
+        `replays them, so do not change the results of their commands without a new version. Cause: ${messageOf(cause)}`,
     );
   }
 }

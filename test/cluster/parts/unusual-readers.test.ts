@@ -80,6 +80,21 @@ withMember(
   },
 );
 
+withMember('a group is blamed again once the other group with its client id has gone', async (cluster, member) => {
+  await cluster.moveCoordinator({ group: 'audit' }, 1);
+  const other = await PartitionClient.open(cluster, 'orders');
+  await other.join('audit', 'two');
+  other.connection.close();
+  const countOpen = async (): Promise<number> =>
+    (await cluster.clients()).flatMap(({ connections }) => connections).reduce((sum, { count }) => sum + count, 0);
+  await eventually(async () => (await countOpen()) === 1, 'the closed connection');
+  const closedBy = Date.now();
+  await eventually(() => Date.now() > closedBy + 1, 'a later millisecond');
+  await member.fetch(0);
+  await leaveAt(cluster, member, 1);
+  assert.match((await warningsOf(() => cluster.waitForIdle({ quietMs: 0 }))).join(), LEFT);
+});
+
 withMember('a wait behind a cut link names the replication, and not the consumer', async (cluster, member) => {
   await member.fetch(2);
   await cluster.store().groups.commitOffsets({

@@ -311,6 +311,22 @@ test('links: cut, one way too, faults, heal; groups, and all healed', async () =
   await healthy();
 });
 
+test('a partition is one fault only on request, and its route heals no other link', async () => {
+  const paths = async (query = ''): Promise<string[]> =>
+    ((await expectStatus(200, `GET /v1/faults${query}`)).body as { path: string }[]).map(({ path }) => path).sort();
+  await expectStatus(200, 'POST /v1/partition', { groups: [[1], [2, 3]] });
+  await expectStatus(200, 'POST /v1/links/2/3/faults', { delayMs: 1 });
+  const each = await paths();
+  const grouped = await paths('?grouped=true');
+  await expectStatus(200, 'POST /v1/partition/heal');
+  const remaining = await paths();
+  await expectStatus(200, 'POST /v1/heal');
+  await healthy();
+  assert.equal(each, ['/v1/links/1/2', '/v1/links/1/3', '/v1/links/2/3']);
+  assert.equal(grouped, ['/v1/links/2/3', '/v1/partition']);
+  assert.equal(remaining, ['/v1/links/2/3']);
+});
+
 test('an unknown path is 404, and a wrong method is 405 with the allowed ones', async () => {
   await expectError(404, 'NotFound', 'GET /v1/nothing');
   await expectError(404, 'NotFound', 'GET /v1/topics/');
