@@ -49,7 +49,9 @@ export async function detach(
   await listenForDown(files);
   try {
     // The real stdout goes to the log, since a user's state machine may write to it at any time.
-    const stdout = { write: (line: string) => process.send?.(line.trimEnd(), () => undefined) ?? false };
+    const stdout = {
+      write: (line: string) => process.send?.({ conclaveLine: line.trimEnd() }, () => undefined) ?? false,
+    };
     return await runUp({ ...handed.up, output: 'json' }, { ...terminal, stdout });
   } finally {
     // After a failure, the log stays for the command that reports it.
@@ -126,7 +128,11 @@ async function firstLine(child: ChildProcess, { stderr, environment, interrupt }
   interrupt.addEventListener('abort', () => child.kill());
   try {
     return await new Promise((resolve) => {
-      child.once('message', resolve).once('exit', () => resolve(null));
+      // A user's module may send messages too, such as 'ready' for a process manager.
+      child.on('message', (message: { conclaveLine?: string } | null) => {
+        if (message?.conclaveLine !== undefined) resolve(message.conclaveLine);
+      });
+      child.once('exit', () => resolve(null));
     });
   } finally {
     progress.stop();

@@ -64,6 +64,7 @@ test('a detached definition in TypeScript may log, and down leaves its snapshot'
     'notes.mts',
     `import { defineStateMachine } from '${fileURLToPath(new URL('../../../src/typed/state-machine.js', import.meta.url))}';
     console.log('loaded');
+    process.send?.('ready');
     export default defineStateMachine({
       name: 'notes',
       state: () => ({ notes: [] as unknown[] }),
