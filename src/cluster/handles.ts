@@ -79,7 +79,10 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
       const response = node.running().store.within(MAX_DELAY_MS).dump(withState).catch(withCode);
       const { appliedIndex, stateHash, state } = await endsBy(response, deadline);
-      return { appliedIndex, stateHash, state, ...(withState && isDefinition() && { value: await valueIn(state) }) };
+      const dump = { appliedIndex, stateHash, state };
+      if (!withState || !isDefinition()) return dump;
+      // JSON cannot hold every value, such as a `bigint`, but must take every dump.
+      return Object.defineProperty({ ...dump, value: await valueIn(state) }, 'toJSON', { value: () => dump });
     },
   };
 }

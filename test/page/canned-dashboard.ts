@@ -37,6 +37,7 @@ export function dashboard(changes: Partial<DashboardState> = {}): DashboardState
     ],
     brokers: [],
     faults: { total: 0, texts: [] },
+    groupedFaults: { total: 0, texts: [] },
     client: {
       writesPending: 0,
       readsPending: 0,

@@ -57,7 +57,7 @@ function ViewTabs({ dashboard }: { readonly dashboard: DashboardState }): JSX.El
 
 /** The banners are below the view, where they neither cover nor move a control. This line leads to them. */
 function FirstProblem({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element | null {
-  const [first, ...others] = [...dashboard.faults.texts, ...problemsOf(dashboard).map(reasonText)];
+  const [first, ...others] = [...dashboard.groupedFaults.texts, ...problemsOf(dashboard).map(reasonText)];
   if (first === undefined) return null;
   return (
     <a
@@ -81,7 +81,7 @@ function Health({ healthy, metadata, faults }: DashboardState): JSX.Element | nu
   return faults.total === 0 ? <span class="good">✓ healthy</span> : null;
 }
 
-function FaultCount({ faults: { total } }: DashboardState): JSX.Element | null {
+function FaultCount({ groupedFaults: { total } }: DashboardState): JSX.Element | null {
   return total === 0 ? null : (
     <a class="badge warn" {...TO_FAULTS}>
       {plural(total, 'fault')}
@@ -122,7 +122,7 @@ export function Banner({ state: { dashboard, connection } }: { readonly state: P
           </p>
         )}
       </div>
-      {connection.kind !== 'lost' && dashboard !== null && <FaultBanner {...dashboard.faults} />}
+      {connection.kind !== 'lost' && dashboard !== null && <FaultBanner {...dashboard.groupedFaults} />}
       {connection.kind !== 'lost' && problems.length > 0 && (
         <div class="banner titled">
           <strong>Problems</strong>

@@ -50,7 +50,11 @@ export class DashboardBuilder {
     const metrics = await served.metrics({ metadata: false });
     const status = await this.#judgement(metrics);
     const { healthy, reasons, metadata } = status;
-    const faults = withPartitionAsOne(faultsInForce(served, status, metrics), metrics);
+    const faults = faultsInForce(served, status, metrics);
+    const summarize = (all: readonly { readonly text: string }[]): DashboardState['faults'] => ({
+      total: all.length,
+      texts: all.slice(0, limits.pictureFaults).map(({ text }) => text),
+    });
     return {
       at: Date.now(),
       version: options.version,
@@ -65,7 +69,8 @@ export class DashboardBuilder {
       reasons,
       metadata,
       brokers: metrics.brokers.map(describeBroker),
-      faults: { total: faults.length, texts: faults.slice(0, limits.pictureFaults).map(({ text }) => text) },
+      faults: summarize(faults),
+      groupedFaults: summarize(withPartitionAsOne(faults, metrics)),
       client: this.#describeClient(metrics),
     };
   }

@@ -14,6 +14,11 @@ import type {
   NodeStatus,
 } from '../../index.js';
 
+export interface FaultSummary {
+  readonly total: number;
+  readonly texts: readonly string[];
+}
+
 export interface DashboardState {
   /** Unix ms. */
   readonly at: number;
@@ -43,7 +48,9 @@ export interface DashboardState {
   /** The brokers that run in this process or can be restarted. */
   readonly brokers: readonly DashboardBroker[];
   /** The number of active faults, and the descriptions of the first few. */
-  readonly faults: { readonly total: number; readonly texts: readonly string[] };
+  readonly faults: FaultSummary;
+  /** The same, with the cuts of a network partition as one fault. */
+  readonly groupedFaults: FaultSummary;
   readonly client: DashboardClient;
 }
 

@@ -102,6 +102,7 @@ test('results and dumps are JSON, and the log and the state are readable', async
   const dump = await leader.dump();
   assert.equal((dump.value as { notes: unknown[] }).notes, [value]);
   assert.match(String(dump.state), /^[\da-f]+$/);
+  assert.equal(Object.keys(JSON.parse(JSON.stringify(dump)) as object), ['appliedIndex', 'stateHash', 'state']);
   assert.not.ok('value' in (await leader.dump({ state: false })));
   assert.equal(((await ask(service, `GET /v1/nodes/${leader.id}/dump`)).body as { value: { notes: [] } }).value.notes, [
     json,
