@@ -10,10 +10,10 @@ const ImmerType = { object: 0, array: 1, map: 2, set: 3 } as const;
 /** `applyPatches()` reads this setting from a draft's scope. */
 const SCOPE = { immer_: { useStrictShallowCopy_: false } };
 /**
- * Fields that an unmodified draft may lack. `a` and `n` are the names of `scope_` in the minified builds of immer 10
- * and 11, which only compare it with their own scope when they pass a draft on.
+ * Fields that an unmodified draft may lack. The letters are the names of `scope_` in the minified builds of immer 9 to
+ * 11, which only compare it with their own scope when they pass a draft on.
  */
-const ABSENT_FIELDS = new Set<unknown>(['childDraft_', 'isManual_', 'a', 'n']);
+const ABSENT_FIELDS = new Set<unknown>(['childDraft_', 'isManual_', 'A', 'a', 'n']);
 
 /**
  * Makes a draft look like an unmodified one of immer. `isDraft()` only asks whether this exists, and `current()`

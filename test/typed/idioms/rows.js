@@ -120,6 +120,17 @@ const LANGUAGE = {
     run: ({ user }) => Object.freeze(user),
     expects: () => ({ error: `state.user ${NO_SPECIAL_FIELDS}` }),
   },
+  'a write to a draft that was frozen after immer had seen it': {
+    run({ user }, { immer }) {
+      if (immer.isDraft(user)) Object.seal(user).name = 'bob';
+    },
+    expects: ({ format }) => ({
+      error:
+        format === 1
+          ? `state.user ${NO_SPECIAL_FIELDS}`
+          : 'state.user is frozen until the call returns. Pass immer a copy() of conclave/state-machine.',
+    }),
+  },
   'the methods of a Set from Node 22': {
     run({ set }) {
       const few = new Set([1, 2, -1]);
