@@ -28,6 +28,8 @@ export interface ReplicaOptions {
   readonly faults: NetworkFaults;
   readonly snapshotEntries: number;
   readonly trailingEntries: number;
+  /** Without it no hash arrives, as beside a release that publishes none. */
+  readonly checksResults?: boolean;
   readonly acknowledged: (text: string, index: number) => void;
   readonly ended: (error: ErrorValue) => void;
 }
@@ -46,17 +48,17 @@ export class ReplicaProcess {
   #writes = 0;
 
   constructor(options: ReplicaOptions) {
-    const { time, writer, trailingEntries, snapshotEntries, acknowledged } = options;
+    const { time, writer, trailingEntries, snapshotEntries, acknowledged, checksResults = false } = options;
     const random = (): number => drawFraction(time.random);
     this.#options = options;
     this.#toStore = new Lane(time, () => PORT_DELAY_MS);
     this.connection = new Connection({ ...options, deliver: (input) => this.#step(input) });
     this.log = new EtcdLog(
-      { writer, prefix: '/', controllerTimeoutMs: 1_000, trailingEntries, startsFromSnapshot: true },
+      { writer, prefix: '/', controllerTimeoutMs: 1_000, trailingEntries, checksResults, startsFromSnapshot: true },
       { random, unixMs: () => Math.floor(time.now) },
     );
     const state = this.#createState();
-    const definition = { lastWriteIndex: () => state.appliedIndex, lastMigration: () => null };
+    const definition = { lastWriteIndex: () => state.appliedIndex, lastMigration: () => null, commandIn: () => null };
     this.#store = new NodeStore(this.#createShell(), {
       machine: { definition } as never,
       controller: null,
