@@ -79,6 +79,10 @@ class EtcdLogShell implements EtcdLogControl {
     void this.#step({ kind: 'takeOver' });
   }
 
+  cancelTakeover(): void {
+    void this.#step({ kind: 'cancelTakeover' });
+  }
+
   takeover(): TakeoverState {
     return this.#log.takeover;
   }

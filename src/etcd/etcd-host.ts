@@ -119,6 +119,8 @@ export class EtcdHost {
   readonly #changes = new Changes();
   #end: ActorEnd | null = null;
   #isReady = false;
+  /** How many calls wait for a takeover. */
+  #forcingCalls = 0;
   #closing: Promise<void> | null = null;
 
   constructor(
@@ -286,7 +288,7 @@ export class EtcdHost {
     const { force: _force, ...wait } = options ?? {};
     const definition = this.#machine?.definition ?? null;
     if (definition !== null) await this.#catchUp(definition, wait, 'takeSnapshot');
-    if (force) await endsBy(this.#takeOver(deadline), deadline);
+    if (force) await this.#force(deadline);
     const difference = await endsBy(this.#store.within(MAX_DELAY_MS).resultDifference(), deadline);
     if (difference !== null) throw refuseSnapshot(difference);
     const saved = this.#store.within(MAX_DELAY_MS).takeSnapshot();
@@ -295,6 +297,17 @@ export class EtcdHost {
       throw isTimeout(error) && problem !== null ? toClusterError(problem) : reviveSnapshotError(error);
     });
     return { index };
+  }
+
+  /** A takeover ends with its last caller, so that no state is accepted after a timeout or an abort. */
+  async #force(deadline: Deadline): Promise<void> {
+    this.#forcingCalls += 1;
+    try {
+      await endsBy(this.#takeOver(deadline), deadline);
+    } finally {
+      this.#forcingCalls -= 1;
+      if (this.#forcingCalls === 0) this.#log.cancelTakeover().catch(() => undefined);
+    }
   }
 
   /** Resolves once the store has applied the entry of a new term, so that its next snapshot is the newest. */
@@ -308,7 +321,7 @@ export class EtcdHost {
         throw invalid(
           'No snapshot was saved, since another process uses this prefix. Stop all others before takeSnapshot({ force: true }).',
         );
-      if (state === 'waiting') return null;
+      if (state !== 'done') return null;
       const { head } = await log.status();
       return ((await store.appliedIndex()) >= head.index && (await store.resultDifference()) === null) || null;
     }, deadline);

@@ -39,6 +39,7 @@ export interface EtcdLogControl extends EngineControl<EtcdLogReport> {
   /** Begins to make this process's state the log's own. `takeover()` tells how far that is. */
   beginTakeover(): void;
   takeover(): TakeoverState;
+  cancelTakeover(): void;
   askEtcd(): Promise<EtcdResponses>;
   /** Lets another process become the controller at once. */
   resign(): Promise<void>;

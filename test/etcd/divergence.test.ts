@@ -92,6 +92,28 @@ onCluster("force makes a diverged replica's state the prefix's own, once the oth
   assert.match(warnings[0] ?? '', /diverged.*takeSnapshot\(\{ force: true \}\)/);
 });
 
+onCluster('a force that its caller has aborted accepts no state later', async (etcd) => {
+  await warningsOf(async () => {
+    await using replica = await connect(etcd, '/aborted', 'step=1', { controllerTimeoutMs: 3_000 });
+    {
+      await using other = await connect(etcd, '/aborted', 'step=100');
+      await divergeBoth(replica, other);
+    }
+    const leads = async (): Promise<boolean> => {
+      const { controller, writer } = await replica.status();
+      return controller === writer;
+    };
+    await eventually(leads, 'the last process to lead');
+    const caller = new AbortController();
+    const refused = rejects(replica.takeSnapshot({ force: true, signal: caller.signal }));
+    await eventually(async () => !(await leads()), 'the call to begin');
+    caller.abort();
+    await refused;
+    await eventually(leads, 'the next term');
+    await rejects(replica.takeSnapshot(), { code: 'InvalidArgument', message: /diverged/ });
+  });
+});
+
 onCluster("a migration that differs from the upgrader's is a divergence", async (etcd) => {
   await (await connect(etcd, '/migrates', '')).close();
   await warningsOf(async () => {

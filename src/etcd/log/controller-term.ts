@@ -27,7 +27,7 @@ const DIVERGED_DELAY = 1;
 const TAKEOVER_DELAY = 1.25;
 
 /** `refused`: another process runs. */
-export type TakeoverState = 'waiting' | 'refused' | 'done';
+export type TakeoverState = 'none' | 'waiting' | 'refused' | 'done';
 
 export interface ControllerTermOptions {
   readonly writer: string;
@@ -48,7 +48,7 @@ export class ControllerTerm {
   #tickedAt = 0;
   #beating = false;
   #hasHeardOther = false;
-  #takeover: TakeoverState = 'done';
+  #takeover: TakeoverState = 'none';
   /** A term that this process has claimed after it gave way, and so may keep. */
   #keptTerm = 0;
 
@@ -75,6 +75,10 @@ export class ControllerTerm {
   beginTakeover(): void {
     this.#takeover = 'waiting';
     this.giveWayAgain();
+  }
+
+  cancelTakeover(): void {
+    this.#takeover = 'none';
   }
 
   /** Returns true once, when the takeover has succeeded. */

@@ -180,6 +180,9 @@ export class EtcdLog {
       case 'takeOver':
         this.#controller.beginTakeover();
         return;
+      case 'cancelTakeover':
+        this.#controller.cancelTakeover();
+        return;
       case 'resign':
         this.#resign();
     }

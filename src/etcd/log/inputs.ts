@@ -43,6 +43,8 @@ export type EtcdLogInput =
   | { readonly kind: 'wake' }
   /** The user makes this process's state the log's own, if no other process runs. */
   | { readonly kind: 'takeOver' }
+  /** No caller waits for that any more. */
+  | { readonly kind: 'cancelTakeover' }
   /** This process ends, so another one must become the controller. */
   | { readonly kind: 'resign' };
 
