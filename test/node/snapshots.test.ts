@@ -1,4 +1,5 @@
 /** When a store takes snapshots, in virtual time. */
+import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../src/consensus/raft/entries.js';
@@ -244,6 +245,22 @@ for (const [name, createDisk] of Object.entries(FULL_DISKS)) {
     assert.is(store.index, 1);
   });
 }
+
+test("a caller's snapshot that fails rejects its call, and the store goes on", async () => {
+  let isFull = true;
+  const disk = createMemoryDisk((call) => call === 'write' && isFull);
+  const bench = new Bench({ ...FOLDER, snapshotStore: openFileSnapshots(disk, 'node', identity).store });
+  const take = (): Promise<number> => {
+    const taken = bench.store.snapshots.take();
+    bench.shell.wait(0);
+    return taken;
+  };
+  bench.apply();
+  await rejects(take(), { name: 'StorageFailed', message: /could not write/i });
+  assert.equal(disk.list('node'), []);
+  isFull = false;
+  assert.is(await take(), 1);
+});
 
 test("a snapshot leaves only after the hash of another process's result, or a second without it", () => {
   const kindsAfter = (then: (bench: Bench) => void): string[] => {

@@ -8,7 +8,7 @@ export const FAILED_SNAPSHOT = 'failed snapshot';
 const CODES = ['StorageFailed', 'InvalidArgument'] as const;
 
 /**
- * Ends a call for a snapshot in a shared log. It is no `ClusterError`, which would end the store. Only the name and the
+ * Ends a call for a snapshot. It is no `ClusterError`, which would end the store. Only the name and the
  * message of an error reach the host, so its name is the code.
  */
 export class SnapshotNotSaved extends Error {
