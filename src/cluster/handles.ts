@@ -2,6 +2,7 @@
  * The objects through which users control a node or a link. They check arguments, and settle every promise within its
  * deadline.
  */
+import { reviveSnapshotError } from '../consensus/state-machine/snapshot-not-saved.js';
 import { ClusterError, invalid, messageOf } from '../errors/errors.js';
 import { contentOf } from '../offline/entry-content.js';
 import { readFlag, readOptions, type Wait } from '../store/options.js';
@@ -94,7 +95,8 @@ async function valueIn(state: unknown): Promise<unknown> {
 }
 
 /** The `snapshot()` of a user's state machine may fail. Its error then arrives from the thread without a code. */
-function withCode(error: unknown): never {
+function withCode(thrown: unknown): never {
+  const error = reviveSnapshotError(thrown);
   throw error instanceof ClusterError
     ? error
     : new ClusterError('InvalidArgument', messageOf(error), {}, { cause: error });
