@@ -15,6 +15,7 @@ import type { KvFailure } from '../src/etcd/log/kv.js';
 import type { EtcdLogEffect } from '../src/etcd/log/outbox.js';
 import { toClusterError } from '../src/errors/errors.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
+import { unflattenProposal, type FlatProposal } from '../src/ports/flat-messages.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { EtcdActors } from '../src/etcd/etcd-actors.js';
@@ -54,8 +55,8 @@ class EtcdLogShell implements EtcdLogControl {
     this.#log = new EtcdLog(log, { random: Math.random, unixMs: Date.now });
     this.#host = context.port('host');
     this.#store = context.port('store');
-    this.#host.on('message', (message: HostToEngine) => {
-      void this.#step({ kind: 'host', message });
+    this.#host.on('message', (posted: HostToEngine | FlatProposal) => {
+      void this.#step({ kind: 'host', message: unflattenProposal(posted) });
     });
     this.#store.on('message', (message: StoreToEngine | StoreToSharedLog) => {
       void this.#step({ kind: 'store', message });

@@ -13,6 +13,7 @@ import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/f
 import type { LinkToNode, NodeToLink } from '../src/consensus/transport/messages.js';
 import { groupByPeer } from '../src/consensus/transport/packing.js';
 import { ClusterError } from '../src/errors/errors.js';
+import { flattenCommit, unflattenProposal, type FlatProposal } from '../src/ports/flat-messages.js';
 import type { ClientToNode, HostToNode, LogExcerpt, NodeToStore, RaftNodeControl } from '../src/ports/messages.js';
 import { RaftNodeMeters, type RaftNodeMetrics } from '../src/metrics/raft-node-meters.js';
 import type { ClientId, NodeEffect, NodeTimer } from '../src/node/effects.js';
@@ -77,7 +78,7 @@ class RaftNodeActor implements RaftNodeControl {
       isTracing: context.isTracing,
       meters: this.#meters,
     });
-    this.#host.on('message', (message: HostToNode) => this.#receiveFromHost(message));
+    this.#host.on('message', (posted: HostToNode | FlatProposal) => this.#receiveFromHost(unflattenProposal(posted)));
     this.#store.on('message', (message: StoreToEngine) => this.#enqueue(message));
     this.#scheduleTurn();
   }
@@ -165,7 +166,9 @@ class RaftNodeActor implements RaftNodeControl {
   #attachBroker(broker: number, port: MessagePort, storePort: MessagePort): void {
     this.#brokers.set(broker, port);
     this.#store.postMessage({ kind: 'attachBroker', broker, port: storePort } satisfies NodeToStore, [storePort]);
-    port.on('message', (message: ClientToNode) => this.#receiveFromClient(message, broker));
+    port.on('message', (posted: ClientToNode | FlatProposal) =>
+      this.#receiveFromClient(unflattenProposal(posted), broker),
+    );
     this.#node.attachBroker(broker);
     this.#performEffects();
   }
@@ -237,7 +240,7 @@ class RaftNodeActor implements RaftNodeControl {
         this.#storage.compact(effect.firstIndex);
         return;
       case 'toStore':
-        this.#store.postMessage(effect.message);
+        this.#store.postMessage(flattenCommit(effect.message));
         return;
       case 'toClient':
         (effect.client === null ? this.#host : this.#brokers.get(effect.client))?.postMessage(effect.message);

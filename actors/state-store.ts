@@ -9,6 +9,7 @@ import type {
 } from '../src/ports/messages.js';
 import { ClusterError, toThrownError } from '../src/errors/errors.js';
 import { asSentence } from '../src/text/words.js';
+import { flattenAnswers, unflattenCommit, type FlatCommit } from '../src/ports/flat-messages.js';
 import { buffersToMove } from '../src/ports/messages.js';
 import { packedIfMany } from '../src/store/packed-results.js';
 import { MetadataStoreMeters, type MetadataStoreMetrics } from '../src/metrics/metadata-store-meters.js';
@@ -79,7 +80,9 @@ export class StateStore implements StateStoreControl {
       isTracing: context.isTracing,
       meters: this.#meters,
     });
-    node.on('message', (message: NodeToStore) => this.#orEnd(() => this.#receiveFromNode(message)));
+    node.on('message', (posted: NodeToStore | FlatCommit) =>
+      this.#orEnd(() => this.#receiveFromNode(unflattenCommit(posted))),
+    );
   }
 
   appliedIndex(): number {
@@ -157,7 +160,7 @@ export class StateStore implements StateStoreControl {
     port.on('message', (message: HostToStore) => this.#store.receiveFromClient(message, client));
     return (message) => {
       const posted = isMetadata ? packedIfMany(message) : message;
-      port.postMessage(posted, buffersToMove(packedIn(posted)));
+      port.postMessage(flattenAnswers(posted), buffersToMove(packedIn(posted)));
     };
   }
 

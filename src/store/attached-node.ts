@@ -6,6 +6,7 @@ import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import type { Read, ReadLane, ReadLink } from './reads.js';
 import type { SubscriptionLink } from './subscriptions.js';
 import type { HostToEngine, ParkedRead, ReadBatch } from '../consensus/engine.js';
+import { flattenProposal, unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import {
   buffersToMove,
   type ClientToNode,
@@ -100,7 +101,7 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
     for (;;) {
       const received = receiveMessageOnPort(this.#storePort);
       if (received === undefined) return;
-      yield received.message as StoreToHost;
+      yield unflattenAnswers(received.message as StoreToHost | FlatAnswers);
     }
   }
 
@@ -111,7 +112,10 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
   }
 
   #postToNode(message: ClientToNode): void {
-    this.#nodePort.postMessage(message, message.kind === 'propose' ? buffersToMove([message.payloads.data]) : []);
+    this.#nodePort.postMessage(
+      flattenProposal(message),
+      message.kind === 'propose' ? buffersToMove([message.payloads.data]) : [],
+    );
   }
 }
 

@@ -8,6 +8,7 @@ import type { StateMachineError } from '../consensus/state-machine/state-machine
 import { assert } from '../errors/assert.js';
 import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../errors/errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
+import { unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
 import { unpackResults } from './packed-results.js';
 import type { Encoding } from './encode-operation.js';
@@ -137,8 +138,8 @@ export class Router {
     nodePort.on('message', (message: NodeToHost) => {
       if (link.attached) this.#receiveFromNode(link, message);
     });
-    storePort.on('message', (message: StoreToHost) => {
-      if (link.attached) this.#receiveFromStore(link, message);
+    storePort.on('message', (posted: StoreToHost | FlatAnswers) => {
+      if (link.attached) this.#receiveFromStore(link, unflattenAnswers(posted));
     });
     nodePort.on('close', () => this.#detach(link));
     this.#scheduleFlush();

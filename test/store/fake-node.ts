@@ -11,6 +11,7 @@ import { toResultRuns } from '../../src/consensus/state-machine/result-runs.js';
 import { openEnvelope, type Result, type OpenedEnvelope } from '../../src/consensus/state-machine/envelope.js';
 import type { ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
+import { unflattenProposal, type FlatProposal } from '../../src/ports/flat-messages.js';
 import type { ErrorValue } from '../../src/errors/errors.js';
 import type { HostToStore, NodeToHost, StoreToHost } from '../../src/ports/messages.js';
 import type { ResultPiece } from '../../src/metadata/queries/result-pieces.js';
@@ -61,8 +62,8 @@ export class FakeNode {
     this.#instanceId = instanceId;
     this.#nodePort = node.port2;
     this.#storePort = store.port2;
-    this.#nodePort.on('message', (message: HostToEngine) => {
-      this.#receive(message);
+    this.#nodePort.on('message', (posted: HostToEngine | FlatProposal) => {
+      this.#receive(unflattenProposal(posted));
     });
     this.#storePort.on('message', (message: HostToStore) => {
       if (message.kind === 'forget') {

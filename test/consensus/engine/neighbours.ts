@@ -7,6 +7,7 @@ import { must } from '../../../src/errors/assert.js';
 import type { EngineToHost, EngineToStore, HostToEngine, StoreToEngine } from '../../../src/consensus/engine.js';
 import { EntryKind, packPayloads, payloadAt, payloadBytes } from '../../../src/consensus/raft/entries.js';
 import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../src/consensus/raft/messages.js';
+import { unflattenCommit, type FlatCommit } from '../../../src/ports/flat-messages.js';
 import { eventually } from '../../support/deadline.js';
 import type { RunningEngine } from './ground.js';
 
@@ -45,7 +46,7 @@ export class Neighbours {
   constructor(engine: RunningEngine) {
     this.engine = engine;
     engine.host.on('message', (message: EngineToHost) => this.#hear(message));
-    engine.store.on('message', (message: EngineToStore) => this.#take(message));
+    engine.store.on('message', (posted: EngineToStore | FlatCommit) => this.#take(unflattenCommit(posted)));
     for (const port of [engine.host, engine.store]) {
       port.once('close', () => {
         this.closedPorts += 1;
