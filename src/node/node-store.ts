@@ -18,7 +18,11 @@ import type { ReplicatedState } from '../consensus/state-machine/exactly-once.js
 import type { HostedController, Moment } from '../consensus/state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../consensus/state-machine/read-queue.js';
 import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
-import { adviseOnDifference, refuseSnapshot } from '../consensus/state-machine/snapshot-not-saved.js';
+import {
+  adviseOnDifference,
+  DIVERGED_SNAPSHOT,
+  refuseSnapshot,
+} from '../consensus/state-machine/snapshot-not-saved.js';
 import { WatchedQueries } from '../consensus/state-machine/watched-queries.js';
 import type { SnapshotStore } from '../consensus/storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
@@ -175,6 +179,7 @@ export class NodeStore {
         return;
       case 'snapshotSaved':
         this.snapshots.savedInSharedLog(message.index, message.bytes);
+        if (message.isOwn && this.resultDifference !== null) this.#shell.warn('diverged snapshot', DIVERGED_SNAPSHOT);
         return;
       case 'snapshotFailed':
         this.snapshots.failedInSharedLog(toClusterError(message.error));

@@ -53,7 +53,7 @@ onCluster('a diverged controller resigns, and the healthy process saves the snap
 });
 
 onCluster('if all have diverged, the log is still trimmed, until a healthy process can do that', async (etcd) => {
-  await warningsOf(async () => {
+  const warnings = await warningsOf(async () => {
     await using one = await connect(etcd, '/all', 'step=1', OFTEN);
     await using other = await connect(etcd, '/all', 'step=100', OFTEN);
     await divergeBoth(one, other);
@@ -69,6 +69,7 @@ onCluster('if all have diverged, the log is still trimmed, until a healthy proce
       return controller === writer;
     }, 'the healthy process to lead');
   });
+  assert.match(warnings.join(), /has diverged, but has saved its state/);
 });
 
 onCluster("force makes a diverged replica's state the prefix's own, once the others have stopped", async (etcd) => {

@@ -70,7 +70,7 @@ class Bench {
   }
 
   saved(index: number, bytes: number): void {
-    this.store.receiveFromNode({ kind: 'snapshotSaved', index, bytes });
+    this.store.receiveFromNode({ kind: 'snapshotSaved', index, bytes, isOwn: false });
   }
 
   #snapshot() {

@@ -5,6 +5,10 @@ import { explainDifference, type ResultDifference } from './result-difference.js
 /** The cause of the one warning for all snapshots that fail after a write or at a stop. */
 export const FAILED_SNAPSHOT = 'failed snapshot';
 
+export const DIVERGED_SNAPSHOT =
+  'This process has diverged, but has saved its state in etcd, since the log had to be trimmed and no healthy process ' +
+  'did that. Every later start loads this state, and the acknowledged results that differ from it no longer count.';
+
 const CODES = ['StorageFailed', 'InvalidArgument'] as const;
 
 /**

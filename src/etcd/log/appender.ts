@@ -54,6 +54,8 @@ export interface AppenderOptions extends Pick<EtcdLogConfig, 'writer' | 'firstRu
   readonly tail: LogTail;
   readonly hashes: HashPublishing;
   readonly turns: Turns;
+  /** Whether a claim that is sent now belongs to a forced snapshot. */
+  readonly isForcing: () => boolean;
   readonly maintenance: Maintenance;
   /** In ms, on a clock that never goes back. */
   readonly now: () => number;
@@ -145,7 +147,8 @@ export class Appender {
       { ...head, term: head.term + 1 },
       packPayloads(rules === undefined ? [noOp] : [noOp, rules]),
     );
-    return { batch: { ...batch, changesRules: rules !== undefined }, proposals: [] };
+    const isForced = this.#options.isForcing() || undefined;
+    return { batch: { ...batch, changesRules: rules !== undefined, isForced }, proposals: [] };
   }
 
   /** Null: all waiting proposals belonged to an earlier term. */

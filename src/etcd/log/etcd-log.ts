@@ -14,6 +14,7 @@ import { Appender } from './appender.js';
 import { CallForwarding } from './call-forwarding.js';
 import { ControllerTerm, type TakeoverState } from './controller-term.js';
 import { Following } from './following.js';
+import { ForcedState } from './forced-state.js';
 import { HashPublishing } from './hash-publishing.js';
 import type { EtcdLogConfig, EtcdLogInput, EtcdLogStatus, Surroundings } from './inputs.js';
 import { Joining, type JoinedLog } from './joining.js';
@@ -41,6 +42,7 @@ export class EtcdLog {
   readonly #calls: CallForwarding;
   readonly #controller: ControllerTerm;
   readonly #saving: SnapshotSaving;
+  readonly #forced: ForcedState;
   readonly #joining: Joining;
   readonly #following: Following;
   readonly #maintenance: Maintenance;
@@ -57,8 +59,10 @@ export class EtcdLog {
     const trailing = new TrailingLog(config.trailingEntries);
     const maintenance = new Maintenance({ outbox, now, unixMs });
     const delivery = new StoreDelivery(outbox, config.writer);
+    const forced = new ForcedState(config);
     const tail = new LogTail({
       taken: (batch) => {
+        forced.follow(batch);
         delivery.addBatch(batch);
         trailing.add({ lastIndex: lastIndexOf(batch), bytes: batch.data.length });
         maintenance.grew(batch.data.length);
@@ -71,18 +75,20 @@ export class EtcdLog {
     const turns = new Turns(shared);
     const calls = new CallForwarding(shared);
     const controller = new ControllerTerm(shared);
-    const saving = new SnapshotSaving({ ...shared, controller });
+    const saving = new SnapshotSaving({ ...shared, controller, forced });
     this.#delivery = delivery;
     this.#tail = tail;
     this.#maintenance = maintenance;
     this.#calls = calls;
     this.#controller = controller;
     this.#saving = saving;
+    this.#forced = forced;
     this.#leadership = new LeadershipEvents(outbox, delivery);
     this.#failureTracker = new FailureTracker(shared);
     const trimmedIndex = (): number => (saving.record?.index ?? 0) - config.trailingEntries;
     this.#hashes = new HashPublishing({ ...shared, trimmedIndex });
-    this.#appender = new Appender({ ...shared, hashes: this.#hashes, turns });
+    const isForcing = (): boolean => controller.takeover === 'waiting';
+    this.#appender = new Appender({ ...shared, hashes: this.#hashes, turns, isForcing });
     this.#barrier = new ReadBarrier({ ...shared, confirmed: (batches, head) => this.#confirm(batches, head) });
     this.#following = new Following({ ...shared, controller, calls, saving, turns });
     this.#joining = new Joining({
@@ -241,6 +247,7 @@ export class EtcdLog {
         return;
       case 'snapshotRestored':
         this.#joining.restored(message.index, message.ok);
+        this.#forced.restored(message.index);
         this.#saving.offer(message.index);
         return;
       default:
@@ -260,6 +267,7 @@ export class EtcdLog {
     this.#delivery.endReplay(this.#tail.head.index);
     this.#tail.existsAt(revision);
     this.#saving.replace(snapshot);
+    this.#forced.joined();
     this.#maintenance.joined(compaction);
     this.#controller.joined(controller);
     this.#outbox.watch(revision + 1);
@@ -303,6 +311,7 @@ export class EtcdLog {
 
   #perform(head: Head): void {
     if (this.#controller.completeTakeover(head)) {
+      this.#forced.accept(head.index);
       this.#saving.accept(head.index);
       this.#outbox.toStore({ kind: 'stateAccepted', index: head.index });
     }

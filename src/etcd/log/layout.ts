@@ -83,6 +83,8 @@ export interface LogBatch extends PackedPayloads {
   readonly writer: string;
   /** Whether the batch contains a change of rules. */
   readonly changesRules: boolean;
+  /** Set if the batch claims the term of a forced snapshot. Earlier releases ignore it. */
+  readonly isForced?: true | undefined;
 }
 
 export interface ControllerRecord {
@@ -187,6 +189,11 @@ export function chunksOf({ index, name }: Pick<SnapshotRecord, 'index' | 'name'>
   return `${chunksFrom(index)}${name}/`;
 }
 
+/** Whether the name of a snapshot is one of this process's. */
+export function isSavedBy(name: string, writer: string): boolean {
+  return name.startsWith(`${writer}.`);
+}
+
 /** The start of the keys for chunks of snapshots with this index or a later one. */
 export function chunksFrom(index: number): string {
   return `${keys.chunks}${numberInKey(index)}/`;
@@ -237,8 +244,8 @@ export function decodeHead(found: readonly KeyValue[] | undefined, stateMachine?
 }
 
 export function encodeBatch(logBatch: LogBatch, stateMachine?: string): Uint8Array {
-  const { firstIndex, term, count, batch, previous, writer, changesRules, data } = logBatch;
-  const line = { firstIndex, term, count, batch, previous, writer };
+  const { firstIndex, term, count, batch, previous, writer, changesRules, isForced, data } = logBatch;
+  const line = { firstIndex, term, count, batch, previous, writer, isForced };
   const ofMetadata = changesRules ? { changesRules: line } : line;
   const wrapped = stateMachine === undefined ? ofMetadata : { stateMachine, line };
   return Buffer.concat([encodeJson(wrapped), Uint8Array.of(NEWLINE), data]);
@@ -249,14 +256,24 @@ export function decodeBatch(stored: KeyValue, stateMachine?: string): LogBatch {
   const lineEnd = value.indexOf(NEWLINE);
   const line = decodeJson({ key: stored.key, value: value.subarray(0, lineEnd) });
   const changesRules = 'changesRules' in line;
-  const { firstIndex, term, count, batch, previous, writer } = fieldsOf(line);
+  const { firstIndex, term, count, batch, previous, writer, isForced } = fieldsOf(line);
   // A copy that owns its buffer, so that its offsets are aligned and it can be posted.
   const data = new Uint8Array(value.subarray(lineEnd + 1));
   const isWhole = isIndexOrTerm(firstIndex) && isIndexOrTerm(term) && isIndexOrTerm(count) && count > 0;
   if (!isWhole || typeof batch !== 'string' || typeof previous !== 'string') throw malformed(stored);
   if (typeof writer !== 'string' || !isWellPacked({ count, data })) throw malformed(stored);
   checkOwner(line['stateMachine'], stateMachine);
-  return { firstIndex, term, count, batch, previous, writer, changesRules, data };
+  return {
+    firstIndex,
+    term,
+    count,
+    batch,
+    previous,
+    writer,
+    changesRules,
+    ...(isForced === true && { isForced }),
+    data,
+  };
 }
 
 function fieldsOf(line: Record<string, unknown>): Partial<Record<keyof LogBatch, unknown>> {

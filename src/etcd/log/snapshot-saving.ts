@@ -8,9 +8,10 @@
 import { toErrorValue } from '../../errors/errors.js';
 import type { ControllerTerm } from './controller-term.js';
 import { errorOf } from './failure-tracker.js';
+import type { ForcedState } from './forced-state.js';
 import type { EtcdLogConfig } from './inputs.js';
 import { get, unconditional, type KeyValue, type KvFailure, type Txn, type TxnResult } from './kv.js';
-import { decodeSnapshotRecord, decodeUploadClaim, keys, type SnapshotRecord } from './layout.js';
+import { decodeSnapshotRecord, decodeUploadClaim, isSavedBy, keys, type SnapshotRecord } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Maintenance } from './maintenance.js';
 import type { Outbox } from './outbox.js';
@@ -34,6 +35,7 @@ export interface SnapshotSavingOptions extends Pick<EtcdLogConfig, 'writer' | 's
   readonly trailing: TrailingLog;
   readonly tail: LogTail;
   readonly controller: ControllerTerm;
+  readonly forced: ForcedState;
   readonly maintenance: Maintenance;
   readonly now: () => number;
   readonly failed: (failure: KvFailure) => void;
@@ -85,10 +87,11 @@ export class SnapshotSaving {
 
   /** Called with the snapshot that is in etcd now. After a restore of etcd, that can be an older one than before. */
   replace(record: SnapshotRecord | null): void {
-    const { outbox, trailing, maintenance } = this.#options;
+    const { outbox, trailing, maintenance, forced } = this.#options;
     const { index, bytes, name } = record ?? NO_SNAPSHOT;
     const known = this.#record ?? NO_SNAPSHOT;
     if (index === known.index && name === known.name) return;
+    if (record !== null) forced.saved(record);
     const upload = this.#upload;
     this.#record = record;
     if (upload !== null && upload.index <= index) {
@@ -100,7 +103,7 @@ export class SnapshotSaving {
     this.#lastResortTerm = 0;
     trailing.forgetBefore(index);
     if (!this.#isOwn(name)) maintenance.grew(bytes);
-    outbox.toStore({ kind: 'snapshotSaved', index, bytes });
+    outbox.toStore({ kind: 'snapshotSaved', index, bytes, isOwn: this.#isOwn(name) });
   }
 
   /** Called when all open requests are forgotten. */
@@ -185,7 +188,7 @@ export class SnapshotSaving {
   }
 
   #isOwn(name: string): boolean {
-    return name.startsWith(`${this.#options.writer}.`);
+    return isSavedBy(name, this.#options.writer);
   }
 
   #check(): void {

@@ -94,6 +94,11 @@ export class ReplicaProcess {
     this.#store.snapshots.take().catch(() => undefined);
   }
 
+  /** The first step of `takeSnapshot({ force: true })`. */
+  takeOver(): void {
+    this.#step({ kind: 'takeOver' });
+  }
+
   /** Saves a last snapshot for at most this long, as `close()` does. */
   close(forMs: number): void {
     this.#store.snapshots.saveWrites().catch(() => undefined);
