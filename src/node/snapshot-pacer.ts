@@ -52,6 +52,8 @@ export class SnapshotPacer {
   #bytesPauseMs = 0;
   #retryAt = Number.NEGATIVE_INFINITY;
   #retryMs = FIRST_RETRY_MS;
+  /** Whether a snapshot for the log's length has failed, and none has succeeded since. */
+  #isLogOverdue = false;
 
   /** `jitter`: from [0, 1), and different in each process. */
   constructor(snapshotEntries: number, jitter: number) {
@@ -62,7 +64,7 @@ export class SnapshotPacer {
   /** `entries`: how many were applied since the last snapshot. */
   isDueForLog(entries: number): boolean {
     const isCool = this.cooldownEndsAt === Number.POSITIVE_INFINITY;
-    return (isCool && entries >= this.#snapshotEntries) || this.#bytesSince >= SNAPSHOT_BYTES;
+    return (isCool && (entries >= this.#snapshotEntries || this.#isLogOverdue)) || this.#bytesSince >= SNAPSHOT_BYTES;
   }
 
   /** 0 if all writes are saved. */
@@ -98,10 +100,14 @@ export class SnapshotPacer {
     this.#writes = this.#writes.filter(({ lastIndex }) => lastIndex > index);
     this.#retryAt = Number.NEGATIVE_INFINITY;
     this.#retryMs = FIRST_RETRY_MS;
+    this.#isLogOverdue = false;
   }
 
-  failed(now: number): void {
+  /** The pause holds for both reasons, so it is also a cooldown. */
+  failed(isForLog: boolean, now: number): void {
+    this.#isLogOverdue ||= isForLog;
     this.#retryAt = now + this.#retryMs;
+    this.cooldownEndsAt = this.#retryAt;
     this.#retryMs = Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
   }
 

@@ -244,7 +244,37 @@ for (const [name, createDisk] of Object.entries(FULL_DISKS)) {
     bench.shell.wait(60_000);
     assert.is(store.index, 1);
   });
+
+  test(`after ${name}, so does a snapshot that is due by the log's length`, () => {
+    let isFull = true;
+    const disk = createDisk(() => isFull);
+    const { store } = openFileSnapshots(disk, 'node', identity);
+    const bench = new Bench({ ...FOLDER, machine: {} as never, snapshotEntries: 1, snapshotStore: store });
+    for (let count = 0; count < 10; count += 1) {
+      bench.apply();
+      bench.shell.wait(1_000);
+    }
+    assert.equal(bench.capturedAt, [0, 2_000, 6_000]);
+    assert.match(bench.shell.warnings[0] ?? '', /log grows.*Cause: [cC]ould not/);
+    assert.equal(disk.list('node'), []);
+    assert.not.ok(bench.shell.posted.some(({ kind }) => kind === 'snapshotDurable'));
+    isFull = false;
+    bench.shell.wait(60_000);
+    assert.is(store.index, 10);
+  });
 }
+
+test('a failed snapshot that was due after 64 MiB is repeated without further entries', () => {
+  let isFull = true;
+  const disk = createMemoryDisk((call) => call === 'write' && isFull);
+  const { store } = openFileSnapshots(disk, 'node', identity);
+  const bench = new Bench({ ...FOLDER, machine: {} as never, snapshotStore: store });
+  bench.apply({ bytes: 64 * MIB });
+  bench.shell.wait(1_000);
+  isFull = false;
+  bench.shell.wait(60_000);
+  assert.equal(bench.capturedAt, [0, 2_000]);
+});
 
 test("a caller's snapshot that fails rejects its call, and the store goes on", async () => {
   let isFull = true;

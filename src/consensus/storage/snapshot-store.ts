@@ -11,7 +11,7 @@ export interface NewSnapshot {
   readonly received?: true;
   /** Set if a caller asked for the snapshot, and expects a restart to restore it. */
   readonly requested?: boolean;
-  /** Set if it only shortens a replay, so that it must leave room on the disk for the log. */
+  /** Set if its node can do without it, so that it must leave room on the disk for the log. */
   readonly isOptional?: boolean;
   /** The slices are made on demand. */
   serialize(): Iterable<Uint8Array>;
