@@ -220,8 +220,7 @@ export class EtcdHost {
       return appliedIndex >= head.index || null;
     }, deadline);
     await endsBy(ready, deadline).catch(async (error: unknown) => {
-      // A call to one thread does not know why the other has ended.
-      if (error instanceof ClusterError && error.code === 'Stopped') await this.ended.then(() => this.checkRuns());
+      await this.#explainEnd(error);
       if (!isTimeout(error)) throw error;
       throw await this.#explainLateStart(deadline, downloaded > 0);
     });
@@ -278,7 +277,21 @@ export class EtcdHost {
     return { version: definition.version ?? 1 };
   }
 
-  async takeSnapshot(options?: TakeSnapshotOptions): Promise<{ index: number }> {
+  takeSnapshot(options?: TakeSnapshotOptions): Promise<{ index: number }> {
+    return this.#takeSnapshot(options).catch(async (error: unknown) => {
+      await this.#explainEnd(error);
+      throw error;
+    });
+  }
+
+  /** A call to one thread does not know why the other has ended. Throws that reason, if there is one. */
+  async #explainEnd(error: unknown): Promise<void> {
+    if (!(error instanceof ClusterError) || error.code !== 'Stopped') return;
+    await this.ended;
+    this.checkRuns();
+  }
+
+  async #takeSnapshot(options?: TakeSnapshotOptions): Promise<{ index: number }> {
     this.checkRuns();
     const { proposalTimeoutMs, controllerTimeoutMs } = this.#options;
     const force = readFlag(options, 'force');

@@ -5,7 +5,7 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, type ConnectedStateMachine } from '../../src/index.js';
+import { connectStateMachine, connectStore, type ConnectedStateMachine } from '../../src/index.js';
 import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { deleteInEtcd, keysInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.js';
@@ -89,6 +89,27 @@ onLimited('a refused snapshot gets one warning, and writes go on until one fits'
   });
   assert.is(warnings.length, 1);
   assert.match(warnings.join(), /could not save a snapshot of its last writes.*request is too large/);
+});
+
+onLimited('so does a refused snapshot of the metadata', async (etcd) => {
+  const warnings = await warningsOf(async (soFar) => {
+    await using store = await connectStore(optionsAt(etcd, 0, { prefix: '/metadata', snapshotEntries: 10 }));
+    await store.registerBroker({ id: 1, addr: 'localhost:9092' });
+    for (let count = 0; count < 40; count += 1)
+      await store.createTopic(`topic-${count}`, { partitions: 500, replicationFactor: 1 });
+    await eventually(() => soFar.length > 0, 'a warning');
+  });
+  assert.is(warnings.length, 1);
+  assert.match(warnings.join(), /log grows.*request is too large/);
+});
+
+onCluster('takeSnapshot() in a deleted prefix names the cause', async (etcd) => {
+  await warningsOf(async () => {
+    await using replica = await connectStateMachine({ ...optionsOf(etcd, '/gone'), controllerTimeoutMs: 600_000 });
+    await replica.client(till).pay(1);
+    await deleteInEtcd(etcd.endpoints[0] ?? '', '/gone/');
+    await rejects(replica.takeSnapshot(), { code: 'CorruptLog', message: /replaced/ });
+  });
 });
 
 onCluster('close() gives up on an etcd that has ended, and does not wait for its timeout', async (etcd) => {
