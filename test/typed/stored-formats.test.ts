@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { deepStrictEqual } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodeBatch, decodeHead, encodeHead, keys } from '../../src/etcd/log/layout.js';
+import { decodeBatch, decodeHead, encodeBatch, encodeHead, keys } from '../../src/etcd/log/layout.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/data-dirs.js';
@@ -60,6 +60,16 @@ test('in etcd, the head and each batch are refused for any other state machine',
     assert.throws(() => decodeHead(heads, other), /holds the state machine "bank \(typed\)"/);
     assert.throws(() => decodeBatch(batch, other), /holds the state machine "bank \(typed\)"/);
   }
+});
+
+test('in etcd, the batch of a forced snapshot stays readable', () => {
+  const line = '{"firstIndex":9,"term":3,"count":1,"batch":"b.2","previous":"a.7","writer":"b","isForced":true}';
+  const value = Buffer.from(`{"stateMachine":"bank (typed)","line":${line}}\n\u0001\0\0\0\0`);
+  const stored = storedKeys.findLast(({ key }) => key.startsWith(keys.log));
+  assert.ok(stored);
+  const batch = decodeBatch({ ...stored, value }, 'bank (typed)');
+  assert.is(batch.isForced, true);
+  assert.ok(value.equals(encodeBatch(batch, 'bank (typed)')));
 });
 
 test.run();
