@@ -138,7 +138,9 @@ async function endsFor(found: readonly FoundGroup[], findEnds: FindEnds): Promis
   );
   const all = new Map([...read, ...unread]);
   const starts = Array.from(unread.values(), ({ topic, partition }) => ({ topic, partition, side: 'start' }) as const);
-  const results = await findEnds([...all.values(), ...starts]);
+  // A committed offset also has a leader epoch, for which a later leader would not respond.
+  const ends = Array.from(all.values(), ({ topic, partition }) => ({ topic, partition }));
+  const results = await findEnds([...ends, ...starts]);
   const byId = (ids: Iterable<string>, from: number): Ends['ends'] =>
     new Map(Array.from(ids, (id, at) => [id, results[from + at] ?? null]));
   return { ends: byId(all.keys(), 0), starts: byId(unread.keys(), all.size) };

@@ -317,4 +317,16 @@ test('without the option no broker runs, and a wrong value is refused', async ()
   }
 });
 
+test('the lag is known for an offset that was committed under an earlier leader', () =>
+  withCluster('earlier leader', { nodes: 1, brokers: 2 }, async (cluster) => {
+    const store = cluster.store();
+    await store.createTopic('orders', { partitions: 1, replicationFactor: 2, assignment: [[1, 2]] });
+    for (const value of ['tea', 'cake']) await cluster.topic('orders').send(value);
+    const offsets = [{ topic: 'orders', partition: 0, offset: 1, leaderEpoch: 0 }];
+    await store.groups.commitOffsets({ groupId: 'billing', offsets });
+    await cluster.broker(1).kill();
+    await cluster.topic('orders').send('milk');
+    await eventually(async () => (await cluster.consumerGroups())[0]?.lag === 2, 'the lag', 20_000);
+  }));
+
 test.run();
