@@ -12,7 +12,7 @@ import fs from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { bundleLibrary, bundleThreads, listActors, withSlashes } from './bundles.js';
+import { bundleLibrary, bundlePrograms, bundleThreads, listActors, withSlashes } from './bundles.js';
 import { copyLicences } from './licences.js';
 
 /** The sources that all parts share. A change to one of them rebuilds every part. */
@@ -48,6 +48,13 @@ const ENTRIES = [
   ...['jest', 'node-test', 'uvu', 'testcontainers'].map(launcher),
 ];
 
+/** The programs that the command starts, and `conclave/bench`. The library never loads them. */
+const PROGRAMS = {
+  bench: 'dist/bench/run.js',
+  'bench-exports': 'dist/bench/index.js',
+  simulate: 'dist/src/simulation/command/main.js',
+};
+
 /**
  * `make` gets the sources that have `changed`, and whether the earlier output `isIntact`. If only a bundler knows the
  * sources, `make` passes each of them to `addSource` before the bundler reads it.
@@ -76,7 +83,7 @@ const threads = {
 const library = {
   name: 'library',
   sources: () => recordedSources(library),
-  written: () => filesBelow('dist/library', 'dist/commonjs').filter((path) => !isDeclaration(path)),
+  written: () => filesBelow('dist/library', 'dist/commonjs', 'dist/programs').filter((path) => !isDeclaration(path)),
   async make({ addSource }) {
     for (const path of library.written()) fs.rmSync(path);
     await bundleLibrary(
@@ -84,6 +91,7 @@ const library = {
       'dist/src/cli/command.js',
       addSource,
     );
+    await bundlePrograms(PROGRAMS, addSource);
     addSource(launcher('vitest'));
     // Only an ES module can import Vitest. In its new place, this one finds the bundles that it imports.
     const vitest = fs.readFileSync(launcher('vitest'), 'utf8').replace(/^\/\/# sourceMappingURL=.*/m, '');
@@ -121,12 +129,14 @@ const page = {
 const types = {
   name: 'types',
   sources: programSources,
-  written: () => [...programOutput(), ...filesBelow('dist/commonjs')].filter(isDeclaration),
+  written: () => [...programOutput(), ...filesBelow('dist/commonjs', 'dist/types')].filter(isDeclaration),
   async make({ isIntact }) {
     // The compiler writes only what differs from its own record, which is of use only while its output is complete.
     if (!isIntact) fs.rmSync('dist/types.tsbuildinfo', { force: true });
     await runCompiler('src/build/tsconfig.types.json');
     removeOrphans(types);
+    copyTypes([...ENTRIES, launcher('vitest'), PROGRAMS['bench-exports']], 'dist/types');
+    // TypeScript takes the kind of a module from the nearest package.json, so CommonJS needs its own copy.
     copyTypes(ENTRIES, 'dist/commonjs');
   },
 };
@@ -162,10 +172,7 @@ function runCompiler(project) {
   });
 }
 
-/**
- * TypeScript takes the kind of a module from the nearest package.json, so CommonJS needs its own copy of the types
- * that the entries reach.
- */
+/** Copies the declaration files that the entries reach, which are a quarter of all. */
 function copyTypes(entries, folder) {
   const typesOf = (path) => path.replace(/\.js$/, '.d.ts');
   const reached = new Set(entries.map(typesOf));

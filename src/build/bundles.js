@@ -115,6 +115,49 @@ export async function bundleLibrary(entries, command, addSource) {
 }
 
 /**
+ * Writes the benchmark and the simulator's command as ES modules, each under its name in `programs`. A module that they
+ * name by a URL, for a thread or a process, becomes a further entry beside them.
+ */
+export async function bundlePrograms(programs, addSource) {
+  const { build } = await import('rolldown');
+  const dir = 'dist/programs';
+  fs.rmSync(dir, { recursive: true, force: true });
+  const plugin = {
+    name: 'conclave',
+    load: (id) => loadCompiled(id, addSource),
+    transform: {
+      filter: { code: 'import.meta.url' },
+      handler(code, id) {
+        const relocate = (_, sibling) => {
+          if (sibling === undefined)
+            return `new URL(${JSON.stringify(withSlashes(relative(dir, id)))}, import.meta.url).href`;
+          this.emitFile({ type: 'chunk', id: resolve(id, '..', sibling), fileName: basename(sibling) });
+          return `'./${basename(sibling)}', import.meta.url`;
+        };
+        return { code: code.replace(/(?:'(\.\/[^']+\.js)', )?import\.meta\.url/g, relocate), map: null };
+      },
+    },
+  };
+  await build({
+    input: programs,
+    platform: 'node',
+    plugins: [plugin],
+    external: (name) => !name.startsWith('.') && !name.startsWith('dist/') && !isAbsolute(name),
+    experimental: { attachDebugInfo: 'none' },
+    logLevel: 'silent',
+    output: { dir, chunkFileNames: 'shared-[name].js', comments: false, sourcemap: true, sourcemapExcludeSources: true },
+  });
+}
+
+/** The compiler's source maps lead on to the TypeScript, which coverage and stack traces name. */
+function loadCompiled(id, addSource) {
+  if (isAbsolute(id)) addSource(id);
+  if (!id.startsWith(resolve('dist'))) return null;
+  addSource(`${id}.map`);
+  return { code: fs.readFileSync(id, 'utf8'), map: fs.readFileSync(`${id}.map`, 'utf8') };
+}
+
+/**
  * Compilers turn `import conclave from 'conclave'` into a read of `default` if a module has `__esModule`. Without that
  * mark they copy the exports for a namespace import, which breaks `jest.spyOn`. So an entry is its own default export.
  */
@@ -140,11 +183,7 @@ async function bundle(input, output, addSource) {
         const path = id.slice(0, -STAND_IN.length);
         return writeStandIn(standInOf(path), (await this.load({ id: path })).exports.toSorted());
       }
-      if (isAbsolute(id)) addSource(id);
-      // The compiler's source maps lead on to the TypeScript, which coverage and stack traces name.
-      if (!id.startsWith(resolve('dist'))) return null;
-      addSource(`${id}.map`);
-      return { code: fs.readFileSync(id, 'utf8'), map: fs.readFileSync(`${id}.map`, 'utf8') };
+      return loadCompiled(id, addSource);
     },
     transform: {
       filter: { id: { exclude: /node_modules/ }, code: /\bimport[.(]/ },

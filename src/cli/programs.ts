@@ -12,8 +12,8 @@ import { CommandError, ExitCode } from './errors.js';
 
 /** Relative to dist/src/cli. */
 export const programs = {
-  bench: fileURLToPath(new URL('../../bench/run.js', import.meta.url)),
-  simulate: fileURLToPath(new URL('../simulation/command/main.js', import.meta.url)),
+  bench: fileURLToPath(new URL('../../programs/bench.js', import.meta.url)),
+  simulate: fileURLToPath(new URL('../../programs/simulate.js', import.meta.url)),
 } as const;
 
 /** Returns the exit code, whether the program ended by itself or was interrupted. */

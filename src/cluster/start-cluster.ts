@@ -62,7 +62,10 @@ export async function startCheckedCluster(options: ClusterOptions): Promise<Chec
   };
 }
 
-/** Like `startCluster`, but returns the host instead of the public object. */
+/**
+ * Like `startCluster`, but returns the host instead of the public object.
+ * @internal Its declaration would bring the types of all hosts into the package.
+ */
 export async function startHost(options?: ClusterOptions): Promise<ClusterHost> {
   const resolved = resolveOptions(options);
   const { startTimeoutMs, signal, files } = resolved;

@@ -34,7 +34,7 @@ function surplusIn(files: readonly string[]): string[] {
     /^dist\/(?!test\/|actors\/|packages\/|src\/(build|launchers\/generator)\/)/.test(path);
   const isKept = (path: string): boolean => !/\.(map|tsbuildinfo)$|(^|\/)\./.test(path);
   const isTyped = (path: string): boolean =>
-    !/\.[cm]?ts$/.test(path) || /^dist\/(bench|(commonjs\/)?src)\/.*\.d\.ts$/.test(path);
+    !/\.[cm]?ts$/.test(path) || /^dist\/(types|commonjs)\/.*\.d\.ts$/.test(path);
   return files.filter(
     (path) =>
       !documents.includes(path) &&
@@ -87,11 +87,12 @@ files('tests, maps, sources and what the compiler notes are surplus', () => {
     'dist/tsconfig.tsbuildinfo',
     'dist/threads/broker.d.ts',
     'dist/src/index.ts',
+    'dist/src/index.d.ts',
     'src/index.ts',
     'test/run.ts',
     '.npmrc',
   ];
-  const kept = ['package.json', 'dist/src/index.js', 'dist/src/index.d.ts', 'dist/threads/a.cjs', 'dist/page/a.css'];
+  const kept = ['package.json', 'dist/src/index.js', 'dist/types/src/index.d.ts', 'dist/threads/a.cjs', 'dist/page/a.css'];
   assert.equal(surplusIn([...kept, ...surplus]), surplus);
 });
 
@@ -139,6 +140,10 @@ installed('contains the programs, their types and four documents', () => {
     [...documents, ...readSources].filter((path) => !here().files.includes(path)),
     [],
   );
+});
+
+installed('has fewer than 1,200 files', () => {
+  assert.ok(here().files.length < 1_200, `${here().files.length} files`);
 });
 
 installed('has no scripts, so an install runs nothing', () => {

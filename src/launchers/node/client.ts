@@ -1,13 +1,17 @@
 /** Turns calls into requests to the service, and its responses into results and errors. */
 import { types } from 'node:util';
-import type { Acquired } from '../../cli/launch/acquire.js';
 import { explainRefusal } from '../../cli/launch/older-command.js';
 import { ClusterError, invalid, messageOf, type ErrorValue } from '../../errors/errors.js';
-import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
+import type { Cluster } from '../../index.js';
+import type { SendToService, ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
 import { setTimeout } from '../../time/real-time.js';
 import { DEFAULT_WAITS_MS } from './default-waits.js';
 
-type Reached = Pick<Acquired, 'cluster' | 'send'>;
+interface Reached {
+  /** Null if the cluster is borrowed from another process. */
+  readonly cluster: Cluster | null;
+  readonly send: SendToService;
+}
 type Gaps = readonly (string | number)[];
 
 const TOO_MANY_REQUESTS = 429;
