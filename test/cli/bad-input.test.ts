@@ -274,7 +274,7 @@ for (const [name, enough] of Object.entries(REMOTE)) {
     const strange = /^conclave: \S+ responds, but it is not a Conclave cluster\. It returned status 404\.$/m;
     assertTold('a page', await run(`${words} --url ${page.url}`), 1, strange);
     await using newer = await fakeService(cannedAnswers, (_call, response) => {
-      response.setHeader('Conclave-Version', nextMinor());
+      response.setHeader('Conclave-Version', nextMajor());
       return false;
     });
     const told =
@@ -291,20 +291,19 @@ for (const [name, enough] of Object.entries(REMOTE)) {
   });
 }
 
-function nextMinor(): string {
-  const [major, minor] = packageVersion().split('.').map(Number);
-  return `${major}.${(minor ?? 0) + 1}.7`;
+function nextMajor(): string {
+  return `${Number.parseInt(packageVersion(), 10) + 1}.0.7`;
 }
 
-test('a server of the same minor version counts as the same version', async () => {
-  const [major, minor] = packageVersion().split('.');
-  await using patched = await fakeService(cannedAnswers, (_call, response) => {
-    response.setHeader('Conclave-Version', `${major}.${minor}.999`);
-    return false;
+for (const version of ['0.1.0', '1.0.999', '1.12.0'])
+  test(`the command accepts a cluster of version ${version}`, async () => {
+    await using other = await fakeService(cannedAnswers, (_call, response) => {
+      response.setHeader('Conclave-Version', version);
+      return false;
+    });
+    const { exitCode, stderr } = await run(`topic list --url ${other.url}`);
+    assert.equal([exitCode, stderr], [0, '']);
   });
-  const { exitCode, stderr } = await run(`topic list --url ${patched.url}`);
-  assert.equal([exitCode, stderr], [0, '']);
-});
 
 test('a server that does not speak HTTP is reported as such', async () => {
   const server = createServer((socket) => socket.end('SSH-2.0-OpenSSH_9.2\r\n')).listen(0, '127.0.0.1');

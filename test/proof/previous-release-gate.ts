@@ -16,7 +16,7 @@ import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
 
-const PREVIOUS_RELEASE = 'f8f6ac33';
+const PREVIOUS_RELEASE = 'e3119a39';
 const FOLDERS = ['test/launchers/', 'test/recipes/'];
 const TIMEOUT_MS = 20 * 60_000;
 const root = fileURLToPath(repositoryRoot);
@@ -67,6 +67,8 @@ async function fillCopy(copy: string): Promise<void> {
   const archive = join(copy, 'previous.tar');
   await runProgram(root, 'git', ['archive', `--output=${archive}`, PREVIOUS_RELEASE, ...FOLDERS]);
   await runProgram(copy, 'tar', ['-xf', archive]);
+  // A user who upgrades changes the version in a build file too.
+  await runProgram(copy, process.execPath, ['dist/src/build/named-versions.js', '--write']);
 }
 
 async function runFiles(copy: string, files: readonly string[], { tell }: GateOptions): Promise<Reports> {

@@ -217,12 +217,9 @@ function timedOut(timeoutMs: number | null, what: string): CommandError {
   return new CommandError(`Timed out after ${formatDuration(timeoutMs ?? CALL_TIMEOUT_MS)} ${what}`, ExitCode.timeout);
 }
 
-/**
- * Returns major and minor version. Until 1.0, a minor version may change the responses. One rule for all versions is
- * easier to remember.
- */
+/** Releases with the same major version only add routes and fields. So did 1.0.0, compared with 0.1. */
 function seriesOf(version: string): string {
-  return version.split('.', 2).join('.');
+  return version.replace(/^0\.1\./, '1.').replace(/\..*/, '');
 }
 
 function parsed(text: string): unknown {
