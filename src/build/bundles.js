@@ -145,7 +145,13 @@ export async function bundlePrograms(programs, addSource) {
     external: (name) => !name.startsWith('.') && !name.startsWith('dist/') && !isAbsolute(name),
     experimental: { attachDebugInfo: 'none' },
     logLevel: 'silent',
-    output: { dir, chunkFileNames: 'shared-[name].js', comments: false, sourcemap: true, sourcemapExcludeSources: true },
+    output: {
+      dir,
+      chunkFileNames: 'shared-[name].js',
+      comments: false,
+      sourcemap: true,
+      sourcemapExcludeSources: true,
+    },
   });
 }
 

@@ -92,7 +92,13 @@ files('tests, maps, sources and what the compiler notes are surplus', () => {
     'test/run.ts',
     '.npmrc',
   ];
-  const kept = ['package.json', 'dist/src/index.js', 'dist/types/src/index.d.ts', 'dist/threads/a.cjs', 'dist/page/a.css'];
+  const kept = [
+    'package.json',
+    'dist/src/index.js',
+    'dist/types/src/index.d.ts',
+    'dist/threads/a.cjs',
+    'dist/page/a.css',
+  ];
   assert.equal(surplusIn([...kept, ...surplus]), surplus);
 });
 
