@@ -19,7 +19,7 @@ const STEPS: readonly Step[] = [
   { line: 'node node_modules/typescript-native/bin/tsc -p src/page' },
   { line: 'depcruise src actors test bench' },
   { line: 'knip' },
-  { line: 'node dist/src/build/named-versions.js' },
+  { line: 'node dist/src/build/package/named-versions.js' },
 ];
 
 const waiting = STEPS.values();

@@ -97,7 +97,7 @@ export class NodeStore {
   readonly #maxUnsplitEntries: number;
   /** Null for a custom state machine, which has no controller. */
   readonly #controllerHolder: ControllerHolder | null;
-  /** Null for a custom state machine, which cannot be watched. */
+  /** Publishes changes of the metadata. Null for a custom state machine, whose watches repeat a query instead. */
   readonly #publisher: Publisher | null;
   /** Chunks of the snapshot being received. */
   #received: Uint8Array[] = [];

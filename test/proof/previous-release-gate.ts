@@ -68,7 +68,7 @@ async function fillCopy(copy: string): Promise<void> {
   await runProgram(root, 'git', ['archive', `--output=${archive}`, PREVIOUS_RELEASE, ...FOLDERS]);
   await runProgram(copy, 'tar', ['-xf', archive]);
   // A user who upgrades changes the version in a build file too.
-  await runProgram(copy, process.execPath, ['dist/src/build/named-versions.js', '--write']);
+  await runProgram(copy, process.execPath, ['dist/src/build/package/named-versions.js', '--write']);
 }
 
 async function runFiles(copy: string, files: readonly string[], { tell }: GateOptions): Promise<Reports> {
