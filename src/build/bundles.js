@@ -129,8 +129,7 @@ export async function bundlePrograms(programs, addSource) {
       filter: { code: 'import.meta.url' },
       handler(code, id) {
         const relocate = (_, sibling) => {
-          if (sibling === undefined)
-            return `new URL(${JSON.stringify(withSlashes(relative(dir, id)))}, import.meta.url).href`;
+          if (sibling === undefined) return `urlFromBundle(${JSON.stringify(withSlashes(relative(dir, id)))})`;
           this.emitFile({ type: 'chunk', id: resolve(id, '..', sibling), fileName: basename(sibling) });
           return `'./${basename(sibling)}', import.meta.url`;
         };
@@ -148,6 +147,7 @@ export async function bundlePrograms(programs, addSource) {
     output: {
       dir,
       chunkFileNames: 'shared-[name].js',
+      intro: 'const urlFromBundle = (path) => new URL(path, import.meta.url).href;',
       comments: false,
       sourcemap: true,
       sourcemapExcludeSources: true,
