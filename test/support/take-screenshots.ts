@@ -10,6 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Kafka, logLevel, Partitioners, type Consumer } from 'kafkajs';
 import type { Browser, Page } from 'playwright-core';
+import { packageVersion } from '../../src/cli/version.js';
 import { must } from '../../src/errors/assert.js';
 import { startCluster, type Cluster, type DrillReport } from '../../src/index.js';
 import type { Servable } from '../../src/service/served.js';
@@ -146,7 +147,7 @@ async function takeForManual(page: Page, url: string): Promise<void> {
 /** The pictures of what `up --brokers 0` and `up --state-machine` open. */
 async function takeWithoutBrokers(browser: Browser): Promise<void> {
   const take = (served: Servable, name: string): Promise<void> =>
-    withService(served, { version: '0.1.0' }, ({ url }) =>
+    withService(served, { version: packageVersion() }, ({ url }) =>
       withPage(browser, { url, viewport: { width: 1280, height: 800 } }, async (page) => {
         await delay(2 * SETTLE_MS);
         await inBothColours(page, (colours) => join(MANUAL, `${name}-${colours}.png`), false);
@@ -194,7 +195,7 @@ const [folder] = process.argv.slice(2);
 const browser = await openBrowser(must(findChromium(), 'chromium on PATH'));
 const brokers = { count: 3, racks: ['rack-1', 'rack-2', 'rack-3'], advice: true };
 const cluster = await startCluster({ nodes: 3, brokers, schemaRegistry: true });
-await withService(cluster, { version: '0.1.0', deadlineMs: 900_000 }, ({ url }) =>
+await withService(cluster, { version: packageVersion(), deadlineMs: 900_000 }, ({ url }) =>
   withPage(browser, { url, expected: /./ }, async (page) => {
     if (folder !== undefined) await takeAll(page, url, join(folder, 'empty'), EMPTY);
     await fill(cluster);
