@@ -1,12 +1,13 @@
 /** Warns of what a stored value loses: its getters and symbols, and the fields of anything but a plain object. */
 import { isDate, isMap, isSet, isUint8Array } from 'node:util/types';
 import type { Warn } from '../consensus/state-machine/state-machine.js';
+import { containerOf } from './draft-containers.js';
 import { childPath, copyValue, formatPath, isPrimitive, type Copy, type Path } from './values.js';
 
 /** Like `copyValue`, with warnings. */
 export function copyToStore(value: unknown, path: Path, warn: Warn): unknown {
   const copy: Copy = (part, place) => {
-    warnOfLostFields(part, place, warn);
+    if (containerOf(part) === undefined) warnOfLostFields(part, place, warn);
     return copyValue(part, place, copy);
   };
   return copy(value, path);
