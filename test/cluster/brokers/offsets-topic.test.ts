@@ -136,13 +136,7 @@ shared('an ordinary topic of that name stays ordinary', async (cluster) => {
 
 test('under strict it is listed, and no end goes back through kills and a restart', () =>
   withDataDir(async (dataDir) => {
-    const options = {
-      nodes: 1,
-      dataDir,
-      snapshotEntries: 5,
-      brokers: { count: 2, strict: true },
-      proposalTimeoutMs: 60_000,
-    };
+    const options = { nodes: 1, dataDir, brokers: { count: 2, strict: true }, proposalTimeoutMs: 60_000 };
     let ends: number[] = [];
     const check = async (cluster: Cluster, expected: string[]): Promise<void> => {
       assert.equal(await texts(cluster), expected);
@@ -171,7 +165,7 @@ test('under strict it is listed, and no end goes back through kills and a restar
       await check(cluster, ['a orders-0 2', 'b orders-0 gone', 'b type 2 gone']);
       await cluster.broker(leader).restart();
       // The next life begins with a snapshot, and so without the history.
-      for (let offset = 0; offset < 10; offset += 1) await commit(cluster, 'a', 2);
+      await cluster.node(1).takeSnapshot();
     });
     await withCluster('second life', options, (cluster) => check(cluster, ['a orders-0 2']));
   }));
