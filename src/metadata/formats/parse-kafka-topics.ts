@@ -3,7 +3,7 @@
  * that takes a quarter of a cluster's start. It checks the structure and the settings. The store checks names and
  * counts.
  */
-import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments, visit } from 'yaml';
+import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Document, Node, YAMLMap } from 'yaml';
 import { invalid, messageOf, type ClusterError } from '../../errors/errors.js';
 import { editDistance, unknownName } from '../../input/known-names.js';
@@ -197,7 +197,7 @@ function resourcesIn(document: Document, ignored: IgnoredField[]): Resource[] {
   // Throws if an alias has no anchor, or if a few lines expand to millions. Keys must not be converted to text, because
   // the time for that doubles with each level of nested keys.
   document.toJS({ mapAsMap: true });
-  spellOutIntegers(document);
+  spellOutIntegers(document.contents);
   const note = (fields: readonly IgnoredField[]): void => fields.forEach((field) => ignored.push(field));
   const collect = (given: unknown, outer: Parameters, list?: unknown): Resource[] => {
     const node = isAlias(given) ? given.resolve(document) : given;
@@ -231,18 +231,22 @@ function resourcesIn(document: Document, ignored: IgnoredField[]): Resource[] {
   return (isSeq(contents) ? contents.items : [contents]).flatMap((node) => collect(node, null));
 }
 
-/** Helm prints a large number with an exponent, such as 6.048e+08. A name that looks like that stays as it is. */
-function spellOutIntegers(document: Document): void {
-  visit(document, {
-    Pair(_, { key, value }) {
-      const isPlain = isScalar(value) && value.type === 'PLAIN' && value.tag === undefined;
-      if (!isPlain || !WITH_EXPONENT.test(String(value.value))) return;
-      const isName = isScalar(key) && NAME_FIELDS.includes(String(key.value));
-      const number = Number(value.value);
-      // The largest long, which Kafka has as a default, is rounded up in a double.
-      if (!isName && Number.isInteger(number)) value.value = String(BigInt(number) - BigInt(number === 2 ** 63));
-    },
-  });
+/**
+ * Helm prints a large number with an exponent, such as 6.048e+08. A name that looks like that stays as it is. The
+ * parser's `visit()` would take memory by the square of the depth.
+ */
+function spellOutIntegers(node: unknown): void {
+  if (isCollection(node)) for (const item of node.items) spellOutIntegers(item);
+  if (!isPair(node)) return;
+  const { key, value } = node;
+  spellOutIntegers(key);
+  spellOutIntegers(value);
+  const isPlain = isScalar(value) && value.type === 'PLAIN' && value.tag === undefined;
+  if (!isPlain || !WITH_EXPONENT.test(String(value.value))) return;
+  const isName = isScalar(key) && NAME_FIELDS.includes(String(key.value));
+  const number = Number(value.value);
+  // The largest long, which Kafka has as a default, is rounded up in a double.
+  if (!isName && Number.isInteger(number)) value.value = String(BigInt(number) - BigInt(number === 2 ** 63));
 }
 
 /** The parameters of a Template that have a default value. */

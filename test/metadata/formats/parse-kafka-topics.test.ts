@@ -1,5 +1,7 @@
 /** Strimzi resources read in their three forms, and what is said about wrong ones. */
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { Worker } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
@@ -290,6 +292,13 @@ test('an unquoted number with an exponent is an integer, except in a name', () =
   const topics = parseKafkaTopics(kafkaTopic('1e3', ['partitions: 1e1', ...config]));
   assert.equal(topics, parseKafkaTopics(kafkaTopic('"1e3"', ['partitions: 10', ...plain])));
   assert.match(refusal(kafkaTopic('a', ['config:', '  retention.ms: "6.048e+08"'])), 'retention.ms');
+});
+
+test('deep nesting takes little memory, also with the larger stack of a thread', async () => {
+  const parser = new URL('../../../src/metadata/formats/parse-kafka-topics.js', import.meta.url);
+  const program = `import('${parser.href}').then(({ parseKafkaTopics }) => parseKafkaTopics('? '.repeat(2_000)));`;
+  const thread = new Worker(program, { eval: true, resourceLimits: { maxOldGenerationSizeMb: 32, stackSizeMb: 8 } });
+  assert.match(String(await once(thread, 'error')), 'Unknown file format');
 });
 
 test('an unquoted version keeps its dot', () => {
