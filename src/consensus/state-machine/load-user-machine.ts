@@ -10,7 +10,8 @@ import { checkUserMachine, hostUserMachine } from './user-machine.js';
 export async function loadUserMachine(module: string, loading: Promise<unknown>): Promise<HostedStateMachine> {
   try {
     const create = exportsOf(await loading)['default'] as () => StateMachine | Promise<StateMachine>;
-    if (typeof create !== 'function') throw new TypeError('its default export must be a function');
+    if (typeof create !== 'function')
+      throw new TypeError('its default export must be a function, as in: export default defineStateMachine({ … })');
     const machine = await create();
     checkUserMachine(machine);
     return hostUserMachine(machine);

@@ -49,7 +49,12 @@ const cases: readonly (readonly [string, string, string, RegExp])[] = [
   ['no thread for a node that starts again', onlyThreads(2), restart, /^Overloaded: Node 1.*EAGAIN.*ulimit/],
   ['no thread for a store in etcd', onlyThreads(1), connect, /^Overloaded: The store.*EAGAIN.*ulimit/],
   ['a module that throws', '', machine("throw new Error('not today')"), /^InvalidArgument: stateMachine.*not today/],
-  ['a module without a default export', '', machine('export const a = 1'), /^InvalidArgument: .*must be a function/],
+  [
+    'a module without a default export',
+    '',
+    machine('export const a = 1'),
+    /^InvalidArgument: .*must be a function.*defineStateMachine/,
+  ],
   [
     'a module that never loads',
     '',
