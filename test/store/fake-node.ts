@@ -11,7 +11,7 @@ import { toResultRuns } from '../../src/consensus/state-machine/result-runs.js';
 import { openEnvelope, type Result, type OpenedEnvelope } from '../../src/consensus/state-machine/envelope.js';
 import type { ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
-import { unflattenProposal, type FlatProposal } from '../../src/ports/flat-messages.js';
+import { flattenAnswers, unflattenProposal, type FlatProposal } from '../../src/ports/flat-messages.js';
 import type { ErrorValue } from '../../src/errors/errors.js';
 import type { HostToStore, NodeToHost, StoreToHost } from '../../src/ports/messages.js';
 import type { ResultPiece } from '../../src/metadata/queries/result-pieces.js';
@@ -99,7 +99,7 @@ export class FakeNode {
   }
 
   postResults(answers: readonly Result[]): void {
-    this.#storePort.postMessage({ kind: 'answers', runs: toResultRuns(answers) } satisfies StoreToHost);
+    this.#storePort.postMessage(flattenAnswers({ kind: 'answers', runs: toResultRuns(answers) }));
   }
 
   /** Answers each write with its own text as the result. */

@@ -77,6 +77,18 @@ test('a failing disk causes StorageFailed, the others continue, and the node rec
     }),
   ));
 
+test('a takeSnapshot() that the disk refuses rejects with StorageFailed, and its node goes on', () =>
+  withDataDir((dataDir) =>
+    withCluster('refused snapshot', { dataDir, nodes: 1 }, async (cluster) => {
+      await registerBrokers(cluster.store(), 1);
+      const obstacle = join(dataDir, 'node-1', 'snapshot.tmp');
+      mkdirSync(obstacle);
+      assert.is(await codeOf(cluster.node(1).takeSnapshot()), 'StorageFailed');
+      rmSync(obstacle, { recursive: true });
+      assert.ok((await cluster.node(1).takeSnapshot()).index > 0);
+    }),
+  ));
+
 test('a cluster starts without a damaged node, which can then be wiped', () =>
   withDataDir(async (dataDir) => {
     await filled(dataDir);

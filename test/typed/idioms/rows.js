@@ -44,6 +44,13 @@ const actsInFormat1 =
   ({ format }) =>
     format === 1 ? { like } : {};
 
+const refusesFrozenDraft = ({ format }) => ({
+  error:
+    format === 1
+      ? `state.user ${NO_SPECIAL_FIELDS}`
+      : 'state.user is frozen until the call returns. Pass immer a copy() of conclave/state-machine.',
+});
+
 const LANGUAGE = {
   'loops and spreads': {
     run(state) {
@@ -124,12 +131,13 @@ const LANGUAGE = {
     run({ user }, { immer }) {
       if (immer.isDraft(user)) Object.seal(user).name = 'bob';
     },
-    expects: ({ format }) => ({
-      error:
-        format === 1
-          ? `state.user ${NO_SPECIAL_FIELDS}`
-          : 'state.user is frozen until the call returns. Pass immer a copy() of conclave/state-machine.',
-    }),
+    expects: refusesFrozenDraft,
+  },
+  'a deletion from a draft that was frozen after immer had seen it': {
+    run({ user }, { immer }) {
+      if (immer.isDraft(user)) delete Object.seal(user).name;
+    },
+    expects: refusesFrozenDraft,
   },
   'the methods of a Set from Node 22': {
     run({ set }) {
