@@ -217,7 +217,7 @@ test('a write during a snapshot gets a snapshot of its own', () => {
 });
 
 const FULL_DISKS: Record<string, (isFull: () => boolean) => MemoryDisk> = {
-  'no room for the log': (isFull) => ({ ...createMemoryDisk(), usableBytes: () => (isFull() ? MIB : 100 * MIB) }),
+  'no room for the log': (isFull) => ({ ...createMemoryDisk(), usableBytes: () => (isFull() ? 1 : 100 * MIB) }),
   ...Object.fromEntries(
     ['open', 'write', 'sync', 'rename'].map((failing) => [
       `a failed ${failing}`,
@@ -263,6 +263,17 @@ for (const [name, createDisk] of Object.entries(FULL_DISKS)) {
     assert.is(store.index, 10);
   });
 }
+
+test('on an almost full disk, a small snapshot is saved only if it trims the log', () => {
+  const savedIndex = (snapshotEntries: number): number => {
+    const { store } = openFileSnapshots({ ...createMemoryDisk(), usableBytes: () => MIB }, 'node', identity);
+    const bench = new Bench({ ...FOLDER, snapshotEntries, snapshotStore: store });
+    bench.apply();
+    bench.shell.wait(10_000);
+    return store.index;
+  };
+  assert.equal([savedIndex(1), savedIndex(Infinity)], [1, 0]);
+});
 
 test('a failed snapshot that was due after 64 MiB is repeated without further entries', () => {
   let isFull = true;

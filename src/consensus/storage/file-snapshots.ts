@@ -59,12 +59,15 @@ function createStore(
     },
     *keep(snapshot: NewSnapshot) {
       const { description } = snapshot;
+      const usableBytes = (): number =>
+        (snapshot.isOptional === true ? disk.usableBytes?.(folder) : null) ?? Number.POSITIVE_INFINITY;
+      // With less room than the reserve, the log would otherwise never be trimmed again, and would fill the disk.
+      const reservedBytes = snapshot.trimsLog === true ? Math.min(RESERVED_BYTES, usableBytes() / 2) : RESERVED_BYTES;
       const writer = createSnapshotWriter(disk, folder, { identity, description });
       let whole = false;
       try {
         for (const slice of snapshot.serialize()) {
-          const usableBytes = snapshot.isOptional === true ? disk.usableBytes?.(folder) : null;
-          if (slice.length + RESERVED_BYTES > (usableBytes ?? Number.POSITIVE_INFINITY))
+          if (slice.length + reservedBytes > usableBytes())
             throw diskFailure('write', snapshotPath(folder, description), 'ENOSPC');
           writer.write(slice);
           yield;

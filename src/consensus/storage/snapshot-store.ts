@@ -13,6 +13,8 @@ export interface NewSnapshot {
   readonly requested?: boolean;
   /** Set if its node can do without it, so that it must leave room on the disk for the log. */
   readonly isOptional?: boolean;
+  /** Set if it is due by the log's length, so that it also frees room. */
+  readonly trimsLog?: boolean;
   /** The slices are made on demand. */
   serialize(): Iterable<Uint8Array>;
 }
