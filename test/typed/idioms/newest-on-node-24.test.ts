@@ -1,0 +1,13 @@
+/**
+ * The table of idioms, with the newest libraries on Node 24.
+ * @proof It takes minutes, and depends on what the libraries have published.
+ */
+import { suite } from 'uvu';
+import { installNode } from '../../support/downloads.js';
+import { checkTable } from './check-table.js';
+
+const test = suite('the table of idioms');
+
+test('with the newest libraries, on Node 24', async () => checkTable(await installNode('24'), 'newest'));
+
+test.run();

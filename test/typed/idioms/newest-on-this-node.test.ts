@@ -1,0 +1,12 @@
+/**
+ * The table of idioms, with the newest libraries on this Node.
+ * @proof It takes minutes, and depends on what the libraries have published.
+ */
+import { suite } from 'uvu';
+import { checkTable } from './check-table.js';
+
+const test = suite('the table of idioms');
+
+test('with the newest libraries, on this Node', () => checkTable(process.execPath, 'newest'));
+
+test.run();
