@@ -64,7 +64,9 @@ function write(path: string, content: string | Uint8Array): void {
 }
 
 async function copyCheckout(): Promise<void> {
-  const built = ['src', 'page', 'library', 'commonjs', 'threads', 'bench'].map((name) => `dist/${name}`);
+  const built = ['src', 'page', 'library', 'commonjs', 'threads', 'programs', 'types', 'bench'].map(
+    (name) => `dist/${name}`,
+  );
   for (const path of [...must(listTrackedFiles(), 'this is a clone'), ...built]) {
     cpSync(join(root, path), join(checkout, path), { recursive: true });
   }
