@@ -1,10 +1,16 @@
 /** The producers and the copier of a service, with kafkajs. */
 import kafkajs, { type Transaction } from 'kafkajs';
+import { within } from '../../support/pause.js';
 import type { ProducerPlan, ReaderPlan } from '../plan.js';
 import { BEAT_MS, COPY, WORK_MS, type Network, type Producer, type Reading } from '../stage.js';
 
 const RETRY = { retries: 12, initialRetryTime: 50, maxRetryTime: 250 };
 const PRODUCING = { createPartitioner: kafkajs.Partitioners.DefaultPartitioner, metadataMaxAge: 1, retry: RETRY };
+/**
+ * If a batch arrives just as the worker of kafkajs 2.2.4 ends its loop, it stays in the queue until the next batch. A
+ * consumer that is disconnecting gets no next batch, and waits forever.
+ */
+const DISCONNECT_MS = 60_000;
 
 function clientOf(brokers: string[], clientId: string) {
   return new kafkajs.Kafka({
@@ -79,7 +85,7 @@ export async function startCopier(brokers: string[], network: Network, plan: Rea
   return {
     async close() {
       isClosed = true;
-      await consumer.disconnect();
+      await within(consumer.disconnect(), DISCONNECT_MS, 'stuck');
       await producer.disconnect();
     },
   };
