@@ -16,7 +16,10 @@ async function serve([groupId, input, output, clientId, startsAt]) {
   await consumer.run({
     // An automatic commit that fails is repeated only after the next message.
     autoCommit: false,
-    async eachMessage({ topic, partition, message: { value, offset } }) {
+    async eachMessage({ topic, partition, message: { value, offset }, heartbeat }) {
+      // kafkajs looks for a new coordinator only after six failed rounds of fetches. This ends such a round at once.
+      // Otherwise, each partition would retry its commit for ten seconds in each round.
+      await heartbeat();
       print(`received ${value}`);
       await sleep(Math.random() ** 4 * Number(longestMs));
       await producer.send({ topic: output, messages: [{ value: `copy of ${value}`, partition: 0 }] });
