@@ -3,11 +3,13 @@ import { EAGER } from '../clients/clusters.js';
 import type { Gate } from './gate.js';
 import { markedFiles, runTests } from './run-tests.js';
 
-/** This file keeps every core busy, so the clients of other files would miss their deadlines beside it. */
-const WITH_BUSY_CPU = 'clients/copiers/thousand.test.ts';
+const LIVING_SERVICES = 'clients/living/two-hundred.test.ts';
+const SLOW_SERVICES = 'clients/copiers/thousand.test.ts';
+/** Each of these files keeps every core busy. Beside other files, the clients of both would miss their deadlines. */
+const RUN_ALONE = new Set([LIVING_SERVICES, SLOW_SERVICES]);
 
 export const gate: Gate = async (options) => {
-  const marked = markedFiles('clients', options.size).filter((path) => path !== WITH_BUSY_CPU);
+  const marked = markedFiles('clients', options.size).filter((path) => !RUN_ALONE.has(path));
   const run = { gate: 'clients', runner: '../run.js' };
   const waiting = { ...run, variables: { [EAGER]: 'false' } };
   if (options.size === 'quick')
@@ -17,7 +19,8 @@ export const gate: Gate = async (options) => {
       { ...waiting, goal: "all clients, with Kafka's waits", words: ['test/clients/', ...marked] },
       options,
     ),
-    await runTests({ ...run, goal: 'slow services, beside a busy CPU', words: [WITH_BUSY_CPU] }, options),
+    await runTests({ ...run, goal: 'services that stay connected', words: [LIVING_SERVICES] }, options),
+    await runTests({ ...run, goal: 'slow services, beside a busy CPU', words: [SLOW_SERVICES] }, options),
     await runTests({ ...run, goal: 'all clients, on eager brokers', words: ['test/clients/'] }, options),
   ];
 };

@@ -18,7 +18,9 @@ const inMs = (times: readonly number[]): string => `${Math.round(median(times))}
 const lives = new Map<string, Promise<TestTime[]>>();
 
 // The services mostly wait. One after another, they would take longer than a test file may.
-test.before(() => {
+test.before(async () => {
+  // A download or a build would take the CPU from the services that are already starting.
+  await Promise.allSettled(Object.values(SERVICES).map((service) => service.find()));
   for (const [name, service] of Object.entries(SERVICES)) {
     const life = service.find().then((words) => liveThrough(words, service, PLAN));
     life.catch(() => undefined); // reported by its test
