@@ -14,6 +14,9 @@ public class Settings {
     });
     var broker = construct(words[0], Integer.parseInt(words[1]));
     broker.adminTimeout(120);
+    // In the test kit of Kafka 4.4, a following controller sends UpdateVoter after this time, and dies of the refusal.
+    // With the default of two seconds, the quorum is lost before a busy machine has started the brokers.
+    broker.brokerProperties(Map.of("controller.quorum.fetch.timeout.ms", "600000"));
     broker.afterPropertiesSet();
     try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", broker.getBrokersAsString()))) {
       var nodes = admin.describeCluster().nodes().get();
