@@ -58,7 +58,7 @@ export type Action =
   | { readonly kind: 'bounce'; readonly broker: number; readonly wipe: boolean }
   | { readonly kind: 'evict'; readonly groupId: string }
   | { readonly kind: 'disturb'; readonly fault: Fault }
-  | { readonly kind: 'rest' | 'isolate' };
+  | { readonly kind: 'rest' | 'drain' | 'isolate' };
 
 export interface Fault {
   readonly api: string;

@@ -93,6 +93,8 @@ export class Steps {
         return this.#faults.push(await cluster.disturbRequests(step.fault));
       case 'rest':
         return network.sleep(2 * BEAT_MS);
+      case 'drain':
+        return cluster.waitForGroup('copier', { timeoutMs: this.#stage.idleTimeoutMs });
       case 'isolate':
         return this.isolate();
     }

@@ -6,6 +6,14 @@ import { COPIERS, LONGEST_WORK_MS, type CopierName } from '../../clients/copiers
 import { drawPlan, numbersOf, type Action, type Plan, type ReaderPlan } from '../plan.js';
 import type { Reading } from '../stage.js';
 
+const RAISES_LEADER_EPOCH: ReadonlySet<Action['kind']> = new Set([
+  'kill',
+  'bounce',
+  'loseData',
+  'moveLeader',
+  'reassign',
+]);
+
 /**
  * The plan of a seed as it fits such a copier. Only a clear that waits for commits covers a slow handler, and a program
  * cannot be paused.
@@ -27,8 +35,17 @@ export function drawSlowPlan(seed: number): Plan {
     between: 'clear',
     options: [{ waitForCommits: ['*'], number }],
     readers: readers.some(({ name }) => name === 'copier') ? readers : [{ ...copier, number: number + 1 }, ...readers],
-    first: plan.first.filter(isPossible),
+    first: drainBeforeDeletions(plan.first.filter(isPossible)),
   };
+}
+
+/** The manual: a late commit can carry the leader epoch of a deleted topic, and its consumer then stalls. */
+function drainBeforeDeletions(steps: Plan['first']): Plan['first'] {
+  return steps.flatMap((step, at) => {
+    const deletesInput = (step.kind === 'delete' || step.kind === 'recreate') && step.topic === 'input';
+    const mayStall = deletesInput && steps.slice(0, at).some(({ kind }) => RAISES_LEADER_EPOCH.has(kind));
+    return mayStall ? [{ kind: 'drain', number: step.number }, step] : step;
+  });
 }
 
 export async function startSlowCopier(client: CopierName, brokers: string[], plan: ReaderPlan, reading: Reading) {
