@@ -54,6 +54,11 @@ export interface Membership {
    */
   readonly state: 'joining' | 'accepted' | 'refused' | 'evicted' | 'misplaced' | 'disconnected' | 'abandoned';
   readonly at: number;
+  /**
+   * With `disconnected`: the broker had just closed another connection with this client id. librdkafka then closes the
+   * others too, and bootstraps again.
+   */
+  readonly mayReconnect?: boolean;
   /** The connection's last JoinGroup without a member id, and the member that it had learned was evicted, if any. */
   readonly newJoin?: { readonly at: number; readonly replaces: string | null } | undefined;
 }

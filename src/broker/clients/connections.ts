@@ -37,6 +37,8 @@ export class Connections implements ConnectionObserver {
   readonly #closed = new Map<string, ConnectionRecord>();
   /** The closed connections of each client, merged, since a client may open one for each message. */
   readonly #left = new Map<string, ClientInfo>();
+  /** By client id: when this broker last closed one of its connections, in Unix ms. */
+  readonly #refusedAt = new Map<string, number>();
   #hasHadClient = false;
   #completeSince: number;
 
@@ -65,7 +67,11 @@ export class Connections implements ConnectionObserver {
 
   refused(origin: Origin, reason: string, loginError?: number): void {
     this.#noteClient();
-    this.#states.get(origin)?.refused(reason, loginError);
+    const state = this.#states.get(origin);
+    if (state === undefined) return;
+    state.refused(reason, loginError);
+    if (state.clientId !== null)
+      setNewest(this.#refusedAt, truncateString(state.clientId), this.#broker.shell.unixMs(), MAX_LEFT_CLIENTS);
   }
 
   closed(origin: Origin): void {
@@ -87,8 +93,10 @@ export class Connections implements ConnectionObserver {
     this.#broker.activityTracker.note(leftAt);
     // A client may close the connection only to look for the coordinator.
     const left = state.seeksCoordinator ? [] : this.#membershipsOf(state).filter((each) => each.state !== 'misplaced');
+    const mayReconnect =
+      leftAt - (this.#refusedAt.get(truncateString(state.clientId ?? '')) ?? -Infinity) < BACK_OFF_MS;
     for (const each of left)
-      notify({ kind: 'disconnection', membership: { ...each, state: 'disconnected', at: leftAt } });
+      notify({ kind: 'disconnection', membership: { ...each, state: 'disconnected', at: leftAt, mayReconnect } });
     const client = leftAt - state.lastAt > IDLE_MS ? 'idleClient' : 'client';
     notify({ kind: 'closed', connection: origin.id, by: state.isRefused ? 'broker' : client });
   }

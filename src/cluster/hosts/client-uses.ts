@@ -94,7 +94,9 @@ export class ClientUses {
   }
 
   get hasClients(): boolean {
-    return this.#counts.size + this.#dormant.size > 0;
+    return (
+      this.#counts.size + this.#dormant.size > 0 || [...this.#disconnected.values()].some((each) => each.mayReconnect)
+    );
   }
 
   /** Whether a client with this id is connected, or may be about to connect again. */

@@ -3,7 +3,7 @@ import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { remainingMs, type Deadline } from '../../store/waiting.js';
 import { warnOfUnmatchedGroups } from '../waits/committed.js';
 import { warnOfDepartedGroups } from '../waits/departed-groups.js';
-import { findBusyAt } from '../waits/idle.js';
+import { findBusyAt, isOpen } from '../waits/idle.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 import { getConsumers, repeatUntil, watch } from '../waits/cluster-snapshot.js';
 import { topicsOf } from '../waits/readers.js';
@@ -27,6 +27,7 @@ export async function clearCluster(request: ClearRequest): Promise<string[]> {
   const hasRestarted = await brokers.revive(async (prepared) => (await clearing.snapshots.get(prepared)).known.brokers);
   if (hasRestarted) clearing.snapshots.invalidate();
   const activeSince = clearing.clock.unixMs() - clearing.idleTimeoutMs;
+  const wasCutOff = brokers.clientUses().cutOffGroups().length > 0;
   let busy = await awaitWork(clearing, activeSince);
   const snapshot = await clearing.snapshots.get();
   const { known: former } = snapshot;
@@ -36,7 +37,8 @@ export async function clearCluster(request: ClearRequest): Promise<string[]> {
   const restored = await clearMetadata(clearing);
   const hasMoved = (await restorePlacement(clearing)) || hasRestarted;
   // A consumer that was cut off has only now received what it had missed.
-  if ((await awaitMembers(clearing, former, hasMoved)) || hasMoved) {
+  if ((await awaitMembers(clearing, former, hasMoved)) || hasMoved || wasCutOff) {
+    clearing.snapshots.invalidate();
     const earlier = busy;
     busy = await awaitWork(clearing, activeSince);
     if (busy.length === 0 && earlier.length > 0)
@@ -44,8 +46,19 @@ export async function clearCluster(request: ClearRequest): Promise<string[]> {
         `clear() reached its limit of ${clearing.idleTimeoutMs} ms for work in flight, which ended only after it had restored the cluster: ${earlier.join('; ')}.`,
       );
   }
+  const mayGetMarker = hasRemovedOpenTransaction(former, (await clearing.snapshots.get()).known);
   await deleteMessages(clearing, restored);
+  // Until its messages are deleted, a new leader may abort such a transaction, and write the marker behind them.
+  if (mayGetMarker) {
+    clearing.snapshots.invalidate();
+    await deleteMessages(clearing, restored);
+  }
   return busy;
+}
+
+function hasRemovedOpenTransaction(former: KnownMetadata, known: KnownMetadata): boolean {
+  const kept = new Set(known.transactions.map(({ transactionalId }) => transactionalId));
+  return former.transactions.some((each) => isOpen(each) && !kept.has(each.transactionalId));
 }
 
 function awaitWork(clearing: Clearing, activeSince: number): Promise<string[]> {

@@ -3,7 +3,7 @@ import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import type { Activity, Membership } from '../../broker/clients/activity.js';
 import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
 import { isSettled } from '../../metadata/groups/readers.js';
-import { BACK_OFF_MS, REJOIN_MS } from '../../time/wait-durations.js';
+import { BACK_OFF_MS, REJOIN_MS, SILENCE_MS } from '../../time/wait-durations.js';
 
 export interface ConsumerFacts {
   readonly unixMs: number;
@@ -72,8 +72,17 @@ export class Consumers {
     const state = latest?.state;
     // A static member of the consumer protocol that has left keeps its place.
     if (state === 'abandoned' || (member.consumer?.memberEpoch ?? 0) < 0) return true;
-    if (latest?.state === 'disconnected') return !this.#fetchesSince(latest);
+    if (latest?.state === 'disconnected') return !this.#isExpected(latest) && !this.#fetchesSince(latest);
     return state === undefined && !this.facts.hasClient(clientOf(member).id);
+  }
+
+  /** Whether the member's client may still send its next request to the coordinator. */
+  #isExpected({ state, at, mayReconnect = false }: Membership): boolean {
+    const silentMs = this.facts.unixMs - at;
+    if (state === 'disconnected') return mayReconnect && silentMs < SILENCE_MS;
+    // The requests of an abandoned member are refused, and its client then gives up the next id too.
+    const reacts = state === 'refused' || state === 'abandoned';
+    return silentMs < (reacts ? BACK_OFF_MS : REJOIN_MS);
   }
 
   /**
@@ -104,7 +113,7 @@ export class Consumers {
 
   /** Like `findUnsettled`, for connected clients that are not in their group but are expected to join it. */
   findReturning(): Map<string, string> {
-    const { groups, activity, unixMs } = this.facts;
+    const { groups, activity } = this.facts;
     const count = groups.reduce((sum, { members }) => sum + members.length, 0);
     if (this.doubtful.length === 0 && count === this.#latest.size) return new Map();
     const known = new Set(
@@ -115,13 +124,11 @@ export class Consumers {
     const found = new Map<string, string>();
     const joined = new Set(activity.connections.flatMap(({ memberships }) => memberships));
     for (const [key, member] of this.#latest) {
-      const { groupId, clientId, state, at } = member;
-      // The requests of an abandoned member are refused, and its client then gives up the next id too.
-      const reacts = state === 'refused' || state === 'abandoned';
-      const isExpected = state !== 'disconnected' && unixMs - at < (reacts ? BACK_OFF_MS : REJOIN_MS);
-      // The client has continued at the new coordinator, under another member id.
-      const hasMovedOn = state === 'misplaced' ? accepted.has(keyOf(groupId, clientId)) : takeSuccessor(joined, member);
-      if (isExpected && !hasMovedOn && (state === 'abandoned' || !known.has(key)))
+      const { groupId, clientId, state } = member;
+      // The client has continued on another connection, under another member id.
+      const hasLeftConnection = state === 'misplaced' || state === 'disconnected';
+      const hasMovedOn = hasLeftConnection ? accepted.has(keyOf(groupId, clientId)) : takeSuccessor(joined, member);
+      if (this.#isExpected(member) && !hasMovedOn && (state === 'abandoned' || !known.has(key)))
         found.set(groupId, `client ${clientId} is about to join group ${groupId}`);
     }
     return found;

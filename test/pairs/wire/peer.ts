@@ -163,6 +163,11 @@ export class Peer {
 
   close() {
     this.isClosed = true;
+    this.closeConnections();
+  }
+
+  /** The next request connects again. */
+  closeConnections() {
     for (const connection of this.#connections.values()) connection.close();
   }
 }
