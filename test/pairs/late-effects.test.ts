@@ -26,7 +26,7 @@ async function joinAndCut({ cluster, network }: Stage) {
   const member = new ClassicMember(peer, 'copier', 'missing');
   const beat = () => peer.withCoordinator('copier', 0, (broker) => member.beat(broker, null));
   await peer.retrying(beat);
-  await cluster.disturbRequests({ api: 'Metadata', disconnect: true });
+  await cluster.disturbRequests({ api: 'Metadata', disconnect: true, count: 1 });
   await peer.findTopic('missing', false).catch(() => null);
   return { peer, member, beat };
 }
