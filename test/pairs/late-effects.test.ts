@@ -63,7 +63,7 @@ for (const [when, delayMs, limitMs] of [
       const startedAt = network.unixMs();
       await cluster.clear({ idleTimeoutMs: 0 });
       assert.ok(network.unixMs() - startedAt < limitMs);
-      assert.is((await cluster.consumerGroups())[0]?.members ?? 0, 0);
+      assert.equal(await cluster.consumerGroups(), []);
     }));
 }
 

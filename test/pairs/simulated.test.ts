@@ -43,6 +43,7 @@ const FOUND: readonly (readonly [string, number, number[]])[] = [
   ['a reset waits for a cut-off member although a namesake has visited its group', 1202320, [4, 9, 12, 13, 15]],
   ['a producer is busy while it waits for the topic that it has created', 1203502, [4, 10, 12, 16]],
   ['a clear ends the transaction of a producer that has disconnected', 38, [2, 3, 7, 8, 9, 10, 11, 13, 14, 16]],
+  ['a clear deletes the group of a member that has vanished right after a closed connection', 2671, [9, 11]],
   [
     'a share group moves back although a broker was claiming its state',
     1301257,

@@ -15,7 +15,7 @@ import { planPlacement } from './placement.js';
 import { findCutOffGroups, findReadingGroups, waitForRejoin } from './rejoin.js';
 import { createMemberSweep } from './vanished-members.js';
 import { printableJson } from '../../text/printable.js';
-import { ABSENCE_MS, REJOIN_MS } from '../../time/wait-durations.js';
+import { ABSENCE_MS, REJOIN_MS, SILENCE_MS } from '../../time/wait-durations.js';
 
 /**
  * The nodes must be running. Every step can be repeated, and the steps share one cluster snapshot until one of them
@@ -28,6 +28,7 @@ export async function clearCluster(request: ClearRequest): Promise<string[]> {
   if (hasRestarted) clearing.snapshots.invalidate();
   const activeSince = clearing.clock.unixMs() - clearing.idleTimeoutMs;
   const wasCutOff = brokers.clientUses().cutOffGroups().length > 0;
+  await awaitReconnects(clearing);
   let busy = await awaitWork(clearing, activeSince);
   const snapshot = await clearing.snapshots.get();
   const { known: former } = snapshot;
@@ -59,6 +60,12 @@ export async function clearCluster(request: ClearRequest): Promise<string[]> {
 function hasRemovedOpenTransaction(former: KnownMetadata, known: KnownMetadata): boolean {
   const kept = new Set(known.transactions.map(({ transactionalId }) => transactionalId));
   return former.transactions.some((each) => isOpen(each) && !kept.has(each.transactionalId));
+}
+
+/** Only afterwards is it known whether such a member's group and topics are still in use. */
+async function awaitReconnects(clearing: Clearing): Promise<void> {
+  const isDecided = async (): Promise<boolean> => !(await clearing.snapshots.get()).consumers.hasReconnectingMember();
+  await repeatUntil(clearing, within(clearing.deadline, SILENCE_MS), isDecided);
 }
 
 function awaitWork(clearing: Clearing, activeSince: number): Promise<string[]> {

@@ -111,6 +111,14 @@ export class Consumers {
     return found;
   }
 
+  /** Whether a group still waits for a member that may have closed its connection only to bootstrap again. */
+  hasReconnectingMember(): boolean {
+    const expected = this.facts.disconnected.filter((each) => each.state === 'disconnected' && this.#isExpected(each));
+    if (expected.length === 0) return false;
+    const unsettled = this.findUnsettled();
+    return expected.some(({ groupId }) => unsettled.has(groupId));
+  }
+
   /** Like `findUnsettled`, for connected clients that are not in their group but are expected to join it. */
   findReturning(): Map<string, string> {
     const { groups, activity } = this.facts;
