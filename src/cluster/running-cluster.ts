@@ -182,9 +182,12 @@ export class RunningCluster implements Cluster {
       this.#reports.restart();
     };
     const done = this.#inTurn(async () => {
-      if (rejoinTimeoutMs === 0) return reset();
-      const { resetAndRejoin } = await import('./isolation/rejoin.js');
-      return resetAndRejoin(this.#watched(), reset, rejoinTimeoutMs);
+      if (rejoinTimeoutMs === 0) await reset();
+      else {
+        const { resetAndRejoin } = await import('./isolation/rejoin.js');
+        await resetAndRejoin(this.#watched(), reset, rejoinTimeoutMs);
+      }
+      this.#host.brokers.clientUses().stopExpecting();
     });
     await this.#calls.note({ name: 'reset', subject: '' }, done);
   }

@@ -1,8 +1,10 @@
-/** What a test has set off, and what happens only while the next clear runs, in the simulator. */
+/** What a test has set off, and what happens only while the next clear runs. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BACK_OFF_MS, SILENCE_MS } from '../../src/time/wait-durations.js';
+import { leaveGroup } from '../support/kafka-client.js';
 import { drawPlan } from './plan.js';
+import { RealStages } from './real/stage.js';
 import { Seen } from './service.js';
 import { onSimulatedStage } from './simulated/stage.js';
 import { BEAT_MS, type Stage } from './stage.js';
@@ -10,6 +12,8 @@ import { ClassicMember } from './wire/members.js';
 import { Peer } from './wire/peer.js';
 
 const test = suite('late effects of a test');
+const real = new RealStages();
+test.after(() => real.stop());
 
 const ONE_BROKER = { ...drawPlan(1), brokers: 1, replicas: 1 };
 const COPIER = {
@@ -66,6 +70,58 @@ for (const [when, delayMs, limitMs] of [
       assert.equal(await cluster.consumerGroups(), []);
     }));
 }
+
+test('nothing waits for a member that has bootstrapped again and then left its group', () =>
+  onSimulatedStage(ONE_BROKER, async (stage) => {
+    const { cluster, network } = stage;
+    const { peer, member, beat } = await joinAndCut(stage);
+    peer.closeConnections();
+    await network.sleep(BEAT_MS);
+    await beat();
+    await peer.withCoordinator('copier', 0, (broker) =>
+      peer.ask(broker, leaveGroup, 1, { groupId: 'copier', memberId: member.memberId }),
+    );
+    peer.close();
+    const startedAt = network.unixMs();
+    await cluster.waitForIdle({ timeoutMs: 2 * SILENCE_MS });
+    await cluster.clear({ idleTimeoutMs: 0 });
+    assert.ok(network.unixMs() - startedAt < 1_000);
+  }));
+
+async function endAfterCut(stage: Stage) {
+  const { peer } = await joinAndCut(stage);
+  peer.close();
+  await stage.network.sleep(BEAT_MS);
+}
+
+test('a clear with a short timeout still removes a member that has ended right after a cut', () =>
+  real.onStage(ONE_BROKER, async (stage) => {
+    await endAfterCut(stage);
+    const options = { idleTimeoutMs: 0, timeoutMs: 4_000 };
+    await stage.cluster.clear(options);
+    assert.equal(await stage.cluster.consumerGroups(), []);
+  }));
+
+test('after a reset, nothing waits for a member that has ended right after a cut', () =>
+  real.onStage(ONE_BROKER, async (stage) => {
+    await endAfterCut(stage);
+    await stage.cluster.reset({ rejoinTimeoutMs: 0 });
+    await stage.cluster.waitForIdle({ timeoutMs: 3_000 });
+    assert.equal(await stage.cluster.consumerGroups(), []);
+  }));
+
+test('after a clear, a member that has ended right after a cut no longer counts as a client', () =>
+  onSimulatedStage(ONE_BROKER, async (stage) => {
+    const { cluster, network } = stage;
+    await createInput(stage);
+    await endAfterCut(stage);
+    await cluster.clear({ idleTimeoutMs: 0 });
+    const producer = await stage.producer({ name: 'transactional', clientId: 'gone', transactionalId: 'gone' });
+    await producer.send('input', 0, ['abandoned']);
+    await producer.close();
+    await network.sleep(BEAT_MS);
+    assert.equal(await cluster.clear({ idleTimeoutMs: 1_000 }), { busy: [] });
+  }));
 
 /** Runs `work` before each such operation of a clear, as if the machine were busy. */
 function delayOperation({ cluster }: Stage, type: string, work: () => Promise<unknown>) {

@@ -11,6 +11,7 @@ export type UseNotice = { readonly connection: string } & (
   | { readonly kind: 'connected'; readonly broker: number; readonly clientId: string }
   | { readonly kind: 'used'; readonly what: UseKind; readonly name: string }
   | { readonly kind: 'groupsReset' }
+  | { readonly kind: 'leftGroup'; readonly groupId: string }
   | { readonly kind: 'closed'; readonly by: 'client' | 'idleClient' | 'broker' }
 );
 

@@ -367,7 +367,7 @@ export class ConnectionState {
     this.seeksCoordinator = errorName(errorCode).includes('COORDINATOR');
     if (JOINING_APIS.has(name)) addName(this.names.groups, groupId);
     this.lastMembership = { groupId, at };
-    if (name === 'LeaveGroup' || memberEpoch < 0) this.memberships.delete(groupId);
+    if (name === 'LeaveGroup' || memberEpoch < 0) this.#noteLeave(groupId);
     else if (name === 'JoinGroup') this.#noteMembership(request, 'joining', givenId);
     else this.#noteMembership(request, this.#stateAfter(groupId, errorCode), givenId);
     if (errorCode === ErrorCode.NONE) this.#resetGroups.delete(groupId);
@@ -375,6 +375,11 @@ export class ConnectionState {
     if (name !== 'SyncGroup' || this.origin.isClosed) return;
     const { memberId, generationId: generation } = request.message as RequestOf<typeof syncGroup>;
     this.lastSync = { memberId, generation, at };
+  }
+
+  #noteLeave(groupId: string): void {
+    this.memberships.delete(groupId);
+    this.#recorder.notify({ kind: 'leftGroup', connection: this.origin.id, groupId });
   }
 
   #stateAfter(groupId: string, errorCode: number): Membership['state'] {

@@ -374,6 +374,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
       case 'connected':
       case 'used':
       case 'groupsReset':
+      case 'leftGroup':
       case 'closed':
       case 'disconnection':
         this.uses.update(notice);

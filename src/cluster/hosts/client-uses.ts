@@ -60,6 +60,13 @@ export class ClientUses {
     return [...this.#disconnected.values()];
   }
 
+  /** From now on, nothing waits for these disconnected members to reconnect. */
+  stopExpecting(isGone: (member: Membership) => boolean = () => true): void {
+    for (const [memberId, member] of this.#disconnected)
+      if (member.mayReconnect === true && isGone(member))
+        this.#disconnected.set(memberId, { ...member, mayReconnect: false });
+  }
+
   update(notice: UseNotice | Disconnection): void {
     if (notice.kind === 'disconnection') {
       setNewest(this.#disconnected, notice.membership.memberId, notice.membership, MAX_DISCONNECTED_MEMBERS);
@@ -75,6 +82,8 @@ export class ClientUses {
     if (connection === undefined) return;
     if (notice.kind === 'closed') this.#close(notice.connection, connection, notice.by);
     else if (notice.kind === 'groupsReset') connection.formerGroups = new Set(connection.uses.group);
+    else if (notice.kind === 'leftGroup')
+      this.stopExpecting(({ groupId, clientId }) => groupId === notice.groupId && clientId === connection.clientId);
     else {
       connection.uses[notice.what].add(notice.name);
       if (notice.what === 'group') connection.formerGroups.delete(notice.name);

@@ -64,8 +64,11 @@ function hasRemovedOpenTransaction(former: KnownMetadata, known: KnownMetadata):
 
 /** Only afterwards is it known whether such a member's group and topics are still in use. */
 async function awaitReconnects(clearing: Clearing): Promise<void> {
+  const { brokers, clock, deadline } = clearing;
   const isDecided = async (): Promise<boolean> => !(await clearing.snapshots.get()).consumers.hasReconnectingMember();
-  await repeatUntil(clearing, within(clearing.deadline, SILENCE_MS), isDecided);
+  const limitMs = Math.min(SILENCE_MS, remainingMs(deadline) / 2);
+  const isInTime = await repeatUntil(clearing, within(deadline, limitMs), isDecided);
+  brokers.clientUses().stopExpecting(({ at }) => !isInTime || clock.unixMs() - at >= SILENCE_MS);
 }
 
 function awaitWork(clearing: Clearing, activeSince: number): Promise<string[]> {

@@ -150,7 +150,10 @@ async function startCluster(plan: Plan, time: VirtualTime) {
         }),
       };
     },
-    reset: ({ rejoinTimeoutMs }) => resetAndRejoin(watched, reset, rejoinTimeoutMs),
+    async reset({ rejoinTimeoutMs }) {
+      await resetAndRejoin(watched, reset, rejoinTimeoutMs);
+      brokers.clientUses().stopExpecting();
+    },
   };
   return { cluster, brokers };
 }
