@@ -79,7 +79,7 @@ test('nothing waits for a member that has bootstrapped again and then left its g
     await network.sleep(BEAT_MS);
     await beat();
     await peer.withCoordinator('copier', 0, (broker) =>
-      peer.ask(broker, leaveGroup, 1, { groupId: 'copier', memberId: member.memberId }),
+      peer.ask(broker, leaveGroup, 1, { groupId: 'copier', memberId: member.memberId, members: [] }),
     );
     peer.close();
     const startedAt = network.unixMs();
