@@ -8,8 +8,11 @@ const RETRY = { retries: 12, initialRetryTime: 50, maxRetryTime: 250 };
 const PRODUCING = { createPartitioner: kafkajs.Partitioners.DefaultPartitioner, metadataMaxAge: 1, retry: RETRY };
 /**
  * If a batch arrives just as the worker of kafkajs 2.2.4 ends its loop, it stays in the queue until the next batch. A
- * consumer that is disconnecting gets no next batch, and waits forever.
+ * consumer that is stopping its fetchers gets no next batch, and waits forever, also on Apache Kafka. With a worker for
+ * each partition, an idle one takes that batch.
  */
+const WORKERS = 16;
+/** A client that hangs must not hang the search. */
 const DISCONNECT_MS = 60_000;
 
 function clientOf(brokers: string[], clientId: string) {
@@ -71,6 +74,7 @@ export async function startCopier(brokers: string[], network: Network, plan: Rea
   await Promise.all([producer.connect(), consumer.connect()]);
   await consumer.subscribe({ topic, fromBeginning: startsAt === 'earliest' });
   await consumer.run({
+    partitionsConsumedConcurrently: WORKERS,
     async eachBatch({ batch }) {
       const values = batch.messages.map(({ value }) => String(value));
       for (const value of values) reading.received(value);
