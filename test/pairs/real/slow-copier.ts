@@ -35,16 +35,22 @@ export function drawSlowPlan(seed: number): Plan {
     between: 'clear',
     options: [{ waitForCommits: ['*'], number }],
     readers: readers.some(({ name }) => name === 'copier') ? readers : [{ ...copier, number: number + 1 }, ...readers],
-    first: drainBeforeDeletions(plan.first.filter(isPossible)),
+    first: avoidOldLeaderEpochs(plan.first.filter(isPossible)),
   };
 }
 
-/** The manual: a late commit can carry the leader epoch of a deleted topic, and its consumer then stalls. */
-function drainBeforeDeletions(steps: Plan['first']): Plan['first'] {
+/**
+ * The manual: a consumer stalls if it keeps the higher leader epoch of a deleted topic. Java does after a late commit,
+ * and librdkafka whenever the test itself creates the topic again.
+ */
+function avoidOldLeaderEpochs(steps: Plan['first']): Plan['first'] {
   return steps.flatMap((step, at) => {
     const deletesInput = (step.kind === 'delete' || step.kind === 'recreate') && step.topic === 'input';
     const mayStall = deletesInput && steps.slice(0, at).some(({ kind }) => RAISES_LEADER_EPOCH.has(kind));
-    return mayStall ? [{ kind: 'drain', number: step.number }, step] : step;
+    if (!mayStall) return step;
+    const isReplaced =
+      step.kind === 'recreate' || steps.slice(at + 1).some((later) => 'topic' in later && later.topic === 'input');
+    return isReplaced ? [] : [{ kind: 'drain', number: step.number }, step];
   });
 }
 
