@@ -26,7 +26,10 @@ import { compareStates } from './replicas/compare-states.js';
 import type { MachineFailure } from './replicas/machine-failures.js';
 import { RunningCluster } from './running-cluster.js';
 import { withStalledEntry } from './stalled-start.js';
+import { withUnconnectedLinks } from './unconnected-links.js';
 import { proposeUpgrade } from './upgrade-definition.js';
+
+const LAST_LINKS = 'all nodes to connect';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */
 export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
@@ -82,7 +85,10 @@ async function startBy(deadline: StartDeadline, resolved: ResolvedOptions): Prom
   try {
     await endsBy(begin(host, deadline), deadline);
   } catch (error) {
-    const explained = await withStalledEntry(error, host);
+    const explained =
+      deadline.what === LAST_LINKS
+        ? await withUnconnectedLinks(error, host.links.all())
+        : await withStalledEntry(error, host);
     await host.stop();
     // Reports the cause, such as a user's module that cannot be loaded, and not its consequence.
     throwAtCaller(host.system.crash() ?? explained);
@@ -120,7 +126,7 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   deadline.advance('the state machine to load on every node');
   if (isNew) await Promise.all([...host.nodes.values()].map((node) => inspect(node, deadline)));
   // Without their links, the other nodes would need an election timeout to replace a leader that is killed now.
-  deadline.advance('all nodes to connect');
+  deadline.advance(LAST_LINKS);
   await host.changes.until(() => {
     checkEnoughRun(host);
     return host.membership.areAllConnected() || null;

@@ -28,6 +28,12 @@ const onlyThreads = (count: number): string => `
     }
   };
   require('node:module').syncBuiltinESMExports();`;
+/** The thread of link 2-3 never gets its task. */
+const withoutLink = `
+  const { postMessage } = MessagePort.prototype;
+  MessagePort.prototype.postMessage = function (message, ...rest) {
+    if (message?.task?.config?.ends?.join() !== '2,3') postMessage.call(this, message, ...rest);
+  };`;
 
 const start = 'await startCluster()';
 const restart = `
@@ -48,6 +54,12 @@ const cases: readonly (readonly [string, string, string, RegExp])[] = [
   ['fewer threads than are needed', onlyThreads(5), start, /^Overloaded: Node \d.*EAGAIN.*ulimit/],
   ['no thread for a node that starts again', onlyThreads(2), restart, /^Overloaded: Node 1.*EAGAIN.*ulimit/],
   ['no thread for a store in etcd', onlyThreads(1), connect, /^Overloaded: The store.*EAGAIN.*ulimit/],
+  [
+    'a link that never starts',
+    withoutLink,
+    start,
+    /^Timeout: .*more time\. The thread of link 2-3 does not respond\.$/m,
+  ],
   ['a module that throws', '', machine("throw new Error('not today')"), /^InvalidArgument: stateMachine.*not today/],
   [
     'a module without a default export',
