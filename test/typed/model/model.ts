@@ -2,19 +2,15 @@
  * Replicas run random commands, and must equal a model that runs them on a copy of its plain state. One replica applies
  * them all, and its captures are encoded only at the end. The others keep restoring its snapshots.
  */
-import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.js';
-import { defineStateMachine } from '../../src/typed/state-machine.js';
-import { copyValue, rootPath } from '../../src/typed/values.js';
-import { isInFull } from '../support/in-full.js';
-import { change, initial, show, type MoreSteps } from './random-commands.js';
-import { command, query, restoredFrom } from './replicas.js';
-
-const test = suite('a defined state machine against a model');
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
+import { defineStateMachine } from '../../../src/typed/state-machine.js';
+import { copyValue, rootPath } from '../../../src/typed/values.js';
+import { change, initial, show, type MoreSteps } from '../random-commands.js';
+import { command, query, restoredFrom } from '../replicas.js';
 
 const COMMANDS_A_RUN = 40;
-const RUNS = isInFull ? 100_000 / COMMANDS_A_RUN : 20;
+const LARGE_FILES = 3;
 const copy = <Value>(value: Value): Value => copyValue(value, rootPath('state')) as Value;
 
 /** Above the arguments of one spread, the keys that are searched at each call, and the items of a snapshot's line. */
@@ -30,7 +26,7 @@ interface Workload {
 const SMALL: Workload = { state: initial, commands: COMMANDS_A_RUN };
 
 /** Each run has one kind of large value. A string is also longer than one piece of a snapshot. */
-function large(run: number): Workload {
+function large(run: number, commands: number): Workload {
   const values = [
     () => [...many(LARGE_SIZE), { a: 1 }],
     () => new Map<unknown, unknown>([['a', [1]], ...many(LARGE_SIZE).entries()]),
@@ -43,7 +39,7 @@ function large(run: number): Workload {
   return {
     state: () => ({ ...initial(), a: values[run % values.length]?.() }),
     moreSteps,
-    commands: isInFull ? 10 : 4,
+    commands,
   };
 }
 
@@ -82,12 +78,11 @@ function checkRun(run: number, { state: initialState, moreSteps, commands }: Wor
   }
 }
 
-test('replicas have the results, the state and the key order of the model, and so have their captures', () => {
-  for (let run = 1; run <= RUNS; run += 1) checkRun(run, SMALL);
-});
+export function checkSmallValues(commands: number): void {
+  for (let run = 1; run <= commands / COMMANDS_A_RUN; run += 1) checkRun(run, SMALL);
+}
 
-test('that also holds for values above each threshold of the drafts and of a snapshot', () => {
-  for (let run = 1; run <= (isInFull ? 100 : 5); run += 1) checkRun(run, large(run));
-});
-
-test.run();
+/** Checks one file's share of the runs. In full, they take too long for one process. */
+export function checkLargeValues(file: number, isInFull: boolean): void {
+  for (let run = file; run <= (isInFull ? 100 : 5); run += LARGE_FILES) checkRun(run, large(run, isInFull ? 10 : 4));
+}
