@@ -18,6 +18,9 @@ def report(parcel, steps):
     errors = []
     for step in steps:
         producer.produce("parcels", key=parcel, value=step, on_delivery=lambda error, _: errors.append(error))
+        # Kafka checks a producer's sequence numbers only once the partition has one of its batches.
+        if BUG is None and step == steps[0]:
+            producer.flush()
     producer.flush()
     if any(errors) and BUG != "ignores-reports":
         raise RuntimeError(errors)
