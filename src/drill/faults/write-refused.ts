@@ -24,7 +24,7 @@ export const writeRefused: Fault = {
 
 /**
  * Whether this is the first of several batches of an idempotent producer. Kafka takes any sequence number from a
- * producer that it does not know yet, so the second could overtake it however careful the service is.
+ * producer that it does not know yet, so the second could overtake it despite idempotence.
  */
 async function beginsSequence(
   { placeRequests, record }: FaultContext,
