@@ -45,10 +45,10 @@ const GATES: readonly GatePlan[] = [
   { name: 'drills', minutes: 45 },
   { name: 'kafka-tests', minutes: 45 },
   { name: 'etcd', minutes: 5 },
-  { name: 'node-22', minutes: 9 },
+  { name: 'node-22', minutes: 24 },
   { name: 'packages', minutes: 20 },
   { name: 'previous-release', minutes: 10 },
-  { name: 'marked', minutes: 19 },
+  { name: 'marked', minutes: 45 },
   { name: 'clients', minutes: 22 },
   { name: 'windows', minutes: 10 },
 ].sort((one, other) => one.minutes - other.minutes);
