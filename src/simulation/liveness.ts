@@ -51,10 +51,12 @@ export function runMajority(world: World, random: Random): MajorityReport | null
   let deadlineMs = 0;
   let caughtUp = -1;
   const measureProgress = createProgressMeter(majority, world.nodes);
+  const hasStoreAdvanced = createStoreMeter(majority);
   const isDone = (): boolean => {
     const progress = measureProgress();
-    if (progress > caughtUp) {
-      caughtUp = progress;
+    const isApplying = world.checksProgress && hasStoreAdvanced();
+    if (progress > caughtUp || isApplying) {
+      caughtUp = Math.max(caughtUp, progress);
       deadlineMs = queue.nowMs + MAJORITY_LIMIT_TIMEOUTS * plan.electionTimeoutMs;
     }
     return history.committed.length >= goal;
@@ -88,6 +90,23 @@ function createProgressMeter(nodes: readonly SimulatedNode[], all: readonly Simu
       sum += matched.get(member.id) ?? 0;
     }
     return sum;
+  };
+}
+
+/**
+ * Returns whether a follower's store has applied more than ever. A follower takes no entries while its store is
+ * `maxUnappliedBytes` behind, so a commit may have to wait for that store. Without a commit, the backlog is finite.
+ */
+function createStoreMeter(nodes: readonly SimulatedNode[]): () => boolean {
+  const furthest = new Map<number, number>();
+  return () => {
+    let hasAdvanced = false;
+    for (const { position, state, machine } of nodes) {
+      if (machine.appliedIndex <= (furthest.get(position) ?? 0)) continue;
+      furthest.set(position, machine.appliedIndex);
+      hasAdvanced ||= state?.role === 'follower';
+    }
+    return hasAdvanced;
   };
 }
 

@@ -17,6 +17,9 @@ interface Regression extends Pick<SeededDefect, 'name' | 'file' | 'text' | 'repl
   readonly check: Check;
 }
 
+/** After its restart, the only follower replays 675 entries, one for each credit of its store. */
+const SLOW_STORE_SEED = 429_000_187;
+
 const REGRESSIONS: readonly Regression[] = [
   {
     name: 'a share group loses nothing when a leader hears of its settings late',
@@ -32,6 +35,14 @@ const REGRESSIONS: readonly Regression[] = [
     check: 'liveness of a majority',
     file: 'simulation/liveness',
     text: 'sum += matched.get(member.id) ?? 0;',
+    replacement: '',
+  },
+  {
+    name: 'a store that catches up is progress, while its follower takes no entries',
+    seed: SLOW_STORE_SEED,
+    check: 'liveness of a majority',
+    file: 'simulation/liveness',
+    text: '|| isApplying',
     replacement: '',
   },
   {
@@ -61,5 +72,18 @@ for (const { seed, check, ...unfixed } of REGRESSIONS) {
     assert.is(found?.check, check, `Seed ${seed} no longer reaches its scenario. Find one that fails without the fix.`);
   });
 }
+
+test('a store that stops while it catches up fails the liveness of a majority', async () => {
+  const stoppedStore: SeededDefect = {
+    row: 0,
+    name: 'a store stops',
+    detector: 'swarm',
+    file: 'simulation/store',
+    text: '#receive(message) {',
+    replacement:
+      "#receive(message) { if (this.#world.phase === 'majority' && this.#node.machine.appliedIndex > 300) return;",
+  };
+  assert.is((await searchDefect(stoppedStore, SLOW_STORE_SEED, 0))?.check, 'liveness of a majority');
+});
 
 test.run();
