@@ -42,7 +42,10 @@ interface Module {
 
 interface CacheFile {
   readonly path: string;
-  /** The checksum of the source, since V8 itself compares only its length. */
+  /**
+   * The checksum of the source, since V8 itself compares only its length. It covers the source's path too, which the
+   * code of Node 20 keeps for stack traces.
+   */
   readonly sourceChecksum: number;
 }
 
@@ -81,7 +84,7 @@ function compile(path: string, folder: string): Script {
   const source = readAsFunction(path);
   const file: CacheFile = {
     path: `${folder}${sep}${basename(dirname(path))}-${basename(path, '.cjs')}`,
-    sourceChecksum: crc32(source),
+    sourceChecksum: crc32(source, crc32(path)),
   };
   const saved = readSaved(file);
   // The build writes only ASCII, which is copied faster as Latin-1 than it is decoded as UTF-8.

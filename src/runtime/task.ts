@@ -47,6 +47,7 @@ export type ThreadOutcome = ActorOutcome | { readonly crash: ThrownError };
 
 /** The only message from a thread to its host that does not go through the actor's ports. */
 export interface ThreadEnd {
+  readonly kind: 'conclave:threadEnd';
   readonly outcome: ThreadOutcome;
   /** The thread is reusable, and its actor has stopped and released everything. */
   readonly isClean: boolean;

@@ -72,7 +72,7 @@ export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
   const name = isReusable ? task.kind : `${task.kind} (${options.name})`;
   const thread = idleThreads.take(key) ?? new Thread(task.kind, name, runsUserModule);
   let state: 'running' | 'killed' | 'idle' = 'running';
-  const bundle = `${folder}${runsUserModule ? 'user-store' : task.kind}.cjs`;
+  const bundle = `${folder}${runsUserModule && task.kind === 'metadata-store' ? 'user-store' : task.kind}.cjs`;
   const threadTask = { ...task, bundle, codeCacheFolder, isReusable, output: output?.channel };
   const ended = thread.run(threadTask, { ...options, ports }).then(async (end): Promise<ActorEnd> => {
     if (isReusable && state === 'running' && thread.isClean) {
@@ -129,14 +129,15 @@ class Thread {
       recordTiming: false,
       ...threadOptions(process, { runsUserModule, withoutBreak: `${folder}without-break.cjs` }),
       // A metadata store keeps V8's default: it reaches that size soon, and would lose a fifth of its throughput with
-      // less.
-      ...(kind !== 'metadata-store' && { resourceLimits: HEAP_LIMITS }),
+      // less. A backup holds the same state.
+      ...(kind !== 'metadata-store' && kind !== 'backup' && { resourceLimits: HEAP_LIMITS }),
     });
     // Jest would report the pool's async resource as an open handle. The pool still emits its events.
     this.#pool.emitDestroy();
-    this.#pool.on('message', ({ outcome, isClean }: ThreadEnd) => {
-      this.isClean = isClean;
-      this.#reportEnd(endOf(outcome));
+    this.#pool.on('message', (message: unknown) => {
+      if (!isThreadEnd(message)) return;
+      this.isClean = message.isClean;
+      this.#reportEnd(endOf(message.outcome));
     });
     this.#pool.on('error', (error) => this.#fail(error));
   }
@@ -209,6 +210,11 @@ function passOn(output: Readable, name: 'stdout' | 'stderr'): void {
  */
 function lostPartner(error: unknown): boolean {
   return error instanceof DOMException && error.name === 'DataCloneError' && error.message.includes('detached');
+}
+
+/** Others post to a thread's parent too: Node in watch mode, preloaded modules, and the user's module. */
+function isThreadEnd(message: unknown): message is ThreadEnd {
+  return (message as Partial<ThreadEnd> | null | undefined)?.kind === 'conclave:threadEnd';
 }
 
 function endOf(outcome: ThreadOutcome): ActorEnd {

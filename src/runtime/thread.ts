@@ -26,7 +26,7 @@ export default function startActor(task: ThreadTask): void {
   const resources = task.isReusable ? listResources() : null;
   void runActor(task).then(async (outcome) => {
     const isClean = outcome === null && resources !== null && (await hasReleasedAll(resources));
-    host.postMessage({ outcome, isClean } satisfies ThreadEnd);
+    host.postMessage({ kind: 'conclave:threadEnd', outcome, isClean } satisfies ThreadEnd);
   });
 }
 
