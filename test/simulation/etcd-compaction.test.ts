@@ -115,4 +115,30 @@ test('processes that each live for less than an interval continue it, by its gro
   assert.equal(compacted, [0, 0, 5, 10]);
 });
 
+test('the upload of a large snapshot causes a compaction, although the log is quiet', () => {
+  const etcd = new EtcdModel(() => undefined);
+  const log = new EtcdLog(
+    { writer: 'w', prefix: '/', controllerTimeoutMs: 1_000, trailingEntries: 0 },
+    { random: () => 0, unixMs: () => 0 },
+  );
+  const bytes = new Uint8Array(MIB / 2);
+  let compactions = 0;
+  const step = (input: EtcdLogInput): void => {
+    for (const effect of log.step(input, 0)) {
+      if (effect.kind === 'compact') compactions += 1;
+      else if (effect.kind === 'request')
+        step({ kind: 'answered', id: effect.id, result: etcd.perform(effect.txn, false) as TxnResult });
+      else if (effect.kind === 'toStore' && effect.message.kind === 'snapshotRead') {
+        const { to, index, offset } = effect.message.read;
+        step({ kind: 'store', message: { kind: 'snapshotChunk', to, index, offset, bytes, done: offset >= 70 * MIB } });
+      }
+    }
+  };
+  step({ kind: 'store', message: { kind: 'pull', bytes: MIB, appliedIndex: 0 } });
+  const before = compactions;
+  step({ kind: 'store', message: { kind: 'snapshotDurable', index: 1 } });
+  step({ kind: 'store', message: { kind: 'saveSnapshot', index: 1 } });
+  assert.equal([log.status().snapshotIndex, compactions - before], [1, 1]);
+});
+
 test.run();

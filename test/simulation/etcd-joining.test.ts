@@ -24,12 +24,12 @@ function wholeLog(): KvOperation[] {
   return [...batches, put(keys.head, head)];
 }
 
-function trimming(): KvOperation[] {
-  const snapshot = { index: BATCHES, term: 1, name: 'other.1', chunks: 1, bytes: 1 };
+function trimming(index = BATCHES): KvOperation[] {
+  const snapshot = { index, term: 1, name: `other.${index}`, chunks: 1, bytes: 1 };
   return [
     put(chunkKey(snapshot, 0), Uint8Array.of(1)),
     put(keys.snapshot, encodeSnapshotRecord(snapshot)),
-    { kind: 'delete', key: keys.log, to: logKey(BATCHES + 1) },
+    { kind: 'delete', key: keys.log, to: logKey(index + 1) },
   ];
 }
 
@@ -84,6 +84,35 @@ test('a process whose watches keep failing has a problem, although it can join, 
   assert.equal(problems, [undefined, undefined, true]);
   step({ kind: 'watched', id: watch, changes: [] });
   assert.is(log.status().problem, null);
+});
+
+test('a process that has joined once may load any number of snapshots', () => {
+  const etcd = new EtcdModel(() => undefined);
+  etcd.perform(unconditional(...wholeLog()), false);
+  const log = new EtcdLog(
+    { writer: 'w', prefix: '/', controllerTimeoutMs: 1_000, trailingEntries: 0 },
+    { random: () => 0, unixMs: () => 0 },
+  );
+  let watch = 0;
+  const loaded: number[] = [];
+  const step = (input: EtcdLogInput): void => {
+    for (const effect of log.step(input, 0)) {
+      if (effect.kind === 'watch') watch = effect.id;
+      else if (effect.kind === 'request')
+        step({ kind: 'answered', id: effect.id, result: etcd.perform(effect.txn, false) as TxnResult });
+      else if (effect.kind === 'toStore' && effect.message.kind === 'snapshotWrite')
+        loaded.push(effect.message.write.snapshot.index);
+    }
+  };
+  step({ kind: 'store', message: { kind: 'pull', bytes: 1_000_000, appliedIndex: 0 } });
+  for (let index = 100; index <= 1_200; index += 100) {
+    const head = must(encodeHead({ index, term: 1, batch: `b${index}` }), 'the log has entries');
+    etcd.perform(unconditional(...trimming(index), put(keys.head, head)), false);
+    step({ kind: 'watchFailed', id: watch, failure: { kind: 'compacted', message: 'compacted' } });
+    assert.is(loaded.at(-1), index);
+    step({ kind: 'store', message: { kind: 'snapshotRestored', index, ok: true } });
+    assert.ok(log.status().joined);
+  }
 });
 
 test.run();

@@ -56,6 +56,19 @@ test('it lists the calls, and a request id has one effect across a killed leader
   );
 });
 
+test('a query needs a majority, unless it asks for a local read', async () => {
+  await call('notes');
+  await cluster.partition([[1], [2], [3]]);
+  try {
+    const headers = { 'Conclave-Timeout-Ms': 500 };
+    const unconfirmed = await ask(service, 'POST /v1/calls/notes', { headers });
+    assert.ok([503, 504].includes(unconfirmed.status), unconfirmed.text);
+    assert.is((await call('notes?consistency=local')).status, 200);
+  } finally {
+    await cluster.heal();
+  }
+});
+
 test('a throw gives its message, its fields and its line', async () => {
   const { status, body } = await call('withdraw', { args: ['nobody', 1] });
   const { code, message, details } = (body as { error: Error & { code: string; details: Record<string, object> } })
