@@ -5,6 +5,7 @@
  *
  * A diverged process uploads only as the last resort: once, in a term that nobody else wanted while a snapshot was due.
  */
+import { assert } from '../../errors/assert.js';
 import { toErrorValue } from '../../errors/errors.js';
 import type { ControllerTerm } from './controller-term.js';
 import { errorOf } from './failure-tracker.js';
@@ -17,18 +18,42 @@ import type { Maintenance } from './maintenance.js';
 import type { Outbox } from './outbox.js';
 import { releaseClaim, SnapshotUpload, type SnapshotChunk } from './snapshot-upload.js';
 import type { TrailingLog } from './trailing-log.js';
+import { UploadTiming } from './upload-timing.js';
 
 const NO_SNAPSHOT = { index: 0, bytes: 0, name: '' };
-const CHECK_INTERVAL_MS = 100;
-/**
- * A claim that has not changed for this long is taken over. The time doubles with each takeover until a snapshot is
- * published, so that processes on slow links do not interrupt each other for ever.
- */
-const STALLED_AFTER_MS = 3_000;
-const LONGEST_STALL_MS = 24_000;
-/** The pause doubles with each failed attempt, since each adds to etcd's history. */
-const FIRST_RETRY_MS = 50;
-const LONGEST_RETRY_MS = 20_000;
+
+/** No request is open. `abandoned`: an attempt that has ended may have left its claim and its chunks. */
+type WaitingPhase = { readonly name: 'idle' } | { readonly name: 'abandoned' };
+
+type Phase =
+  | WaitingPhase
+  /** A request reads the claim, or deletes it. The phase `before` returns when the request ends. */
+  | { readonly name: 'checking' | 'releasing'; readonly before: WaitingPhase }
+  | { readonly name: 'uploading'; readonly upload: SnapshotUpload };
+
+const IDLE = { name: 'idle' } as const;
+const ABANDONED = { name: 'abandoned' } as const;
+
+/** An upload begins only after a check has found no claim, so it never overlaps a request or an earlier attempt. */
+const NEXT_PHASES: Readonly<Record<Phase['name'], readonly Phase['name'][]>> = {
+  idle: ['checking'],
+  abandoned: ['checking'],
+  checking: ['idle', 'abandoned', 'releasing', 'uploading'],
+  releasing: ['idle', 'abandoned'],
+  uploading: ['idle', 'abandoned'],
+};
+
+/** The log indexes that the store here has reported. */
+interface StoreIndexes {
+  /** Its last snapshot. */
+  durable: number;
+  /** What a snapshot in etcd must cover to make that one needless. */
+  needed: number;
+  /** What it has demanded, although this process may not lead. */
+  demanded: number;
+  /** The first snapshot from this index on keeps no entry, since a replay would diverge again. */
+  accepted: number;
+}
 
 export interface SnapshotSavingOptions extends Pick<EtcdLogConfig, 'writer' | 'stateMachine'> {
   readonly outbox: Outbox;
@@ -43,29 +68,14 @@ export interface SnapshotSavingOptions extends Pick<EtcdLogConfig, 'writer' | 's
 
 export class SnapshotSaving {
   readonly #options: SnapshotSavingOptions;
+  readonly #timing = new UploadTiming();
+  readonly #indexes: StoreIndexes = { durable: 0, needed: 0, demanded: 0, accepted: 0 };
+  #phase: Phase = IDLE;
   /** The newest snapshot in etcd. */
   #record: SnapshotRecord | null = null;
-  #upload: SnapshotUpload | null = null;
   #attempts = 0;
-  /** The index of the last snapshot that the store here has taken. */
-  #durable = 0;
-  /** What a snapshot in etcd must cover to make that one needless, and what the store has demanded. */
-  #needed = 0;
-  #demanded = 0;
   /** The term in which this process may upload although it has diverged. */
   #lastResortTerm = 0;
-  /** The first snapshot from this index on keeps no entry, since a replay would diverge again. */
-  #acceptedIndex = 0;
-  /** Whether an attempt that has ended may have left its claim and its chunks. */
-  #mayHoldClaim = false;
-  #isChecking = false;
-  /** The earliest times of the next check of the claim, and of the next attempt. */
-  #checkAt = 0;
-  #retryAt = 0;
-  #retryMs = FIRST_RETRY_MS;
-  /** The claim of another process, and since when it has had this value. */
-  #otherClaim: { readonly value: Uint8Array; readonly since: number } | null = null;
-  #stalledAfterMs = STALLED_AFTER_MS;
 
   constructor(options: SnapshotSavingOptions) {
     this.#options = options;
@@ -77,7 +87,7 @@ export class SnapshotSaving {
 
   /** Whether the store here has a snapshot that etcd needs. */
   get isAhead(): boolean {
-    return this.#needed > this.#savedIndex;
+    return this.#indexes.needed > this.#savedIndex;
   }
 
   /** Called with any snapshot that is or was in etcd. */
@@ -94,12 +104,8 @@ export class SnapshotSaving {
     if (record !== null) forced.saved(record);
     const upload = this.#upload;
     this.#record = record;
-    if (upload !== null && upload.index <= index) {
-      this.#abandon();
-      this.#mayHoldClaim = name !== upload.name;
-    }
-    this.#stalledAfterMs = STALLED_AFTER_MS;
-    this.#retryMs = FIRST_RETRY_MS;
+    if (upload !== null && upload.index <= index) this.#endUpload(name === upload.name ? IDLE : ABANDONED);
+    this.#timing.resetBackOff();
     this.#lastResortTerm = 0;
     trailing.forgetBefore(index);
     if (!this.#isOwn(name)) maintenance.grew(bytes);
@@ -108,8 +114,9 @@ export class SnapshotSaving {
 
   /** Called when all open requests are forgotten. */
   interrupt(): void {
-    this.#abandon();
-    this.#isChecking = false;
+    const phase = this.#phase;
+    if (phase.name === 'checking' || phase.name === 'releasing') this.#enter(phase.before);
+    else this.#endUpload(ABANDONED);
   }
 
   /** Called when this process ends, so that the others need not wait for its claim to stall. */
@@ -117,29 +124,29 @@ export class SnapshotSaving {
     const ignore = (): void => undefined;
     for (const txn of this.#upload?.releases() ?? [])
       this.#options.outbox.request(txn, { answered: ignore, failed: ignore });
-    this.#abandon();
-    this.#needed = 0;
-    this.#demanded = 0;
+    this.#endUpload(ABANDONED);
+    this.#indexes.needed = 0;
+    this.#indexes.demanded = 0;
   }
 
   /** Called when the local store has taken or restored a snapshot at `index`. Later attempts begin there. */
   offer(index: number): void {
-    this.#durable = index;
-    this.#needed = index;
+    this.#indexes.durable = index;
+    this.#indexes.needed = index;
     if (this.#upload === null) this.#options.tail.forgetTermsBefore(index);
   }
 
   /** The entries after `index` have changed nothing. A caller may wait, so the pause after a failure ends. */
   demand(index: number): void {
-    this.#demanded = index;
-    this.#needed = index;
-    this.#retryAt = 0;
+    this.#indexes.demanded = index;
+    this.#indexes.needed = index;
+    this.#timing.retryAt = 0;
   }
 
   /** Called when this process finds that it has diverged. */
   withdraw(): void {
-    this.#abandon();
-    this.#demanded = 0;
+    this.#endUpload(ABANDONED);
+    this.#indexes.demanded = 0;
   }
 
   /** Called when this process claims a term. */
@@ -149,7 +156,7 @@ export class SnapshotSaving {
 
   /** Called when the user has made this process's state at `index` the log's own. */
   accept(index: number): void {
-    this.#acceptedIndex = index;
+    this.#indexes.accepted = index;
   }
 
   takeChunk(chunk: SnapshotChunk): void {
@@ -162,9 +169,9 @@ export class SnapshotSaving {
   }
 
   nextDueAt(): number {
-    if (this.#upload !== null || this.#isChecking) return Number.POSITIVE_INFINITY;
-    if (this.#mayHoldClaim) return this.#checkAt;
-    return this.#isWanted ? Math.max(this.#checkAt, this.#retryAt) : Number.POSITIVE_INFINITY;
+    const { checkAt, retryAt } = this.#timing;
+    if (this.#phase.name === 'abandoned') return checkAt;
+    return this.#phase.name === 'idle' && this.#isWanted ? Math.max(checkAt, retryAt) : Number.POSITIVE_INFINITY;
   }
 
   flush(): void {
@@ -173,6 +180,16 @@ export class SnapshotSaving {
     if (isHeldBack && controller.leads(tail.head)) controller.giveWayAgain();
     if (now() >= this.nextDueAt()) this.#check();
     this.#upload?.confirmLog();
+  }
+
+  #enter(next: Phase): void {
+    const { name } = this.#phase;
+    assert(NEXT_PHASES[name].includes(next.name), `the phase ${next.name} of saving a snapshot may follow ${name}`);
+    this.#phase = next;
+  }
+
+  get #upload(): SnapshotUpload | null {
+    return this.#phase.name === 'uploading' ? this.#phase.upload : null;
   }
 
   get #savedIndex(): number {
@@ -184,7 +201,7 @@ export class SnapshotSaving {
     const { controller, tail } = this.#options;
     const leads = controller.leads(tail.head);
     if (controller.isDiverged) return this.isAhead && leads && tail.head.term === this.#lastResortTerm;
-    return this.isAhead && (leads || this.#demanded > this.#savedIndex);
+    return this.isAhead && (leads || this.#indexes.demanded > this.#savedIndex);
   }
 
   #isOwn(name: string): boolean {
@@ -193,14 +210,15 @@ export class SnapshotSaving {
 
   #check(): void {
     const before = this.#record;
+    this.#enter({ name: 'checking', before: this.#phase.name === 'abandoned' ? ABANDONED : IDLE });
     this.#request(unconditional(get(keys.snapshot), get(keys.upload)), ({ found: [snapshots, claims] }) => {
       const claim = claims?.[0];
       const record = decodeSnapshotRecord(snapshots);
       if (this.#record === before) this.replace(record);
       else this.learn(record);
-      this.#mayHoldClaim = false;
       if (claim !== undefined) this.#awaitClaim(claim);
-      else if (this.#isWanted && this.#options.now() >= this.#retryAt) this.#begin();
+      else if (this.#isWanted && this.#options.now() >= this.#timing.retryAt) this.#begin();
+      else this.#enter(IDLE);
     });
   }
 
@@ -209,48 +227,50 @@ export class SnapshotSaving {
     const now = this.#options.now();
     const { value } = stored;
     const claim = decodeUploadClaim(stored);
-    if (this.#otherClaim === null || Buffer.compare(this.#otherClaim.value, value) !== 0)
-      this.#otherClaim = { value, since: now };
-    this.#mayHoldClaim = claim !== null && this.#isOwn(claim.name);
-    if (claim !== null && !this.#mayHoldClaim && claim.index > this.#savedIndex) {
-      this.#checkAt = now + CHECK_INTERVAL_MS;
-      if (now < this.#otherClaim.since + this.#stalledAfterMs) return;
-      this.#stalledAfterMs = Math.min(2 * this.#stalledAfterMs, LONGEST_STALL_MS);
+    this.#timing.sawClaim(value, now);
+    const isOwn = claim !== null && this.#isOwn(claim.name);
+    if (claim !== null && !isOwn && claim.index > this.#savedIndex && this.#timing.waitForClaim(now)) {
+      this.#enter(IDLE);
+      return;
     }
-    this.#request(releaseClaim(value, claim), () => undefined);
+    const before = isOwn ? ABANDONED : IDLE;
+    this.#enter({ name: 'releasing', before });
+    this.#request(releaseClaim(value, claim), () => this.#enter(before));
   }
 
   #begin(): void {
     const { writer, trailing } = this.#options;
     this.#attempts += 1;
     this.#lastResortTerm = 0;
-    this.#upload = new SnapshotUpload(
+    const upload = new SnapshotUpload(
       {
         ...this.#options,
         published: () => this.#record,
         learn: (record) => this.learn(record),
         cut: (index) =>
-          this.#savedIndex < this.#acceptedIndex && this.#acceptedIndex <= index
+          this.#savedIndex < this.#indexes.accepted && this.#indexes.accepted <= index
             ? { firstKept: index + 1, bytes: 0 }
             : trailing.cut(index),
         ended: (failure) => this.#retryLater(failure),
       },
       `${writer}.${this.#attempts}`,
-      this.#durable,
+      this.#indexes.durable,
     );
+    this.#enter({ name: 'uploading', upload });
   }
 
   #request(txn: Txn, answered: (result: TxnResult) => void): void {
-    this.#isChecking = true;
+    const phase = this.#phase;
     this.#options.outbox.request(txn, {
       answered: (result) => {
-        this.#isChecking = false;
+        assert(this.#phase === phase, 'a response arrives in the phase of its request');
         answered(result);
       },
       failed: (failure) => {
-        this.#isChecking = false;
+        assert(this.#phase === phase, 'a request fails in its own phase');
+        this.interrupt();
         this.#retryLater(failure);
-        this.#checkAt = this.#retryAt;
+        this.#timing.checkAt = this.#timing.retryAt;
       },
     });
   }
@@ -259,10 +279,12 @@ export class SnapshotSaving {
   #retryLater(failure: KvFailure | null): void {
     const { outbox, now, failed } = this.#options;
     const wasUploading = this.#upload !== null;
-    this.#abandon();
-    this.#retryAt = now() + (failure === null ? FIRST_RETRY_MS : this.#retryMs);
-    if (failure === null) return;
-    this.#retryMs = Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
+    this.#endUpload(ABANDONED);
+    if (failure === null) {
+      this.#timing.retrySoon(now());
+      return;
+    }
+    this.#timing.backOff(now());
     const isRefused = failure.kind === 'noSpace' || failure.kind === 'refused';
     if (isRefused || (wasUploading && failure.kind === 'unavailable')) {
       outbox.add({ kind: 'log', level: 'warn', text: 'snapshot failed', fields: { reason: failure.message } });
@@ -271,10 +293,9 @@ export class SnapshotSaving {
     if (!isRefused) failed(failure);
   }
 
-  #abandon(): void {
-    if (this.#upload === null) return;
-    this.#upload.abandon();
-    this.#upload = null;
-    this.#mayHoldClaim = true;
+  #endUpload(next: WaitingPhase): void {
+    if (this.#phase.name !== 'uploading') return;
+    this.#phase.upload.abandon();
+    this.#enter(next);
   }
 }
