@@ -36,7 +36,7 @@ const parts = {
     ],
   },
   broker: { may: ['kafka/protocol', 'metadata', 'consensus/storage'], types: ['store', 'metrics'] },
-  offline: { may: ['consensus', 'metadata'] },
+  offline: { may: ['consensus', 'metadata', 'runtime', 'node', 'typed'] },
   simulation: {
     may: ['consensus', 'node', 'metadata', 'kafka/protocol', 'broker', 'typed'],
     types: ['store', 'ports'],
@@ -58,7 +58,7 @@ const parts = {
     ],
   },
   etcd: {
-    may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline', 'typed/methods'],
+    may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline', 'node/result-check', 'typed/methods'],
     types: ['ports', 'metrics', 'typed/definition'],
   },
   drill: {
@@ -78,6 +78,7 @@ const parts = {
       'cluster/own-registry',
       'cluster/events',
       'cluster/health-monitor',
+      'typed/arguments',
       'typed/methods',
       'index',
       'registry/files',
@@ -104,6 +105,9 @@ const parts = {
       'cluster/own-cluster-note',
       'cluster/isolation/baseline',
       'cluster/broker-health',
+      'consensus/state-machine/result-difference',
+      'offline/back-up',
+      'offline/verify-folder',
       'etcd/connect-options',
       'etcd/log/kv',
       'etcd/log/layout',
@@ -171,9 +175,10 @@ function inOrder(parent, names) {
 
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
+  '^src/cli/up/(fill-cluster|print-cluster|start-kafka|up-check)\\.ts$',
   '^src/cli/up/(up|up-config|up-etcd|up-machine|start-nodes|machine-module|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
   '^src/cli/(up/provision|up/run-brokers|run/run|run/run-trace|run/drill|run/test-runner|run/known-failures|run/service-command|run/fresh-start|launch/cluster-pool|input/import-file)\\.ts$',
-  '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
+  '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|save-folder|verify-folder|upgrade)\\.ts$',
 ];
 
 /** Forbids every import of a project file, from the files that match `from`, that `may` does not allow. */
@@ -231,6 +236,7 @@ const folders = [
     name: 'actors-are-shells',
     from: '^actors/',
     may: [
+      'offline',
       'consensus',
       'metadata',
       'ports',

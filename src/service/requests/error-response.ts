@@ -120,6 +120,12 @@ export function noRoute(allowed: readonly string[]): Refusal {
   return new Refusal('MethodNotAllowed', `This path allows only ${Allow}.`, { headers: { Allow } });
 }
 
+/** For an optional part of a response. It is null if the cluster cannot give it, but a wrong request still fails. */
+export function noneFrom(error: unknown): null {
+  if (error instanceof ClusterError && error.code !== 'InvalidArgument') return null;
+  throw error;
+}
+
 /** The body of an error response. */
 export interface ErrorBody {
   error: { code: string; message: string; retryable: boolean; details: Readonly<Record<string, unknown>> };

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { checkFailover, type CheckReport, type Subject } from '../../../src/cli/up/check.js';
 import { createProgress } from '../../../src/cli/output/progress.js';
 import { coloursFor } from '../../../src/cli/output/screen.js';
-import { summaryText } from '../../../src/cli/up/up.js';
+import { summaryText } from '../../../src/cli/up/up-check.js';
 import type { BrokerInfo, TopicInfo } from '../../../src/index.js';
 
 const test = suite('check');

@@ -1,0 +1,140 @@
+/** Starts Raft nodes with Kafka's metadata within the command's time limit, and explains a start that fails. */
+import { ClusterError, startCluster, type Cluster, type ClusterOptions } from '../../index.js';
+import { asSentence, counted } from '../../text/words.js';
+import { elapsedMs } from './check.js';
+import { CommandError, ExitCode, remark, usageError } from '../errors.js';
+import { Heartbeats } from './heartbeats.js';
+import { logWriter } from '../output/log-lines.js';
+import { createProgress } from '../output/progress.js';
+import { brokersToRun } from './run-brokers.js';
+import { coloursFor, withPlainText } from '../output/screen.js';
+import { hasFixedAddress, withServiceListener } from './service-listener.js';
+import { clusterOptions, problemOf, startingText, wipeAndReportNodes } from './start-nodes.js';
+import { checkAddress } from './serving.js';
+import type { Terminal } from '../output/terminal.js';
+import { readFolder } from '../../registry/files/folder.js';
+import { checkSurvivors, SUBJECT_RULE, type ClusterRequest } from './up-command.js';
+import type { UpFilling } from './up-filling.js';
+import { readClusterInput } from './up-input.js';
+import { TimeLimit } from '../time-limit.js';
+import { fillCluster, portsOf, type FilledCluster, type KafkaRun } from './fill-cluster.js';
+
+/** Starts and fills the cluster and calls `finish`, all within the time limit. If it rejects, nothing runs any more. */
+export async function startKafka<Result>(
+  request: ClusterRequest,
+  onTerminal: Terminal,
+  setup: Pick<KafkaRun, 'defaults' | 'isCheck'>,
+  finish: (run: KafkaRun, started: FilledCluster) => Promise<Result>,
+): Promise<{ result: Result; stop: () => Promise<void> }> {
+  const log = logWriter(onTerminal.stderr, coloursFor(onTerminal.stderr, onTerminal.environment));
+  const stderr = request.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
+  const terminal = { ...onTerminal, stderr };
+  const onWarning = (line: string): void => remark(stderr, line);
+  const { config, requested, security } = await readClusterInput(
+    request,
+    terminal.environment,
+    setup.defaults,
+    onWarning,
+  );
+  const options = { ...request, data: request.data ?? config.folder };
+  if (options.schemas !== undefined) onWarning(await describeSchemas(options.schemas));
+  await checkAddress(options.listen);
+  const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
+  const { wait } = limit;
+  const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
+  const heartbeats = new Heartbeats();
+  const run: KafkaRun = {
+    ...setup,
+    options,
+    config,
+    terminal,
+    progress,
+    wait,
+    heartbeats,
+    endings: [() => heartbeats.end()],
+  };
+  let cluster: Cluster | undefined;
+  const stop = async (): Promise<void> => {
+    for (const end of run.endings.splice(0)) await end();
+    await cluster?.stop();
+  };
+  try {
+    const startedAtMs = performance.now();
+    const brokers = { ...brokerOptions(run, security), ...initialBrokers(run, requested), onWarning };
+    // The warnings come at once, so the spinner begins after them.
+    const starting = startCluster({ ...clusterOptions(options, log, wait), brokers });
+    progress.begin(startingText(options));
+    cluster = await starting;
+    const startMs = elapsedMs(startedAtMs);
+    const nodes = cluster.nodeIds.length;
+    if (setup.isCheck) checkSurvivors(nodes);
+    const leader = await cluster.waitForLeader(wait);
+    progress.end(`${counted(nodes, 'node')} up in ${startMs} ms; node ${leader.id} leads`);
+    await wipeAndReportNodes(run, cluster);
+    return { result: await finish(run, await fillCluster(run, cluster, requested, startMs)), stop };
+  } catch (error) {
+    const isLate = limit.hasCaused(error);
+    const problem = isLate ? [progress.step, ...(await problemOf(cluster))].join('; ') : '';
+    progress.stop();
+    await stop();
+    if (!isLate) throw toCommandError(error, request.data === null && options.data !== null);
+    throw limit.error(problem);
+  } finally {
+    limit.end();
+    progress.stop();
+  }
+}
+
+/**
+ * Turns a library error into a command error; a wrong setting is a usage error. `isFolderFromSettings` says that
+ * `log.dirs` named the data folder.
+ */
+function toCommandError(error: unknown, isFolderFromSettings: boolean): unknown {
+  if (!(error instanceof ClusterError)) return error;
+  if (isFolderFromSettings && ['StorageFailed', 'DataDirInUse'].includes(error.code)) {
+    const advice =
+      'This folder comes from log.dirs. Use --data to choose another, or --set log.dirs= to keep the cluster in memory.';
+    return new CommandError(`${asSentence(error.message)} ${advice}`, ExitCode.failure);
+  }
+  if (error.code !== 'InvalidArgument') return error;
+  if (error.message.startsWith('stateMachine is the metadata'))
+    return new CommandError(
+      `${error.message} To run it, pass its module to conclave up --state-machine.`,
+      ExitCode.failure,
+    );
+  if ('setting' in error.details) return usageError(error.message);
+  // Only a failure to listen on a port has a `reason`.
+  return 'reason' in error.details ? new CommandError(error.message, ExitCode.failure) : error;
+}
+
+function brokerOptions(
+  { options, config }: KafkaRun,
+  security: Parameters<typeof withServiceListener>[1],
+): Exclude<ClusterOptions['brokers'], number | undefined> {
+  const modes = { strict: options.strict, eager: options.eager === true, advice: options.advice };
+  const { kafkaVersion, firstBrokerId: firstId = 1 } = options.kafka;
+  const release = kafkaVersion === undefined ? {} : { kafkaVersion };
+  const hasListener = options.hasService === true && !hasFixedAddress(options, config);
+  const settings = config.settings.map((each) => (hasListener ? withServiceListener(each, security) : each));
+  return { firstId, ...modes, ...release, ...security, config: settings };
+}
+
+/**
+ * The brokers to start together with the nodes: only a test cluster's plain ones. Others may depend on stored metadata.
+ */
+function initialBrokers(run: KafkaRun, requested: UpFilling): { count: number; racks?: string[] } {
+  const isPlain =
+    run.options.data === null && !run.isCheck && !requested.hasGivenIds && portsOf(run, requested) === 'free';
+  const partitions = requested.topics.reduce((sum, topic) => sum + topic.partitions, 0);
+  const running = isPlain ? brokersToRun(requested.brokers, partitions, () => undefined) : [];
+  const racks = running.flatMap(({ rack }) => rack ?? []);
+  return racks.length === 0 || racks.length === running.length ? { count: running.length, racks } : { count: 0 };
+}
+
+/** Reads the folder before anything starts, so that a wrong path or a circle of references is refused at once. */
+async function describeSchemas(folder: string): Promise<string> {
+  const { files } = await readFolder(folder).catch((error: unknown) => {
+    throw toCommandError(error, false);
+  });
+  return `${folder} has ${counted(files.length, 'schema')}; ${SUBJECT_RULE}`;
+}

@@ -1,0 +1,54 @@
+/** The routes of brokers: their records, and the actions on those that run. */
+import { ClusterError, type BrokerInfo, type MetadataStore, type NewBroker } from '../../index.js';
+import { readInteger, waitOf } from '../requests/body.js';
+import { describeBroker } from '../results/brokers.js';
+import type { Parts } from '../parts.js';
+import type { RouteTable } from '../requests/route-table.js';
+import { memberActions } from './member-routes.js';
+
+const BROKER_ID = 'The broker id';
+
+export function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
+  app.get('/v1/brokers', async (context) => {
+    const brokers = await store.listBrokers(waitOf(context));
+    return context.json(await Promise.all(brokers.map((broker) => describeBroker(cluster, broker))));
+  });
+  app.post('/v1/brokers', async (context) => {
+    const broker = context.var.body;
+    return context.json(await store.registerBroker(broker as unknown as NewBroker, waitOf(context)), 201);
+  });
+  app.get('/v1/brokers/:id', async (context) => {
+    const id = readInteger(context.req.param('id'), BROKER_ID);
+    return context.json(await describeBroker(cluster, await knownBroker(store, id)));
+  });
+  app.patch('/v1/brokers/:id', async (context) => {
+    const id = readInteger(context.req.param('id'), BROKER_ID);
+    return context.json(await store.updateBroker(id, context.var.body, waitOf(context)));
+  });
+  app.delete('/v1/brokers/:id', async (context) => {
+    await store.unregisterBroker(readInteger(context.req.param('id'), BROKER_ID), waitOf(context));
+    return context.noContent();
+  });
+  app.post('/v1/brokers/:id/drain', async (context) => {
+    const id = readInteger(context.req.param('id'), BROKER_ID);
+    return context.json(await store.updateBroker(id, { status: 'draining' }, waitOf(context)));
+  });
+}
+
+async function knownBroker(store: MetadataStore, id: number): Promise<BrokerInfo> {
+  const broker = await store.getBroker(id);
+  if (broker === undefined) throw new ClusterError('BrokerNotFound', `Broker ${id} does not exist.`);
+  return broker;
+}
+
+/** Actions on running brokers. Other brokers are only records, so there is nothing to kill. */
+export function addRunningBrokerRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
+  for (const [name, action] of Object.entries(memberActions)) {
+    app.post(`/v1/brokers/:id/${name}`, async (context) => {
+      const id = readInteger(context.req.param('id'), BROKER_ID);
+      if (cluster === null) throw new ClusterError('BrokerNotFound', 'Brokers are not available with the etcd engine.');
+      await action(cluster.broker(id), { ...context.var.body, ...waitOf(context) });
+      return context.json(await describeBroker(cluster, await knownBroker(store, id)));
+    });
+  }
+}

@@ -1,0 +1,39 @@
+/** The routes of consumer groups. */
+import { ClusterError, decodeMembers } from '../../index.js';
+import { readOf, waitOf } from '../requests/body.js';
+import { summaryOf } from './browse-routes.js';
+import { noneFrom } from '../requests/error-response.js';
+import type { Parts } from '../parts.js';
+import type { RouteTable } from '../requests/route-table.js';
+
+/** The number of rebalances in a group's description. A separate route lists them all. */
+const SHOWN_REBALANCES = 5;
+
+export function addGroupRoutes(app: RouteTable, { served, store: { groups } }: Parts): void {
+  app.get('/v1/groups', async (context) => context.json((await served.consumerGroups(readOf(context))).map(summaryOf)));
+  app.get('/v1/groups/:id', async (context) => {
+    const id = context.req.param('id');
+    const wait = waitOf(context);
+    const [group, [found], rebalances] = await Promise.all([
+      groups.describe(id, wait),
+      served.consumerGroups({ ...wait, groupIds: [id] }),
+      served.cluster?.rebalances(id, wait).catch(noneFrom),
+    ]);
+    if (group === undefined) throw new ClusterError('GroupNotFound', `Group ${JSON.stringify(id)} does not exist.`);
+    const { offsets = [], partitions = [], lag = null, waiting = null } = found ?? {};
+    const all = rebalances ?? [];
+    return context.json({
+      group: { ...group, members: decodeMembers(group) },
+      offsets,
+      partitions,
+      lag,
+      waiting,
+      rebalances: all.slice(0, SHOWN_REBALANCES),
+      earlierRebalances: Math.max(0, all.length - SHOWN_REBALANCES),
+    });
+  });
+  app.delete('/v1/groups/:id', async (context) => {
+    await groups.delete(context.req.param('id'), waitOf(context));
+    return context.noContent();
+  });
+}

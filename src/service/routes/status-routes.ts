@@ -1,0 +1,53 @@
+/** The routes that describe the cluster as a whole: its counters, its status and its faults. */
+import { prometheusText } from '../../index.js';
+import { performance, setTimeout } from '../../time/real-time.js';
+import { readFlag } from '../requests/body.js';
+import { actorsBetween } from '../results/actors.js';
+import { withPartitionAsOne } from '../results/network-partition.js';
+import { summaryOf } from './browse-routes.js';
+import { faultsInForce } from '../results/faults-in-force.js';
+import type { CommonParts } from '../parts.js';
+import type { RouteTable } from '../requests/route-table.js';
+
+const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
+
+/** The counters: for Prometheus, and as the table of actors. */
+export function addMetricsRoutes(app: RouteTable, { served, limits }: CommonParts): void {
+  app.get('/metrics', async (context) =>
+    context.text(prometheusText(await served.metrics()), 200, { 'Content-Type': METRICS_TYPE }),
+  );
+  app.get('/v1/actors', async (context) => {
+    const before = await served.metrics({ metadata: false });
+    await new Promise((resolve) => setTimeout(resolve, limits.actorsMs));
+    return context.json(actorsBetween(before, await served.metrics({ metadata: false }), served.cluster !== null));
+  });
+}
+
+/** The cluster as a whole: its status and its faults. */
+export function addStatusRoutes(app: RouteTable, { served, options, startedAtMs }: CommonParts): void {
+  app.get('/v1/status', async (context) => {
+    const { version, readOnly } = options;
+    const upMs = Math.round(performance.now() - startedAtMs);
+    const [status, metrics, groups] = await Promise.all([
+      served.status(),
+      served.metrics({ metadata: false }),
+      // A local read works without a leader.
+      served.consumerGroups({ consistency: 'local', timeoutMs: 1_000 }).catch(() => []),
+    ]);
+    const { brokers } = metrics;
+    const faults = faultsInForce(served, status, metrics);
+    const machine = served.machine && { stateMachine: served.machine.name };
+    const response = { version, upMs, readOnly, ...machine, status, brokers, groups: groups.map(summaryOf) };
+    return context.json(faults.length === 0 ? response : { ...response, faults });
+  });
+  app.get('/v1/faults', async (context) => {
+    const isGrouped = readFlag(context, 'grouped') === true;
+    const [status, metrics] = await Promise.all([served.status(), served.metrics({ metadata: false })]);
+    const faults = faultsInForce(served, status, metrics);
+    return context.json(isGrouped ? withPartitionAsOne(faults, metrics) : faults);
+  });
+  app.get('/v1/openapi.json', async (context) => {
+    const { openApiDocument } = await import('../api/openapi.js');
+    return context.json(openApiDocument(options.version));
+  });
+}

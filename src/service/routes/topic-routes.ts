@@ -1,0 +1,118 @@
+/** The routes of topics and partitions, and of Kafka's metadata as a whole. */
+import {
+  ClusterError,
+  effectiveSettingsOf,
+  type ConfigChange,
+  type MetadataStore,
+  type NewPartition,
+  type NewTopic,
+  type PartitionInfo,
+  type TopicInfo,
+  type Wait,
+} from '../../index.js';
+import { waitOf } from '../requests/body.js';
+import { withSettings, type ServedSetting, type ServedTopic } from '../results/served-topics.js';
+import type { Parts } from '../parts.js';
+import type { RouteTable } from '../requests/route-table.js';
+
+export function addMetadataRoutes(app: RouteTable, { store }: Parts): void {
+  app.get('/v1/metadata', (context) => context.longJson(() => store.metadata(waitOf(context))));
+  app.get('/v1/balance', async (context) => {
+    const { value } = await store.query({ type: 'balance' }, waitOf(context));
+    return context.json(value as object);
+  });
+}
+
+export function addTopicRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
+  const serve = (topic: TopicInfo): ServedTopic => withSettings(topic, cluster?.topicDefaults);
+  app.get('/v1/topic-defaults', (context) => context.json(cluster?.topicDefaults ?? { settings: {} }));
+  app.get('/v1/topics', (context) =>
+    context.longJson(async () => (await store.listTopics(waitOf(context))).map(serve)),
+  );
+  app.post('/v1/topics', async (context) => {
+    const { name, ...given } = context.var.body;
+    const { partitions = 1, replicationFactor = 1 } = cluster?.topicDefaults ?? {};
+    // Any other value, such as Kafka's -1, leaves the default in force.
+    const hasCount = Number.isInteger(given['numPartitions']) && Number(given['numPartitions']) > 0;
+    const spec = { ...(!hasCount && { partitions }), replicationFactor, ...given } as NewTopic;
+    return context.json(serve(await store.createTopic(name as string, spec, waitOf(context))), 201);
+  });
+  app.get('/v1/topics/:name', (context) => {
+    const name = context.req.param('name');
+    const wait = waitOf(context);
+    return context.longJson(async () => {
+      const [topic, partitions] = await Promise.all([store.getTopic(name, wait), store.listPartitions(name, wait)]);
+      if (topic === undefined) throw topicNotFound(name);
+      return { topic: serve(topic), partitions };
+    });
+  });
+  app.delete('/v1/topics/:name', async (context) => {
+    await store.deleteTopic(context.req.param('name'), waitOf(context));
+    return context.noContent();
+  });
+  app.get('/v1/topics/:name/configs', async (context) => {
+    const name = context.req.param('name');
+    const topic = await store.getTopic(name, waitOf(context));
+    if (topic === undefined) throw topicNotFound(name);
+    const settings = effectiveSettingsOf(topic.config, cluster?.topicDefaults);
+    return context.json(
+      settings.map((setting): ServedSetting => ({ ...setting, isSet: setting.source === 'DYNAMIC_TOPIC_CONFIG' })),
+    );
+  });
+  app.patch('/v1/topics/:name/configs', async (context) => {
+    const { changes, validateOnly } = context.var.body;
+    const wait = waitOf(context);
+    const options = validateOnly === undefined ? wait : { ...wait, validateOnly: validateOnly as boolean };
+    return context.json(
+      serve(await store.alterTopicConfigs(context.req.param('name'), changes as readonly ConfigChange[], options)),
+    );
+  });
+  app.post('/v1/topics/:name/partitions', async (context) => {
+    const { total } = context.var.body;
+    return context.json(await store.addPartitions(context.req.param('name'), total as number, waitOf(context)));
+  });
+}
+
+function topicNotFound(name: string): ClusterError {
+  return new ClusterError('TopicNotFound', `Topic ${JSON.stringify(name)} does not exist.`);
+}
+
+type Reassignments = Parameters<MetadataStore['alterReassignments']>[0];
+type Election = Parameters<MetadataStore['electLeaders']>;
+
+export function addPartitionRoutes(app: RouteTable, { store }: Parts): void {
+  app.get('/v1/partitions', (context) => {
+    const topic = context.req.query('topic');
+    const wait = waitOf(context);
+    return context.longJson(() => (topic === undefined ? listAll(store, wait) : listOf(store, topic, wait)));
+  });
+  app.post('/v1/partitions', async (context) => {
+    const { partitions } = context.var.body;
+    return context.json(await store.createPartitions(partitions as readonly NewPartition[], waitOf(context)), 201);
+  });
+  app.get('/v1/reassignments', (context) => context.longJson(() => store.listReassignments(waitOf(context))));
+  app.post('/v1/reassignments', async (context) => {
+    const { changes } = context.var.body;
+    return context.json(await store.alterReassignments(changes as Reassignments, waitOf(context)));
+  });
+  app.post('/v1/elections', async (context) => {
+    const { kind, partitions } = context.var.body;
+    return context.json(await store.electLeaders(kind as Election[0], partitions as Election[1], waitOf(context)));
+  });
+}
+
+async function listOf(store: MetadataStore, topic: string, wait: Wait): Promise<PartitionInfo[]> {
+  const [info, partitions] = await Promise.all([store.getTopic(topic, wait), store.listPartitions(topic, wait)]);
+  if (info === undefined) throw topicNotFound(topic);
+  return partitions;
+}
+
+/** Sorted by topic, and then by number. */
+async function listAll(store: MetadataStore, wait: Wait): Promise<PartitionInfo[]> {
+  const { topics, partitions } = await store.metadata(wait);
+  const places = new Map(Object.keys(topics).map((name, index) => [name, index]));
+  const placeOf = (topic: string): number => places.get(topic) ?? 0;
+  return Object.values(partitions).sort(
+    (one, other) => placeOf(one.topic) - placeOf(other.topic) || one.partition - other.partition,
+  );
+}
