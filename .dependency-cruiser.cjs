@@ -18,7 +18,10 @@ const parts = {
   'consensus/storage': { may: ['consensus/raft'] },
   'consensus/transport': { may: ['consensus/raft'] },
   'consensus/state-machine': { may: ['consensus/raft', 'consensus/engine'] },
-  typed: { may: ['consensus/state-machine/state-machine', 'consensus/state-machine/result-hash'] },
+  typed: {
+    may: ['consensus/state-machine/state-machine', 'consensus/state-machine/result-hash'],
+    types: ['consensus/state-machine/state-difference'],
+  },
   metrics: { types: ['consensus/raft'] },
   metadata: { may: ['consensus/state-machine'], types: ['kafka/protocol'] },
   ports: { types: ['consensus', 'metadata', 'metrics'] },
@@ -36,7 +39,9 @@ const parts = {
     ],
   },
   broker: { may: ['kafka/protocol', 'metadata', 'consensus/storage'], types: ['store', 'metrics'] },
-  offline: { may: ['consensus', 'metadata', 'runtime', 'node', 'typed'] },
+  offline: {
+    may: ['consensus', 'metadata', 'node/recorded-results', 'typed/state-groups', 'runtime', 'node', 'typed'],
+  },
   simulation: {
     may: ['consensus', 'node', 'metadata', 'kafka/protocol', 'broker', 'typed'],
     types: ['store', 'ports'],

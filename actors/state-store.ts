@@ -1,4 +1,5 @@
 /** The shell of both store actors: connects the pure `NodeStore` (`src/node`) to its ports, one timer and the disk. */
+import { dirname } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import type {
   HostToStore,
@@ -33,12 +34,14 @@ import { NodeStore, PULL_WINDOW_BYTES, type Hosted, type Post } from '../src/nod
 import type { SnapshotTarget } from '../src/node/snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from '../src/node/store-shell.js';
 import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
+import { ResultFile } from '../src/consensus/storage/result-file.js';
 
 export class StateStore implements StateStoreControl {
   readonly #context: ActorContext<ClusterActors['metadata-store']>;
   readonly #store: NodeStore;
   readonly #state: ReplicatedState;
   readonly #definition: DefinedMachine | undefined;
+  readonly #resultFile: ResultFile | undefined;
   readonly #meters: MetadataStoreMeters;
   /** Keyed by the incarnation of the broker's thread. */
   readonly #brokers = new Map<number, MessagePort>();
@@ -55,6 +58,7 @@ export class StateStore implements StateStoreControl {
     this.#definition = hosted.machine.definition;
     this.#state = createReplicatedState(hosted.machine, config.bootstrap);
     const snapshotStore = openStore(config, this.#state);
+    this.#resultFile = resultFileOf(config);
     this.#meters = new MetadataStoreMeters(this.#state.appliedIndex);
     const shell: StoreShell = {
       now: () => performance.now(),
@@ -76,7 +80,8 @@ export class StateStore implements StateStoreControl {
       callTimeoutMs: config.stateMachine === null ? Number.POSITIVE_INFINITY : config.proposalTimeoutMs,
       pullWindowBytes: PULL_WINDOW_BYTES,
       postHost: this.#serve(context.port('host'), null),
-      checksResults: config.checksResults === true,
+      checksResults: config.checksResults === true && config.files === null,
+      resultFile: this.#resultFile,
       isTracing: context.isTracing,
       meters: this.#meters,
     });
@@ -138,6 +143,7 @@ export class StateStore implements StateStoreControl {
   stop(): void {
     this.#deadlines.close();
     this.#store.stop();
+    this.#resultFile?.close();
     for (const port of this.#brokers.values()) port.close();
   }
 
@@ -207,6 +213,11 @@ function refuseStart(file: string, { message, method, index, cause }: StateMachi
 function snapshotTargetOf({ files, nodes }: StateStoreConfig): SnapshotTarget {
   if (files === null) return { kind: 'sharedLog', jitter: Math.random() };
   return files.memory === null ? { kind: 'folder', nodes } : { kind: 'none' };
+}
+
+function resultFileOf({ files, checksResults }: StateStoreConfig): ResultFile | undefined {
+  if (checksResults !== true || files?.memory !== null) return undefined;
+  return new ResultFile(diskOf(files, 'snapshots'), dirname(files.folder));
 }
 
 /** Starts with the newest snapshot, if the node has one. */

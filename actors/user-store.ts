@@ -28,7 +28,9 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
     const nondeterminism = new NondeterminismCheck(context.warn);
     const module = must(stateMachine, "the user's module");
     const machine = await loadUserMachine(module, importUserModule(module)).catch(locateSyntaxError);
-    machine.definition?.warnWith(context.warn);
+    machine.definition?.warnWith((cause, message, kind) => {
+      if (kind === undefined || context.config.checksResults === true) context.warn(cause, message, kind);
+    });
     const record = new MachineRecord(context.config.record);
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
     return new StateStore(context, {

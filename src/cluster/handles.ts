@@ -23,7 +23,6 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
   const { options } = host;
   const wait = (given: Wait | undefined, what: string, more?: readonly string[]): Deadline =>
     callerDeadline(given, options.proposalTimeoutMs, what, more);
-  const isDefinition = (): boolean => typeof host.replicas?.version === 'number';
   return {
     id: node.id,
     status: () => node.status(options.proposalTimeoutMs),
@@ -71,7 +70,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const response = raft.within(remainingMs(deadline)).entries(from, from + limit - 1);
       const { commitIndex, entries } = await endsBy(response, deadline);
       // Loaded only now, since other clusters do not need the serializer.
-      const callText = isDefinition() ? (await import('../typed/call-text.js')).callText : null;
+      const callText = host.runsDefinition ? (await import('../typed/call-text.js')).callText : null;
       return entries.map(({ index, term, payload }) => describeEntry({ index, term }, payload, commitIndex, callText));
     },
     async dump(given) {
@@ -81,7 +80,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const response = node.running().store.within(MAX_DELAY_MS).dump(withState).catch(withCode);
       const { appliedIndex, stateHash, state } = await endsBy(response, deadline);
       const dump = { appliedIndex, stateHash, state };
-      if (!withState || !isDefinition()) return dump;
+      if (!withState || !host.runsDefinition) return dump;
       // JSON cannot hold every value, such as a `bigint`, but must take every dump.
       return Object.defineProperty({ ...dump, value: await valueIn(state) }, 'toJSON', { value: () => dump });
     },

@@ -80,9 +80,11 @@ async function startBy(deadline: StartDeadline, resolved: ResolvedOptions): Prom
   checkDeadline(deadline);
   resolved.brokers.warn();
   const logger = await openHostLogger(resolved.logger);
-  const host = new ClusterHost(resolved, logger, await openStorage(resolved, deadline));
+  const storage = await openStorage(resolved, deadline);
+  const host = new ClusterHost(resolved, logger, storage);
   host.system.onThreadOnline = () => deadline.advance();
   try {
+    if (resolved.compareResults) await compareSnapshots(host, storage, deadline);
     await endsBy(begin(host, deadline), deadline);
   } catch (error) {
     const explained =
@@ -94,6 +96,12 @@ async function startBy(deadline: StartDeadline, resolved: ResolvedOptions): Prom
     throwAtCaller(host.system.crash() ?? explained);
   }
   return host;
+}
+
+async function compareSnapshots(host: ClusterHost, storage: ClusterStorage, deadline: StartDeadline): Promise<void> {
+  const warning = (await storage.compareSnapshots?.()) ?? null;
+  if (warning !== null) host.system.warnOnce('different snapshots', warning, 'snapshotsDiffer');
+  deadline.advance();
 }
 
 async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> {

@@ -2,6 +2,7 @@
 import type { ErrorCode } from '../errors/errors.js';
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
 import { describeDivergence, type Divergence } from '../consensus/state-machine/result-comparison.js';
+import type { StateWarning } from '../errors/state-warning.js';
 
 export interface NodeStatus {
   id: number;
@@ -70,6 +71,8 @@ export interface ClusterStatus {
   brokers?: { started: readonly number[]; serving: readonly number[] };
   /** The version in force of your definition. Absent for other state machines. */
   version?: number;
+  /** What the checks of a definition's state have found since the start. They do not affect `healthy`. Absent if there are none. */
+  stateWarnings?: StateWarning[];
   nodes: NodeStatus[];
   links: LinkStatus[];
 }
@@ -120,6 +123,14 @@ export function check(gathered: Gathered): ClusterStatus {
     nodes,
     links,
   };
+}
+
+export function stateWarningsOf({
+  stateWarnings,
+}: {
+  readonly stateWarnings: StateWarning[];
+}): Pick<ClusterStatus, 'stateWarnings'> {
+  return stateWarnings.length === 0 ? {} : { stateWarnings: [...stateWarnings] };
 }
 
 export function highestAppliedIndex(nodes: readonly NodeStatus[]): number {

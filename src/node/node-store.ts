@@ -30,6 +30,8 @@ import { ResultCheck } from './result-check.js';
 import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from './store-shell.js';
 import { WriteTracer } from './write-tracer.js';
+import type { ResultFile } from '../consensus/storage/result-file.js';
+import { ReplayCheck } from './replay-check.js';
 
 export const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
 /**
@@ -68,6 +70,8 @@ export interface NodeStoreOptions extends Hosted {
   readonly postHost: Post;
   /** Whether results are compared with those of the other processes of a shared log. */
   readonly checksResults?: boolean;
+  /** Where a definition's results are recorded, so that a replay can be compared with them. */
+  readonly resultFile?: ResultFile | undefined;
   readonly isTracing: boolean;
   readonly meters?: MetadataStoreMeters;
 }
@@ -93,6 +97,7 @@ export class NodeStore {
   readonly #meters: MetadataStoreMeters | undefined;
   readonly #tracer: WriteTracer | null;
   readonly #resultCheck: ResultCheck | null;
+  readonly #replayCheck: ReplayCheck | null;
   readonly #pullAgainBytes: number;
   readonly #maxUnsplitEntries: number;
   /** Null for a custom state machine, which has no controller. */
@@ -123,6 +128,7 @@ export class NodeStore {
     this.#meters = meters;
     this.#tracer = options.isTracing ? new WriteTracer(shell.log) : null;
     this.#resultCheck = options.checksResults === true ? this.#openResultCheck() : null;
+    this.#replayCheck = this.#openReplayCheck(options.resultFile);
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
     this.#maxUnsplitEntries = options.maxUnsplitEntries;
     this.snapshots = new SnapshotKeeping({
@@ -236,8 +242,9 @@ export class NodeStore {
     const before = this.#state.appliedIndex;
     const results = this.#state.applyRuns(runs);
     this.#tracer?.entries('entry applied', runs);
-    // Before responding, so that the engine has the hashes if the caller closes at once.
+    // Before responding, so that the hashes are kept even if the caller closes at once.
     this.#resultCheck?.applied(runs, results, answer);
+    this.#replayCheck?.applied(runs, results, answer, replayEnd);
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
     if (answer && results.length > 0) {
@@ -254,6 +261,17 @@ export class NodeStore {
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
     for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();
+  }
+
+  #openReplayCheck(file: ResultFile | undefined): ReplayCheck | null {
+    const { definition } = this.#machine;
+    if (file === undefined || definition === undefined) return null;
+    return new ReplayCheck({
+      file,
+      definition,
+      warn: (...warning) => this.#shell.warn(...warning),
+      suspendSnapshots: (areSuspended) => this.snapshots.suspend(areSuspended),
+    });
   }
 
   #openResultCheck(): ResultCheck {

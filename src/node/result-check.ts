@@ -3,13 +3,14 @@
  * appended an entry is the acknowledged one. Its hash may arrive before or after the entry is applied here.
  */
 import type { ResultHashes } from '../consensus/engine.js';
-import { lastIndexOf, payloadAt, type EntryRun } from '../consensus/raft/entries.js';
-import { openEnvelope, type Result } from '../consensus/state-machine/envelope.js';
+import type { EntryRun } from '../consensus/raft/entries.js';
+import type { Result } from '../consensus/state-machine/envelope.js';
 import { hashResult } from '../consensus/state-machine/result-hash.js';
 import type { DefinedMachine } from '../consensus/state-machine/state-machine.js';
 import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
 import { RECORDED_RESULTS } from '../consensus/state-machine/machine-record.js';
 import { ResultComparison } from '../consensus/state-machine/result-comparison.js';
+import { commandAt, executedAmong, hashDefinedResult } from './executed-results.js';
 
 /** Entries of other processes are kept up to twice these limits, to name the command of a late hash. */
 const KEPT_BYTES = 4 * 1024 * 1024;
@@ -50,7 +51,8 @@ export class ResultCheck {
 
   /** `isOwn`: this process has appended these entries. */
   applied(runs: readonly EntryRun[], results: readonly Result[], isOwn: boolean): void {
-    const hashes = this.#hashAll(runs[0]?.firstIndex ?? 0, results);
+    const hashOf = this.#options.definition === undefined ? hashResult : hashDefinedResult;
+    const hashes: ResultHashes = executedAmong(runs, results).map(({ index, result }) => [index, hashOf(result)]);
     const migrations = this.#migrationAmong(hashes);
     if (isOwn) {
       if (hashes.length > 0) this.#options.publish([...migrations, ...hashes]);
@@ -98,29 +100,11 @@ export class ResultCheck {
     for (const index of this.#expected.keys()) if (index <= snapshotIndex) this.#expected.delete(index);
   }
 
-  /** Leaves out refusals, and the remembered results of repeated commands, which have an earlier index. */
-  #hashAll(firstIndex: number, results: readonly Result[]): ResultHashes {
-    const hashes: [index: number, hash: number][] = [];
-    let nextIndex = firstIndex;
-    for (const each of results) {
-      if (each.index < nextIndex || !('result' in each)) continue;
-      nextIndex = each.index + 1;
-      hashes.push([each.index, hashResult(this.#comparedPart(each.result))]);
-    }
-    return hashes;
-  }
-
   /** The hash of the migration, if one of these entries has run one. */
   #migrationAmong(hashes: ResultHashes): ResultHashes {
     const migration = this.#options.definition?.lastMigration() ?? null;
     const isAmong = migration !== null && hashes.some(([index]) => index === migration.index);
     return isAmong ? [[migration.index, migration.hash, 'migration']] : [];
-  }
-
-  /** A definition's result is an object only if its command threw. Versions of Node word their errors differently. */
-  #comparedPart(result: unknown): unknown {
-    const isFailure = this.#options.definition !== undefined && typeof result === 'object';
-    return isFailure ? { ...result, message: undefined, fields: undefined } : result;
   }
 
   #keep(runs: readonly EntryRun[]): void {
@@ -156,9 +140,6 @@ export class ResultCheck {
   }
 
   #commandAt(index: number): string | null {
-    const runs = [...this.#olderRuns, ...this.#newerRuns];
-    const run = runs.find((each) => each.firstIndex <= index && index <= lastIndexOf(each));
-    const envelope = run === undefined ? null : openEnvelope(payloadAt(run, index - run.firstIndex));
-    return envelope === null ? null : (this.#options.definition?.commandIn(envelope.command) ?? null);
+    return commandAt([...this.#olderRuns, ...this.#newerRuns], index, this.#options.definition);
   }
 }

@@ -1,6 +1,7 @@
 /** What a `NodeStore` needs from its driver, which is the actor or the simulator. Types only. */
 import type { StoreToEngine, StoreToSharedLog } from '../consensus/engine.js';
 import type { Log } from './effects.js';
+import type { Warn } from '../consensus/state-machine/state-machine.js';
 
 export type SnapshotTimer = 'snapshotSlice' | 'snapshotPacer';
 export type StoreTimer = 'controller' | 'lateHashes' | SnapshotTimer;
@@ -17,5 +18,5 @@ export interface StoreShell {
   postNode(message: StoreToEngine | StoreToSharedLog): void;
   readonly log: Log;
   /** Warns the user, once for each cause. */
-  warn(cause: string, message: string): void;
+  readonly warn: Warn;
 }

@@ -145,7 +145,7 @@ export interface StateStoreConfig {
    * itself.
    */
   readonly keepsRules?: true;
-  /** Whether results are compared with those of the other processes that apply the same log. */
+  /** The option `compareResults` of a user's state machine. */
   readonly checksResults?: boolean;
 }
 

@@ -14,6 +14,7 @@ import { forwardRecords, isTracing, type HostLogger } from './logger.js';
 import { createRemote, type Remote } from './remote.js';
 import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorType, ActorWarning } from './task.js';
 import { runInThread, type ActorRun } from './thread-host.js';
+import type { StateWarning } from '../errors/state-warning.js';
 
 /** A thread that takes longer to stop its actor is not worth keeping. */
 const RELEASE_TIMEOUT_MS = 3_000;
@@ -73,7 +74,9 @@ export interface ActorSystem<Table extends ActorTable<Table>> {
    */
   hold(port: MessagePort): void;
   /** Emits the first warning of each cause. */
-  warnOnce(cause: string, message: string): void;
+  readonly warnOnce: (cause: string, message: string, kind?: StateWarning['kind']) => void;
+  /** The emitted warnings that have a `kind`. */
+  readonly stateWarnings: StateWarning[];
   /** From now on, actors do not keep the process alive. */
   unref(): void;
   /** The error of the first actor that crashed. */
@@ -108,9 +111,12 @@ export function createActorSystem<Table extends ActorTable<Table>>(
       port.once('close', () => held.delete(port));
       if (isUnref) port.unref();
     },
-    warnOnce(cause, message) {
-      if (!warnedCauses.has(cause)) warn(message);
+    stateWarnings: [],
+    warnOnce(cause, message, kind) {
+      if (warnedCauses.has(cause)) return;
       warnedCauses.add(cause);
+      if (kind !== undefined) system.stateWarnings.push({ kind, message });
+      warn(message);
     },
     unref() {
       isUnref = true;
@@ -179,7 +185,7 @@ function spawnActor<Type extends ActorType>(
   });
   const remote = wrap<ActorControl>(endpointOf(control.port1));
   const warnOnce = (message: ActorWarning | { readonly kind?: undefined }): void => {
-    if (message.kind === 'warning') system.warnOnce(message.cause, message.message);
+    if (message.kind === 'warning') system.warnOnce(message.cause, message.message, message.stateKind);
   };
   // comlink keeps the port for as long as its proxy lives, so a listener that stays would keep both for ever.
   control.port1.on('message', warnOnce).once('close', () => control.port1.off('message', warnOnce));

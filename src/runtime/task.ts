@@ -4,6 +4,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorValue, ThrownError } from '../errors/errors.js';
 import type { OutputChannel } from './thread-output.js';
+import type { StateWarning } from '../errors/state-warning.js';
 
 /** A row in a table of actors. Each host has its own table, by the actors' file names. */
 export interface ActorType {
@@ -59,6 +60,7 @@ export interface ActorWarning {
   /** The actors of one system warn only once for each cause. */
   readonly cause: string;
   readonly message: string;
+  readonly stateKind: StateWarning['kind'] | undefined;
 }
 
 /** Why an actor ended: it was stopped, killed like kill -9, reported an error, or crashed because of a bug. */

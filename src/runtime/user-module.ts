@@ -37,11 +37,15 @@ function isTypeScriptOfCommonJs(url: URL): boolean {
  */
 function findTypeScript(url: URL, error: unknown): string | null {
   if (url.protocol !== 'file:') return null;
-  const file = fileURLToPath(url);
-  // TypeScript's imports name the compiled file, and a URL may do the same.
-  const source = existsSync(file) ? file : file.replace(/js$/, 'ts');
+  const source = sourceFileOf(url);
   const importsTypeScript = (error as { code?: unknown } | null)?.code === 'ERR_UNKNOWN_FILE_EXTENSION';
   return (TYPESCRIPT.test(source) || importsTypeScript) && existsSync(source) ? source : null;
+}
+
+/** TypeScript's imports name the compiled file, and a URL may do the same. */
+export function sourceFileOf(url: URL): string {
+  const file = fileURLToPath(url);
+  return existsSync(file) ? file : file.replace(/js$/, 'ts');
 }
 
 async function importWithJiti(file: string, { search, href }: URL): Promise<unknown> {

@@ -13,8 +13,8 @@ import { compositeOf, fromItems, hasItems, type Composite } from './items.js';
 const LINE_WEIGHT = 16_384;
 const LENGTH_PER_WEIGHT = 32;
 const PIECE_LENGTH = (LINE_WEIGHT / 2) * LENGTH_PER_WEIGHT;
-const OPEN = '(';
-const CLOSE = ')';
+export const OPEN = '(';
+export const CLOSE = ')';
 const NEWLINE = 10;
 
 /** The lines show the values at `moment`, whatever changes between two of them. Equal values give equal lines. */
@@ -110,7 +110,7 @@ export function decodeLines(bytes: Uint8Array): unknown[] {
   return items;
 }
 
-function* linesIn(bytes: Uint8Array): Generator<string, void, void> {
+export function* linesIn(bytes: Uint8Array): Generator<string, void, void> {
   for (let rest = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length); rest.length > 0;) {
     const end = rest.indexOf(NEWLINE);
     if (end === -1) throw new Error('The snapshot ends within a line.');

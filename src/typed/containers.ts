@@ -16,6 +16,7 @@ export interface StateAccess {
   readonly rules: FormatRules;
   readonly warn: Warn;
   read(container: Container, key: unknown): unknown;
+  noteInherited(container: Container, key: string | symbol, inherited: object): void;
   needsCopy(container: Container, key: unknown): boolean;
   write(container: Container, key: unknown, value: unknown): void;
   insert(container: CollectionContainer, key: unknown, value: unknown): void;

@@ -13,6 +13,7 @@ import { decodeRecord, encodeRecord, unlessTooLong } from './format.js';
 import type { Moment } from './history.js';
 import { rootPath } from './values.js';
 import { FIRST_IN_FORCE, type InForce } from './versions.js';
+import { findLineDifference } from './line-difference.js';
 
 export interface Snapshot {
   readonly inForce: InForce;
@@ -55,7 +56,15 @@ export function decodeSnapshot(bytes: Uint8Array): Snapshot {
 
 /** The path at which two snapshots first differ. Null if their states are equal, or if no definition wrote them. */
 export function compareSnapshots(one: Uint8Array, other: Uint8Array): string | null {
-  if (!startsWith(one, PREFIX)) return null;
+  const steps = compareSnapshotsInSteps(one, other);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+}
+
+/** Like `compareSnapshots`, but yields between short steps. Format 1 is one step. */
+export function* compareSnapshotsInSteps(one: Uint8Array, other: Uint8Array): Generator<void, string | null, void> {
+  if (!startsWith(one, PREFIX) || Buffer.compare(one, other) === 0) return null;
+  if (startsWith(one, CHUNKED_HEADER) && startsWith(other, CHUNKED_HEADER))
+    return yield* findLineDifference(one.subarray(CHUNKED_HEADER.length), other.subarray(CHUNKED_HEADER.length));
   return findDifference(decodeSnapshot(one).state, decodeSnapshot(other).state, rootPath('state'));
 }
 

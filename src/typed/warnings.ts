@@ -2,28 +2,30 @@
 import type { Warn } from '../consensus/state-machine/state-machine.js';
 
 export class Warnings {
-  /** The first message of each cause. */
-  readonly #messages = new Map<string, string>();
+  /** The first warning of each cause. */
+  readonly #warnings = new Map<string, Parameters<Warn>>();
   #send: Warn | null = null;
 
   /** `send` also gets the warnings so far, such as those about `state()`. */
   sendTo(send: Warn): void {
     this.#send = send;
-    for (const [cause, message] of this.#messages) send(cause, message);
+    for (const warning of this.#warnings.values()) send(...warning);
   }
 
-  warn(cause: string, message: string): void {
-    if (this.#messages.has(cause)) return;
-    this.#messages.set(cause, message);
-    this.#send?.(cause, message);
+  warn(...warning: Parameters<Warn>): void {
+    const [cause] = warning;
+    if (this.#warnings.has(cause)) return;
+    this.#warnings.set(cause, warning);
+    this.#send?.(...warning);
   }
 
   /** Returns a function whose warnings name the user's function, and the log index of a command. */
   about(source: string, index?: number): Warn {
-    return (cause, message) =>
+    return (cause, message, kind) =>
       this.warn(
         `${cause} in ${source}`,
         `In ${source}${index === undefined ? '' : ` at log index ${index}`}: ${message}`,
+        kind,
       );
   }
 }

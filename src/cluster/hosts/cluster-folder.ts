@@ -178,14 +178,38 @@ export class ClusterFolder implements ClusterStorage {
   }
 
   addNode(id: number): Member {
-    const member = this.makeBlank(id);
-    this.#write({ nodes: [...this.nodes, id], lastNodeId: Math.max(id, this.lastNodeId) });
-    return member;
+    try {
+      const member = this.makeBlank(id);
+      this.#write({ nodes: [...this.nodes, id], lastNodeId: Math.max(id, this.lastNodeId) });
+      return member;
+    } catch (error) {
+      try {
+        this.removeNode(id);
+      } catch {
+        // The first error has the cause. A start ignores or removes what is left.
+      }
+      throw error;
+    }
   }
 
   removeNode(id: number): void {
-    this.#write({ nodes: this.nodes.filter((other) => other !== id) });
-    removeNodeFolder(this.#parts.disk, this.#parts.dataDir, id);
+    const { disk, dataDir } = this.#parts;
+    const nodes = this.nodes.filter((other) => other !== id);
+    try {
+      this.#write({ nodes });
+    } catch {
+      // The node's own files may have filled the disk.
+      removeNodeFolder(disk, dataDir, id);
+      this.#write({ nodes });
+    }
+    removeNodeFolder(disk, dataDir, id);
+  }
+
+  async compareSnapshots(): Promise<string | null> {
+    if (this.isNew || !isDefinitionName(this.#file.stateMachine)) return null;
+    const { compareStoredSnapshots } = await import('../../offline/compare-snapshots.js');
+    const { disk, dataDir } = this.#parts;
+    return compareStoredSnapshots({ disk, dataDir, file: this.#file })?.message ?? null;
   }
 
   filesOf(member: Member): NodeFiles {

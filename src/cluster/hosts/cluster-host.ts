@@ -33,6 +33,7 @@ import { RunningBrokers } from './running-brokers.js';
 import { Changes } from '../../store/waiting.js';
 import { OffsetVersions } from '../../metadata/groups/offset-versions.js';
 import type { ClusterActors } from './cluster-actors.js';
+import { ModuleCheck } from '../replicas/module-check.js';
 
 export class ClusterHost {
   readonly clusterId: string;
@@ -46,6 +47,7 @@ export class ClusterHost {
   readonly membership = new MembershipView(this.nodes);
   readonly #limits: RaftLimits;
   readonly #storage: ClusterStorage;
+  readonly #moduleCheck: ModuleCheck | null;
   readonly #offsetVersions = new OffsetVersions();
   #leaderAnnounced: string | null = null;
   #mayQuiesce = true;
@@ -110,9 +112,11 @@ export class ClusterHost {
     });
     this.events.onEvent = eventLog(logger, () => this.router.leader()?.term);
     this.replicas = options.stateMachine === null ? null : new ReplicaMonitor(options.compareResults);
-    const { router, nodes, links, brokers, registry, replicas } = this;
+    this.#moduleCheck =
+      options.stateMachine !== null && options.compareResults ? new ModuleCheck(options.stateMachine) : null;
+    const { router, nodes, links, brokers, registry, replicas, system } = this;
     const defaultMinIsr = (): number => Number(brokers.topicDefaults.settings['min.insync.replicas'] ?? 1);
-    this.sources = { router, nodes, links, brokers, registry, replicas, metadata, defaultMinIsr };
+    this.sources = { router, nodes, links, brokers, registry, replicas, metadata, defaultMinIsr, system };
     this.router.event.on('leadership', () => {
       this.#announceLeader();
       this.#applyConfiguration();
@@ -124,6 +128,11 @@ export class ClusterHost {
       this.changes.announce();
     });
     this.router.event.on('peer', (id, { peer, connected }) => this.#onPeerChanged(id, peer, connected));
+  }
+
+  /** False until the start has put the definition's version in force. */
+  get runsDefinition(): boolean {
+    return typeof this.replicas?.version === 'number';
   }
 
   get stopped(): boolean {
@@ -147,6 +156,8 @@ export class ClusterHost {
 
   /** Creates a node with links to all others, and by default with an id that was never used before. */
   addNode(id = this.#lastNodeId + 1): NodeHost {
+    // The storage comes first, so that its failure leaves no node that a restart could make a voter.
+    const member = this.#storage.addNode(id);
     this.#lastNodeId = Math.max(id, this.#lastNodeId);
     const node = this.#createNode(id);
     // The status lists the nodes in the order of this map, so a returning id goes before the higher ones.
@@ -154,7 +165,7 @@ export class ClusterHost {
       this.nodes.delete(later.id);
       this.nodes.set(later.id, later);
     }
-    node.become(this.#storage.addNode(node.id));
+    node.become(member);
     this.#start(node);
     return node;
   }
@@ -218,6 +229,7 @@ export class ClusterHost {
   }
 
   #start(node: NodeHost): NodeInstance {
+    if (this.runsDefinition) this.#moduleCheck?.warnIfEdited(node.id, this.system.warnOnce);
     const { bootstrap } = this.#storage;
     const founder = bootstrap.voters.some((voter) => voter.incarnation === node.member.incarnation);
     return node.start(founder ? bootstrap : NO_MEMBERS, this.#storage.filesOf(node.member));

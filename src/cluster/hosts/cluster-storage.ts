@@ -23,8 +23,11 @@ export interface ClusterStorage {
   memberOf(id: number): Member;
   /** Empties the node's log and makes the node a new member. */
   makeBlank(id: number): Member;
+  /** Leaves nothing behind if it throws. */
   addNode(id: number): Member;
   removeNode(id: number): void;
+  /** The warning for stored snapshots that differ. Call it before `memberOf`, with which a node may adopt another's. */
+  compareSnapshots?(): Promise<string | null>;
   filesOf(member: Member): NodeFiles;
   /** Call it once all threads have ended. */
   close(): void;

@@ -175,7 +175,7 @@ export class NodeHost {
       ...identity,
       config: {
         stateMachine: options.stateMachine,
-        ...(record !== undefined && { record: record.memory }),
+        ...(record !== undefined && { record: record.memory, checksResults: options.compareResults }),
         files,
         bootstrap,
         snapshotEntries: options.snapshotEntries,

@@ -10,9 +10,10 @@ import type { ClusterMetrics } from './metrics.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import { processMetrics } from './process-metrics.js';
 import type { ReplicaMonitor } from '../replicas/replica-monitor.js';
-import { check, highestAppliedIndex, mayBeTransient, type ClusterStatus } from '../status.js';
+import { check, highestAppliedIndex, mayBeTransient, stateWarningsOf, type ClusterStatus } from '../status.js';
 import { performance, setTimeout } from '../../time/real-time.js';
 import type { MetadataHealth } from '../../metadata/queries/health.js';
+import type { ActorSystem } from '../../runtime/actor-system.js';
 
 /** How long the host waits for an actor's response. */
 export const STATUS_TIMEOUT_MS = 1_000;
@@ -21,6 +22,7 @@ const GRACE_MS = 500;
 const RECHECK_INTERVAL_MS = 20;
 
 export interface StatusSources {
+  readonly system: Pick<ActorSystem<never>, 'stateWarnings'>;
   readonly router: Router;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly links: LinkTable;
@@ -75,6 +77,7 @@ async function gatherOnce(sources: StatusSources, expectedIndex?: number): Promi
   return {
     ...status,
     ...(typeof replicas?.version === 'number' && { version: replicas.version }),
+    ...stateWarningsOf(sources.system),
     ...(brokerProblems.length === 0 ? {} : { brokerProblems }),
     ...(brokers.started.length === 0 ? {} : { brokers }),
   };

@@ -13,6 +13,8 @@ import type { SessionRecords } from './session-table.js';
 import { sessionLines, sessionsFromLines } from './session-table.js';
 
 const FORMAT = 3;
+/** More than the first or the last line can have. */
+const OUTER_LINE_BYTES = 512;
 
 interface FirstLine {
   readonly format: number;
@@ -66,7 +68,7 @@ export function decodeSnapshot(bytes: Uint8Array): SnapshotRecords {
   const machineStart = bytes.indexOf(NEWLINE) + 1;
   const first = parseLine(bytes.subarray(0, machineStart)) as FirstLine;
   assert(first.format === FORMAT, `snapshot format ${first.format} is not ${FORMAT}`);
-  const lastStart = bytes.lastIndexOf(NEWLINE, bytes.length - 2) + 1;
+  const lastStart = startOfLastLine(bytes);
   const last = parseLine(bytes.subarray(lastStart)) as LastLine;
   const { machineBytes, sessionsBytes, requestIdsBytes, sessionHorizon, firstRequestId } = last;
   const counts = [machineBytes, sessionsBytes, requestIdsBytes, sessionHorizon, firstRequestId];
@@ -86,6 +88,20 @@ export function decodeSnapshot(bytes: Uint8Array): SnapshotRecords {
     firstRequestId,
     requestIds: Array.from(readLines(bytes.subarray(requestIdsStart, requestIdsEnd)), entryFromLine),
   };
+}
+
+/** Finds the bytes of the state machine in a snapshot, of which it reads only both ends. */
+export function findMachinePart(snapshot: {
+  readonly contentBytes: number;
+  read(offset: number, length: number): Uint8Array;
+}): { readonly offset: number; readonly length: number } {
+  const end = snapshot.read(Math.max(0, snapshot.contentBytes - OUTER_LINE_BYTES), OUTER_LINE_BYTES);
+  const { machineBytes } = parseLine(end.subarray(startOfLastLine(end))) as LastLine;
+  return { offset: snapshot.read(0, OUTER_LINE_BYTES).indexOf(NEWLINE) + 1, length: machineBytes };
+}
+
+function startOfLastLine(bytes: Uint8Array): number {
+  return bytes.lastIndexOf(NEWLINE, bytes.length - 2) + 1;
 }
 
 function* counted(slices: Iterable<Uint8Array>): Generator<Uint8Array, number, void> {

@@ -3,6 +3,7 @@
  * feeds it for the nodes of a cluster, and `ResultCheck` for the processes of a shared log.
  */
 import { RECORDED_RESULTS, slotOf } from './machine-record.js';
+import { describeGroups } from './state-difference.js';
 
 export interface Divergence {
   readonly index: number;
@@ -53,8 +54,7 @@ export class ResultComparison {
 }
 
 export function describeDivergence({ index, groups }: Divergence): string {
-  const names = groups.map((nodes) => `${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(' and ')}`);
   const ids = groups.flat();
   const replay = new Set(ids).size < ids.length ? ' (a restarted node has applied the entry again)' : '';
-  return `replicas have diverged: the results of apply() first differ at log index ${index}, on ${names.join(' versus ')}${replay}`;
+  return `replicas have diverged: the results of apply() first differ at log index ${index}, on ${describeGroups(groups)}${replay}`;
 }

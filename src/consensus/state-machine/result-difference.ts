@@ -1,6 +1,6 @@
 /** A result that differs from the acknowledged one, and the words for it. */
 
-/** The first result of a process on etcd that differs from the one that another process has acknowledged. */
+/** The first result of a replay, or of a process on etcd, that differs from the acknowledged one. */
 export interface ResultDifference {
   readonly index: number;
   /** Null for a state machine with bytes, and if the entry is no longer known. */
@@ -18,5 +18,14 @@ export function explainDifference(difference: ResultDifference): string {
     'If its code has changed, restart this process with the old code, or with a new version that has the old code as previous. ' +
     'Otherwise make it deterministic: no clocks, random numbers or variables of the module. ' +
     'If the results differ on purpose, set compareResults: false.'
+  );
+}
+
+export function explainReplayDifference(difference: ResultDifference): string {
+  return (
+    `The replay of the data folder has changed the state: ${describeDifference(difference)}. ` +
+    'Stop the cluster before any further command, which would make this state permanent. ' +
+    'Start it again with the code, libraries and time zone that wrote the log. For changed code, write a new version that has the old code as previous. ' +
+    'If the results differ on purpose, pass --no-compare-results, or compareResults: false to the library.'
   );
 }

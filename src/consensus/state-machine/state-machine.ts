@@ -3,6 +3,7 @@
  * one. Knows neither Raft nor metadata.
  */
 import { isError, messageOf } from '../../errors/errors.js';
+import type { StateWarning } from '../../errors/state-warning.js';
 
 /**
  * A user's own state machine. Every node applies the same entries in the same order, and must reach the same state. All
@@ -28,8 +29,8 @@ export interface StateMachine {
  */
 export const DEFINED = Symbol.for('conclave.definedMachine');
 
-/** `cause` is equal for warnings that repeat each other. */
-export type Warn = (cause: string, message: string) => void;
+/** `cause` is equal for warnings that repeat each other. The status keeps a warning that has a `kind`. */
+export type Warn = (cause: string, message: string, kind?: StateWarning['kind']) => void;
 
 /** What the replica of a `defineStateMachine()` offers beyond the byte interface. */
 export interface DefinedMachine {

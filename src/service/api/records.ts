@@ -199,18 +199,17 @@ const LINK = record<Library.LinkStatus>('LinkStatus', {
   lastError: optional(string),
 });
 
-export const STATUS = record<Omit<Library.ClusterStatus, 'reasons' | 'metadata' | 'brokers' | 'version'>>(
-  'ClusterStatus',
-  {
-    leader: orNull(int32),
-    term: int64,
-    healthy: described(boolean, 'Of the Raft nodes and their links.'),
-    problems: texts,
-    brokerProblems: optional(texts),
-    nodes: listOf(NODE),
-    links: listOf(LINK),
-  },
-);
+export const STATUS = record<
+  Omit<Library.ClusterStatus, 'reasons' | 'metadata' | 'brokers' | 'version' | 'stateWarnings'>
+>('ClusterStatus', {
+  leader: orNull(int32),
+  term: int64,
+  healthy: described(boolean, 'Of the Raft nodes and their links.'),
+  problems: texts,
+  brokerProblems: optional(texts),
+  nodes: listOf(NODE),
+  links: listOf(LINK),
+});
 
 const registered = {
   subject: string,

@@ -1,0 +1,91 @@
+/**
+ * Compares the snapshots that the nodes of a definition have at the same log index. Only the definition's bytes count,
+ * since the stored results can differ between correct nodes. Load it late: other clusters do not need the serializer.
+ */
+import { findMachinePart } from '../consensus/state-machine/replicated-snapshot.js';
+import { isDefinitionName, presentFolder } from '../consensus/storage/data-folder.js';
+import { newestSnapshot, openSnapshotFile, type SnapshotFile } from '../consensus/storage/snapshot-files.js';
+import {
+  describeStateDifference,
+  RECOVER_FROM_NODE,
+  type StateDifference,
+} from '../consensus/state-machine/state-difference.js';
+import { closingOnFailure } from '../consensus/storage/disk.js';
+import { StateGroups } from '../typed/state-groups.js';
+import type { StoredCluster } from './stored-cluster.js';
+
+const PART_BYTES = 1 << 20;
+
+export interface SnapshotDifference extends StateDifference {
+  /** Whole sentences, with the remedy. */
+  readonly message: string;
+}
+
+/** Where a node's snapshot has the definition's bytes. */
+interface MachinePart {
+  readonly node: number;
+  readonly index: number;
+  readonly file: SnapshotFile;
+  readonly offset: number;
+  readonly length: number;
+}
+
+/** The difference at the highest index, or null. Never throws: a snapshot that cannot be read is left out. */
+export function compareStoredSnapshots(cluster: StoredCluster): SnapshotDifference | null {
+  if (!isDefinitionName(cluster.file.stateMachine)) return null;
+  const parts = cluster.file.nodes.flatMap((node) => unlessUnreadable(() => openPart(cluster, node)) ?? []);
+  const indexes = [...new Set(parts.map(({ index }) => index))].sort((a, b) => b - a);
+  try {
+    for (const index of indexes) {
+      const difference = compareAt(index, parts);
+      if (difference !== null) return { ...difference, message: explain(difference, index === indexes[0]) };
+    }
+    return null;
+  } finally {
+    for (const { file } of parts) unlessUnreadable(() => file.close());
+  }
+}
+
+function openPart({ disk, dataDir, file: { clusterId } }: StoredCluster, node: number): MachinePart | null {
+  const found = newestSnapshot(disk, presentFolder(disk, dataDir, clusterId, node), null);
+  if (found?.identity.clusterId !== clusterId) return null;
+  const file = openSnapshotFile(disk, found.path);
+  return closingOnFailure(file, () => ({ node, index: found.description.index, file, ...findMachinePart(file) }));
+}
+
+function compareAt(index: number, all: readonly MachinePart[]): StateDifference | null {
+  const parts = all.filter((part) => part.index === index);
+  const [first, ...others] = parts;
+  if (first === undefined || unlessUnreadable(() => haveSameBytes(first, others)) === true) return null;
+  const groups = new StateGroups();
+  for (const { node, file, offset, length } of parts)
+    unlessUnreadable(() => Array.from(groups.add([node], file.read(offset, length))));
+  return groups.differenceAt(index);
+}
+
+function haveSameBytes(first: MachinePart, others: readonly MachinePart[]): boolean {
+  if (others.some(({ length }) => length !== first.length)) return false;
+  for (let start = 0; others.length > 0 && start < first.length; start += PART_BYTES) {
+    const read = ({ file, offset, length }: MachinePart): Uint8Array =>
+      file.read(offset + start, Math.min(PART_BYTES, length - start));
+    const bytes = read(first);
+    if (others.some((other) => Buffer.compare(bytes, read(other)) !== 0)) return false;
+  }
+  return true;
+}
+
+function explain(difference: StateDifference, isNewest: boolean): string {
+  const remedy = isNewest
+    ? RECOVER_FROM_NODE
+    : "A start replaces these snapshots by another node's newer one, which cannot be compared. Check that its state is right, and correct the definition.";
+  return `The nodes' snapshots have diverged: ${describeStateDifference(difference)}. ${remedy}`;
+}
+
+/** The node itself reports its damage, or a format that is too new. */
+function unlessUnreadable<Result>(read: () => Result): Result | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}
