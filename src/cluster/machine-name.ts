@@ -4,7 +4,7 @@ import { exportsOf } from '../input/module-exports.js';
 import { importNatively } from '../runtime/native-import.js';
 import { locateSyntaxError } from '../runtime/syntax-error.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
-import { isDefinition } from '../typed/methods.js';
+import { isDefinition, storedNameOf } from '../typed/methods.js';
 
 export interface NamedMachine {
   readonly name: string;
@@ -26,8 +26,7 @@ export async function importMachine(module: string): Promise<Readonly<Record<str
 /** `when`: why the name is needed, for the error. A function's built-in name is no export: it is not enumerable. */
 export async function readMachine(module: string, when: string): Promise<NamedMachine> {
   const { default: create, name } = await importMachine(module);
-  // A definition cannot read the entries of a state machine with bytes, even if it has taken over its name.
-  if (isDefinition(create)) return { name: `${create.name} (typed)`, definition: create };
+  if (isDefinition(create)) return { name: storedNameOf(create), definition: create };
   if (typeof name === 'string' && name !== '') return { name, definition: null };
   const advice = create === undefined ? ' It has no default export either. Export the definition as the default.' : '';
   throw invalid(`The stateMachine module ${module} must export its name ${when}.${advice}`);

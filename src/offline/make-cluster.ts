@@ -1,13 +1,17 @@
 /**
  * Creates a data folder with a new cluster whose nodes begin with an existing state. The folder becomes a cluster when
- * `cluster.json` gets its name. Until then it is unusable.
+ * `cluster.json` gets its name. Until then the nodes' folders have temporary names, so even a killed attempt
+ * leaves nothing that looks like the data of a cluster.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, rmdirSync } from 'node:fs';
+import { dirname } from 'node:path';
 import {
-  makeNodeFolder,
+  makeNewFolder,
   newClusterFile,
+  nodeFolder,
   readClusterFile,
   refuseOrphans,
+  takeNewFolders,
   writeClusterFile,
   type ClusterFile,
 } from '../consensus/storage/data-folder.js';
@@ -17,6 +21,7 @@ import { createLogFiles } from '../consensus/storage/log-files.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import type { SnapshotHeader } from '../consensus/storage/snapshot-files.js';
 import { invalid } from '../errors/errors.js';
+import { warn } from '../errors/warn.js';
 import { absolutePath } from './absolute-path.js';
 
 export const DEFAULT_NODES = 3;
@@ -38,7 +43,7 @@ export function checkNodes(nodes: number): void {
 
 /**
  * Returns the new cluster's id. Rejects with `InvalidArgument` if the folder already contains a cluster, with
- * `DataDirInUse`, and with `StorageFailed`.
+ * `DataDirInUse`, and with `StorageFailed`. After a failure, it removes what it has created.
  */
 export async function makeCluster(
   dataDir: string,
@@ -46,17 +51,59 @@ export async function makeCluster(
   state: FirstState,
 ): Promise<string> {
   const folder = emptyFolder(dataDir);
-  const lock = await lockFolder(folder);
-  const disk = createNodeDisk({ lock });
+  const missing = missingFolders(folder);
+  const file = newClusterFile(nodes, stateMachine);
   try {
-    if (readClusterFile(disk, folder) !== null) throw invalid(`${folder} already contains a cluster.`);
-    refuseOrphans(disk, folder);
-    const clusterFile = newClusterFile(nodes, stateMachine);
-    makeNodes(disk, folder, clusterFile, state);
-    writeClusterFile(disk, folder, clusterFile);
-    return clusterFile.clusterId;
-  } finally {
-    lock.release();
+    const lock = await lockFolder(folder);
+    try {
+      fillFolder(createNodeDisk({ lock }), folder, file, state);
+    } finally {
+      lock.release();
+    }
+  } catch (error) {
+    tryToUndo(() => missing.forEach((path) => rmdirSync(path)));
+    throw error;
+  }
+  return file.clusterId;
+}
+
+/** The folder and its parents as far as they do not exist, the innermost first. */
+function missingFolders(path: string): string[] {
+  return existsSync(path) || dirname(path) === path ? [] : [path, ...missingFolders(dirname(path))];
+}
+
+function fillFolder(disk: Disk, dataDir: string, file: ClusterFile, state: FirstState): void {
+  if (readClusterFile(disk, dataDir) !== null) throw invalid(`${dataDir} already contains a cluster.`);
+  refuseOrphans(disk, dataDir);
+  const folders = file.nodes.map((id) => nodeFolder(dataDir, id)).flatMap((folder) => [folder, `${folder}.new`]);
+  const undo: (() => void)[] = [];
+  try {
+    for (const path of [...folders, `${dataDir}/cluster.json.tmp`, `${dataDir}/cluster.json`]) {
+      if (existsSync(path)) undo.push(setAside(disk, path, `${path}.before-${file.clusterId}`));
+      undo.push(() => disk.remove(path));
+    }
+    makeNodes(disk, dataDir, file, state);
+    writeClusterFile(disk, dataDir, file);
+    takeNewFolders(disk, dataDir, file);
+  } catch (error) {
+    tryToUndo(() => undo.reverse().forEach((step) => step()));
+    throw error;
+  }
+  for (const name of disk.list(dataDir).filter((each) => each.endsWith(`.before-${file.clusterId}`)))
+    warn(`Earlier files were in the way of the new cluster, and are now in ${dataDir}/${name}. It does not need them.`);
+}
+
+/** Returns the function that puts it back. */
+function setAside(disk: Disk, path: string, newPath: string): () => void {
+  disk.rename(path, newPath);
+  return () => disk.rename(newPath, path);
+}
+
+function tryToUndo(undo: () => void): void {
+  try {
+    undo();
+  } catch {
+    // The caller needs the first failure.
   }
 }
 
@@ -78,7 +125,7 @@ function makeNodes(
   const description = { index, term, configuration: bootstrap };
   for (const member of bootstrap.voters) {
     const identity = { clusterId, member };
-    makeNodeFolder(disk, dataDir, identity, (folder) => {
+    makeNewFolder(disk, dataDir, identity, (folder) => {
       save(disk, folder, { identity, description });
       const options = { disk, folder, identity, durability: 'fsync' } as const;
       createLogFiles(options, { term, vote: null, base: { index, term }, entries: [] });

@@ -19,7 +19,7 @@ export interface StoredMetadata {
  */
 export async function readMetadata(dataDir: string): Promise<StoredMetadata> {
   return readStoredCluster(dataDir, (cluster) => {
-    const { node, index, state } = readStoredState(cluster);
-    return { node, index, state: state.dump() as ClusterMetadata };
+    const { identity, state } = readStoredState(cluster);
+    return { node: identity.member.id, index: state.appliedIndex, state: state.dump() as ClusterMetadata };
   });
 }

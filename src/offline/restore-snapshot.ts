@@ -4,15 +4,17 @@
  */
 import { invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
+import type { StateMachineDefinition } from '../typed/definition.js';
+import { isDefinition, storedNameOf } from '../typed/methods.js';
 import { copySnapshot } from './copy-snapshot.js';
 import { inspectSnapshot, type SnapshotInspection } from './inspect-snapshot.js';
 import { checkNodes, DEFAULT_NODES, makeCluster } from './make-cluster.js';
 
-export interface RestoreOptions {
+export interface RestoreOptions<Machine = string> {
   /** The number of voters, 1 to 9. Default: 3. */
   nodes?: number;
-  /** The exported name of the snapshot's state machine. Default: the metadata state machine. */
-  stateMachine?: string;
+  /** Your definition, or the name that a state machine with bytes exports. Default: the metadata state machine. */
+  stateMachine?: Machine;
 }
 
 export interface RestoreReport {
@@ -24,15 +26,16 @@ export interface RestoreReport {
 /**
  * Creates a new cluster from a snapshot file. Rejects with `InvalidArgument` (also if the folder contains a cluster, or
  * the snapshot belongs to another state machine), `CorruptLog` if the snapshot is damaged, `DataDirInUse` and
- * `StorageFailed`.
+ * `StorageFailed`. A failed call leaves nothing behind, and can be repeated.
  */
 export async function restoreSnapshot(
   file: string,
   dataDir: string,
-  options: RestoreOptions = {},
+  options: RestoreOptions<string | StateMachineDefinition> = {},
 ): Promise<RestoreReport> {
   refuseUnknown(options, ['nodes', 'stateMachine'], 'option');
-  const { nodes = DEFAULT_NODES, stateMachine } = options;
+  const { nodes = DEFAULT_NODES } = options;
+  const stateMachine = nameOf(options.stateMachine);
   checkNodes(nodes);
   const inspection = await inspectSnapshot(file);
   checkMachine(inspection, stateMachine);
@@ -49,9 +52,17 @@ export async function restoreSnapshot(
   return { clusterId, index };
 }
 
+function nameOf(stateMachine: unknown): string | undefined {
+  if (stateMachine === undefined || typeof stateMachine === 'string') return stateMachine;
+  if (isDefinition(stateMachine)) return storedNameOf(stateMachine);
+  throw invalid(
+    'stateMachine must be the result of defineStateMachine(), or the name that a state machine with bytes exports.',
+  );
+}
+
 function checkMachine({ file, state }: SnapshotInspection, stateMachine: string | undefined): void {
   if (stateMachine === undefined && state === null) {
-    throw invalid(`${file} belongs to a custom state machine. Specify the name that it exports.`);
+    throw invalid(`${file} belongs to a custom state machine. Specify which one.`, { reason: 'otherStateMachine' });
   }
   if (stateMachine !== undefined && state !== null) {
     throw invalid(`${file} belongs to the metadata state machine, not to "${stateMachine}".`);

@@ -1,14 +1,16 @@
 /** Copies the newest snapshot of a data folder to another place. */
 import fs from 'node:fs';
-import { dirname } from 'node:path';
+import { payloadAt } from '../consensus/raft/entries.js';
+import { openEnvelope } from '../consensus/state-machine/envelope.js';
 import { presentFolder } from '../consensus/storage/data-folder.js';
 import type { Disk } from '../consensus/storage/disk.js';
 import { newestSnapshot, verifySnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import { ClusterError, invalid } from '../errors/errors.js';
-import { removeFile, renamePath } from '../platform/files.js';
-import { causeOf, codeOf } from '../errors/system-errors.js';
-import { absolutePath } from './absolute-path.js';
+import { warn } from '../errors/warn.js';
+import { counted } from '../text/words.js';
+import { replaceFile, type WrittenFile } from './replace-file.js';
 import { readStoredCluster, type StoredCluster } from './stored-cluster.js';
+import { entriesFrom, readSurvivingLog } from './surviving-log.js';
 
 export interface SaveReport {
   /** The node that took the snapshot. */
@@ -18,38 +20,45 @@ export interface SaveReport {
 }
 
 /**
- * Copies a data folder's newest snapshot to `file`, which it replaces atomically. Rejects with `InvalidArgument` if
- * there is no cluster, if none of its nodes has taken a snapshot, or if the name belongs to something other than a
- * file. Also with `DataDirInUse`, `CorruptLog` if no snapshot is intact, and `StorageFailed`.
+ * Copies a data folder's newest snapshot to `file`, which it replaces atomically, and warns if writes follow it.
+ * Rejects with `InvalidArgument` if there is no cluster, if none of its nodes has taken a snapshot, or if the name
+ * belongs to something other than a file. Also with `DataDirInUse`, `CorruptLog` if no snapshot is intact, and
+ * `StorageFailed`.
  */
 export async function saveSnapshot(dataDir: string, file: string): Promise<SaveReport> {
-  const target = absolutePath(file, 'file');
-  demandPlainFile(target);
-  return readStoredCluster(dataDir, (cluster) => save(cluster, target));
+  return replaceFile(file, (folder) =>
+    readStoredCluster(dataDir, (cluster) => copyNewest(cluster, `${folder}/snapshot`)),
+  );
 }
 
-/** The target is replaced, so it must not be a device or a pipe. */
-function demandPlainFile(target: string): void {
-  const found = fs.statSync(target, { throwIfNoEntry: false });
-  if (found === undefined || found.isFile()) return;
-  throw invalid(`${target} exists and is not a file, so it cannot be replaced.`);
-}
-
-function save(cluster: StoredCluster, target: string): SaveReport {
-  const { disk } = cluster;
+function copyNewest(cluster: StoredCluster, path: string): WrittenFile<SaveReport> {
   const { node, found } = newestOf(cluster);
-  const temporary = `${target}.tmp`;
-  try {
-    fs.copyFileSync(found.path, temporary);
-    syncFile(disk, temporary);
-    renamePath(temporary, target);
-    disk.syncFolder(dirname(target));
-  } catch (error) {
-    removeFile(temporary);
-    const cause = codeOf(error) ?? String(error);
-    throw new ClusterError('StorageFailed', `Could not write ${target}: ${causeOf(error)}.`, { file: target, cause });
+  const { index } = found.description;
+  fs.copyFileSync(found.path, path);
+  syncFile(cluster.disk, path);
+  const missing = Math.max(...cluster.file.nodes.map((id) => countWritesAfter(cluster, id, index)));
+  if (missing > 0) {
+    warn(
+      `The newest snapshot of ${cluster.dataDir} ends at log index ${index}, so its copy lacks ${counted(missing, 'later write')}. ` +
+        'For the whole state, run conclave snapshot save --data, or call cluster.saveSnapshot() while the cluster runs.',
+    );
   }
-  return { node, index: found.description.index };
+  return { path, report: { node, index } };
+}
+
+/** Counts the writes of clients. 0 if the log is unreadable, since the snapshot is worth saving all the more. */
+function countWritesAfter({ disk, dataDir, file }: StoredCluster, node: number, index: number): number {
+  let count = 0;
+  try {
+    const { stretches } = readSurvivingLog(disk, presentFolder(disk, dataDir, file.clusterId, node));
+    for (const run of stretches.flatMap(({ runs }) => entriesFrom(runs, index + 1))) {
+      for (let position = 0; position < run.count; position += 1)
+        if (openEnvelope(payloadAt(run, position))?.opensSession === false) count += 1;
+    }
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+  }
+  return count;
 }
 
 function syncFile(disk: Disk, path: string): void {

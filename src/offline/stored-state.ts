@@ -3,10 +3,12 @@
  * them. This includes metadata, sessions and request ids.
  */
 import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
-import type { HostedStateMachine, StateMachineError } from '../consensus/state-machine/state-machine.js';
+import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
+import type { HostedStateMachine, StateMachineError, Warn } from '../consensus/state-machine/state-machine.js';
 import { hostUserMachine } from '../consensus/state-machine/user-machine.js';
 import { corruptLog } from '../consensus/storage/corrupt-log.js';
 import { readSnapshotContent, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
+import type { StorageIdentity } from '../consensus/storage/storage.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
 import {
@@ -20,14 +22,13 @@ import { entriesFrom } from './surviving-log.js';
 
 export interface StoredState {
   /** The node whose files were read. */
-  readonly node: number;
-  /** The index of the last log entry that the state includes. */
-  readonly index: number;
+  readonly identity: StorageIdentity;
   readonly state: ReplicatedState;
+  /** The first replayed result that differs from the acknowledged one. */
+  readonly divergence: ResultDifference | null;
 }
 
 interface ReadNode extends StoredContent {
-  readonly id: number;
   readonly stored: StoredNode;
 }
 
@@ -37,23 +38,40 @@ export interface OwnMachine {
   readonly machine: HostedStateMachine;
 }
 
+export interface ReplayOptions {
+  /** Without it, the state must be the metadata. */
+  readonly own?: OwnMachine | null;
+  /** Learns of damaged nodes and of divergence. */
+  readonly warn?: Warn;
+  /** The log is applied up to `index`. */
+  readonly onProgress?: (index: number, lastIndex: number) => void;
+}
+
 /**
- * Reads the node with the most advanced log. Without `own`, the state must be the metadata. Throws `InvalidArgument` if
- * it is another one or a majority of the nodes has no files, and `CorruptLog` if a majority is damaged.
+ * Reads the node with the most advanced log. Throws `InvalidArgument` if the folder belongs to another state machine or
+ * a majority of the nodes has no files, and `CorruptLog` if a majority is damaged.
  */
-export function readStoredState(cluster: StoredCluster, own?: OwnMachine): StoredState {
-  const { dataDir, file } = cluster;
-  if (file.stateMachine !== (own?.name ?? null)) {
-    const owner = file.stateMachine === null ? "Kafka's metadata" : `the state machine "${file.stateMachine}"`;
-    throw invalid(`${dataDir} belongs to ${owner}${own === undefined ? '' : `, not to "${own.name}"`}.`);
-  }
-  const nodes = readNodes(cluster);
-  const { id, entries, last } = furthestOf(nodes);
+export function readStoredState(cluster: StoredCluster, options: ReplayOptions = {}): StoredState {
+  const { own = null, warn = () => undefined, onProgress = () => undefined } = options;
+  checkOwner(cluster, own?.name ?? null);
+  const nodes = readNodes(cluster, warn);
+  const furthest = furthestOf(nodes);
   // A definition may have changed since the entries that any node's snapshot covers.
   const { stored, base } = nodes.reduce((newest, node) => (node.base.index > newest.base.index ? node : newest));
   const state = startingState(cluster, stored.snapshot, own?.machine);
-  state.applyRuns(entriesFrom(entries, base.index + 1));
-  return { node: id, index: last.index, state };
+  onProgress(state.appliedIndex, furthest.last.index);
+  for (const run of entriesFrom(furthest.entries, base.index + 1)) {
+    state.applyRuns([run]);
+    onProgress(state.appliedIndex, furthest.last.index);
+  }
+  return { identity: furthest.stored.identity, state, divergence: null };
+}
+
+function checkOwner({ dataDir, file }: StoredCluster, name: string | null): void {
+  if (file.stateMachine === name) return;
+  const owner = file.stateMachine === null ? "Kafka's metadata" : `the state machine "${file.stateMachine}"`;
+  const message = `${dataDir} belongs to ${owner}${name === null ? '' : `, not to "${name}"`}.`;
+  throw invalid(message, { reason: 'otherStateMachine' });
 }
 
 /** Stands in for a user's own state machine, without its code. It keeps a snapshot as it is, and applies nothing. */
@@ -84,14 +102,14 @@ export function refuseState(error: StateMachineError): never {
 }
 
 /** The intact nodes, which are a majority. */
-function readNodes(cluster: StoredCluster): ReadNode[] {
+function readNodes(cluster: StoredCluster, warn: Warn): ReadNode[] {
   const { dataDir, file } = cluster;
   const readable: ReadNode[] = [];
   let damaged: ClusterError | null = null;
   for (const id of file.nodes) {
     try {
       const stored = readStoredNode(cluster, id);
-      if (stored !== null) readable.push({ id, stored, ...contentOf(stored) });
+      if (stored !== null) readable.push({ stored, ...contentOf(stored) });
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'CorruptLog') throw error;
       damaged = error;
@@ -103,6 +121,7 @@ function readNodes(cluster: StoredCluster): ReadNode[] {
     const count = `${readable.length} of the ${file.nodes.length} nodes`;
     throw invalid(`Only ${count} in ${dataDir} have files. See conclave recover.`);
   }
+  if (damaged !== null) warn('damage', `${damaged.message} The other nodes were read instead. See conclave repair.`);
   return readable;
 }
 

@@ -13,6 +13,11 @@ export function isDefinition(value: unknown): value is StateMachineDefinition {
   return typeof value === 'function' && FORMAT in value;
 }
 
+/** The name in stored data. A definition cannot read the entries of a state machine with bytes that had its name. */
+export function storedNameOf({ name }: StateMachineDefinition): string {
+  return `${name} (typed)`;
+}
+
 export function formatOf(definition: StateMachineDefinition): Format {
   return Reflect.get(definition, FORMAT) as Format;
 }

@@ -128,6 +128,7 @@ const OFFLINE: Readonly<Record<string, string>> = {
   'snapshot restore': `${absent} --data ${join(folder, 'restored')}`,
   recover: `--data ${absent} --from-node 1 --accept-data-loss`,
   repair: absent,
+  verify: `--data ${absent}`,
   import: `${join(folder, 'imported')} ${absent}`,
   export: `${absent} --format kcat`,
   migrate: `--data ${absent} --to etcd`,

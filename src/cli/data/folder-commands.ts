@@ -28,15 +28,28 @@ import type { FileFormat, KafkaTopicOptions } from '../../index.js';
 export type OfflineRequest =
   | { command: 'log dump'; folder: string; node: number | null }
   | { command: 'snapshot inspect'; file: string; output: OutputFormat }
-  | { command: 'snapshot save'; file: string; data: string; stateMachine?: URL }
+  | SaveFolderRequest
   | { command: 'snapshot restore'; file: string; data: string; nodes: number | null; stateMachine?: URL }
   | { command: 'recover'; data: string; fromNode: number }
   | { command: 'repair'; data: string }
+  | VerifyFolderRequest
   | ImportRequest
   | ExportRequest
   | MigrateRequest
   | MigrateToKafkaRequest
   | UpgradeRequest;
+
+export interface SaveFolderRequest extends ParsedSnapshotOptions {
+  command: 'snapshot save';
+  file: string;
+  output?: OutputFormat;
+}
+
+export interface VerifyFolderRequest {
+  command: 'verify';
+  data: string;
+  output: OutputFormat;
+}
 
 export interface ImportRequest {
   command: 'import';
@@ -89,9 +102,10 @@ export function folderCommands(ask: (request: OfflineRequest) => void): Command[
     .action((file: string, { output }: { output: OutputFormat }) => ask({ command: 'snapshot inspect', file, output }));
   snapshot
     .command('save <file>')
-    .description('write the state of a data folder to a file: its cluster is started, takes a snapshot, and stops')
+    .description('write the state of a data folder to a file, without changing the folder')
     .addOption(dataOption())
     .addOption(stateMachineOption())
+    .addOption(outputOption().default(undefined))
     .action((file: string, options: ParsedSnapshotOptions) => ask({ command: 'snapshot save', file, ...options }));
   snapshot
     .command('restore <file>')
@@ -125,7 +139,15 @@ export function folderCommands(ask: (request: OfflineRequest) => void): Command[
       'rebuild damaged logs from the intact records of all nodes; if entries are lost, list them and change nothing',
     )
     .action((data: string) => ask({ command: 'repair', data }));
-  return [log, snapshot, recover, repair];
+  return [log, snapshot, verifyCommand(ask), recover, repair];
+}
+
+function verifyCommand(ask: (request: OfflineRequest) => void): Command {
+  return new Command('verify')
+    .description("check the logs and snapshots of a data folder's Raft nodes (read-only)")
+    .addOption(dataOption())
+    .addOption(outputOption())
+    .action((options: Omit<VerifyFolderRequest, 'command'>) => ask({ command: 'verify', ...options }));
 }
 
 /** The commands that import and export other tools' files. */

@@ -3,20 +3,9 @@
  * does the work. Data goes to stdout. Incomplete repairs and other failures are reported on stderr.
  */
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readMachine } from '../../cluster/machine-name.js';
-import {
-  ClusterError,
-  dumpLog,
-  inspectSnapshot,
-  recover,
-  repair,
-  restoreSnapshot,
-  saveSnapshot,
-  startCluster,
-} from '../../index.js';
+import { ClusterError, dumpLog, inspectSnapshot, recover, repair, restoreSnapshot } from '../../index.js';
 import type { LostEntries, RepairReport, SnapshotInspection } from '../../index.js';
 import { printable, printableJson } from '../../text/printable.js';
 import { counted } from '../../text/words.js';
@@ -25,16 +14,16 @@ import { countsOf } from '../up/check.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { exportText } from './export.js';
 import type { OfflineRequest } from './folder-commands.js';
-import { WITHOUT_HEARTBEATS } from '../up/heartbeats.js';
 import { importFile } from './import.js';
 import { migrate } from './migrate.js';
 import { migrateToKafka } from './migrate-to-kafka.js';
 import type { OutputFormat } from '../options.js';
-import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
 import { countsText, formatBytes, topicTable } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
+import { saveFolder } from './save-folder.js';
 import { upgrade } from './upgrade.js';
+import { verifyData } from './verify-folder.js';
 
 const CHUNK_LENGTH = 1 << 16;
 
@@ -51,7 +40,7 @@ export function workOffline(request: OfflineRequest, terminal: Terminal): Promis
 function lacksStateMachine(request: OfflineRequest, error: unknown): error is ClusterError {
   const hasOption = ['snapshot save', 'snapshot restore', 'migrate', 'upgrade'].includes(request.command);
   if (!hasOption || 'stateMachine' in request || !(error instanceof ClusterError)) return false;
-  return /the state machine "|custom state machine|stateMachine/.test(error.message);
+  return error.details['reason'] === 'otherStateMachine';
 }
 
 async function work(request: OfflineRequest, terminal: Terminal): Promise<number> {
@@ -65,12 +54,8 @@ async function work(request: OfflineRequest, terminal: Terminal): Promise<number
     case 'snapshot inspect':
       terminal.stdout.write(`${inspectionText(await inspectSnapshot(request.file), request.output, terminal)}\n`);
       return ExitCode.ok;
-    case 'snapshot save': {
-      await takeSnapshot(request, terminal);
-      const { index } = await saveSnapshot(request.data, request.file);
-      print(`${request.file} holds the state up to entry ${index}`);
-      return ExitCode.ok;
-    }
+    case 'snapshot save':
+      return saveFolder(request, terminal);
     case 'snapshot restore':
       print(await restore(request));
       return ExitCode.ok;
@@ -92,6 +77,8 @@ async function work(request: OfflineRequest, terminal: Terminal): Promise<number
       return migrateToKafka(request, terminal);
     case 'upgrade':
       return upgrade(request, terminal);
+    case 'verify':
+      return verifyData(request, terminal);
     case 'repair':
       return repairText(await repair(request.data), request.data, print);
   }
@@ -117,34 +104,6 @@ function dump(folder: string, node: number | null, { stdout }: Terminal): void {
     text = '';
   }
   stdout.write(text);
-}
-
-/** Starts the cluster to take a snapshot, since the newest state is only in the log. */
-async function takeSnapshot(
-  { data: dataDir, stateMachine }: { data: string; stateMachine?: URL },
-  terminal: Terminal,
-): Promise<void> {
-  // Without this check, starting would create a new cluster.
-  if (!existsSync(join(dataDir, 'cluster.json'))) {
-    throw new CommandError(`${dataDir} contains no cluster.`, ExitCode.failure);
-  }
-  const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
-  progress.begin(`Taking a snapshot of ${dataDir}`);
-  try {
-    const cluster = await startCluster({
-      ...(stateMachine ? { stateMachine } : WITHOUT_HEARTBEATS),
-      dataDir,
-      signal: terminal.interrupt,
-    });
-    try {
-      const leader = await cluster.waitForLeader();
-      await leader.takeSnapshot();
-    } finally {
-      await cluster.stop();
-    }
-  } finally {
-    progress.stop();
-  }
 }
 
 function inspectionText(inspection: SnapshotInspection, output: OutputFormat, terminal: Terminal): string {

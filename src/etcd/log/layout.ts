@@ -146,6 +146,12 @@ export class ForeignLog extends UnreadableLog {
   }
 }
 
+class OtherMachineLog extends ForeignLog {
+  override toClusterError(): ClusterError {
+    return invalid(this.message, { reason: 'otherStateMachine' });
+  }
+}
+
 /** A chunk or an entry that the log needs is not there. */
 export class MissingKey extends UnreadableLog {}
 
@@ -284,7 +290,9 @@ function checkOwner(owner: unknown, stateMachine: string | undefined): void {
   if (owner === stateMachine) return;
   const describe = (name: unknown): string =>
     name === undefined ? "Kafka's metadata" : `the state machine ${JSON.stringify(name)}`;
-  throw new ForeignLog(`This etcd prefix holds ${describe(owner)}, not ${describe(stateMachine)}. Use another prefix.`);
+  throw new OtherMachineLog(
+    `This etcd prefix holds ${describe(owner)}, not ${describe(stateMachine)}. Use another prefix.`,
+  );
 }
 
 export function encodeController({ term, writer, resigned, beat }: ControllerRecord): Uint8Array {

@@ -9,17 +9,15 @@ import { digestOf } from '../../consensus/state-machine/digest.js';
 import type { ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
 import { loadUserMachine } from '../../consensus/state-machine/load-user-machine.js';
 import { decodeSnapshot } from '../../consensus/state-machine/replicated-snapshot.js';
-import {
-  isStateMachineError,
-  isUnsupportedVersion,
-  type HostedStateMachine,
-} from '../../consensus/state-machine/state-machine.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
-import { throwAtCaller } from '../../errors/user-frames.js';
+import type { ResultDifference } from '../../consensus/state-machine/result-difference.js';
+import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
+import { invalid } from '../../errors/errors.js';
+import { warn } from '../../errors/warn.js';
 import { refuseUnknown } from '../../input/known-names.js';
 import type { ClusterMetadata } from '../../metadata/model.js';
 import { saveContent } from '../../offline/copy-snapshot.js';
 import { checkNodes, DEFAULT_NODES, emptyFolder, makeCluster } from '../../offline/make-cluster.js';
+import { blameMachine, explainDivergedCopy } from '../../offline/replay-problems.js';
 import { readStoredCluster } from '../../offline/stored-cluster.js';
 import { createStandIn, readStoredState } from '../../offline/stored-state.js';
 import { importNatively } from '../../runtime/native-import.js';
@@ -55,6 +53,11 @@ export interface MigrateReport {
   target: MigratedState;
   /** Whether index and hash are equal on both sides. */
   equal: boolean;
+  /**
+   * The first replayed result that differs from the acknowledged one, or null. With one, `source` describes a wrong
+   * replay, so the copy is wrong even if it is `equal`.
+   */
+  divergence?: ResultDifference | null;
   /** A process that was still using the source prefix. The target does not contain its later writes. */
   controller: string | null;
 }
@@ -78,15 +81,16 @@ export async function migrateToEtcd(
   refuseUnknown(options, ['stateMachine'], 'option');
   const machines = await machinesFor(options);
   const { name } = machines.source;
-  const own = name === undefined ? undefined : { name, machine: await machines.source.create() };
-  const source = await readStoredCluster(dataDir, (cluster) =>
-    machines.hold(readStoredState(cluster, own).state),
-  ).catch(blameMachine);
+  const own = name === undefined ? null : { name, machine: await machines.source.create() };
+  const source = await readStoredCluster(dataDir, (cluster) => {
+    const { state, divergence } = readStoredState(cluster, { own, warn: (_cause, message) => warn(message) });
+    return { ...machines.hold(state), divergence };
+  }).catch(blameMachine);
   if (source.summary.index === 0) throw invalid(`${dataDir} contains no entries yet.`);
   return withEtcdKeys(access, async (etcd) => {
     await importState(etcd, { ...source.position, content: source.content, stateMachine: name });
     const { state } = await readStateInEtcd(etcd, machines.target);
-    return report(source.summary, machines.hold(state).summary, null);
+    return report(source.summary, machines.hold(state).summary, { controller: null, divergence: source.divergence });
   });
 }
 
@@ -107,8 +111,9 @@ export async function migrateFromEtcd(
   const machines = await machinesFor(options);
   const { name } = machines.source;
   return withEtcdKeys(access, async (etcd) => {
-    const { head, controller, state } = await readStateInEtcd(etcd, machines.source).catch(blameMachine);
+    const { head, controller, state, divergence } = await readStateInEtcd(etcd, machines.source).catch(blameMachine);
     if (head.index === 0) throw invalid(`No log exists under the prefix ${etcd.prefix}.`);
+    if (divergence !== null) warn(explainDivergedCopy(divergence));
     const { position, content, summary } = machines.hold(state);
     await makeCluster(
       dataDir,
@@ -118,9 +123,11 @@ export async function migrateFromEtcd(
         save: (disk, folder, header) => saveContent(disk, folder, header, [content]),
       },
     );
-    const own = name === undefined ? undefined : { name, machine: createStandIn() };
-    const target = await readStoredCluster(dataDir, (cluster) => machines.hold(readStoredState(cluster, own).state));
-    return report(summary, target.summary, controller);
+    const own = name === undefined ? null : { name, machine: createStandIn() };
+    const target = await readStoredCluster(dataDir, (cluster) =>
+      machines.hold(readStoredState(cluster, { own }).state),
+    );
+    return report(summary, target.summary, { controller, divergence });
   });
 }
 
@@ -168,15 +175,11 @@ function held(state: ReplicatedState, isMetadata: boolean): Held {
   return { position: { index, term }, content, summary };
 }
 
-/** Turns the failure of a user's method into an error with a code. */
-function blameMachine(error: unknown): never {
-  if (!isStateMachineError(error)) throw error;
-  const { message, method, index, cause } = error;
-  const code = isUnsupportedVersion(error) ? 'UnsupportedVersion' : 'InvalidArgument';
-  throwAtCaller(new ClusterError(code, message, { method, index }, { cause }));
-}
-
-function report(source: MigratedState, target: MigratedState, controller: string | null): MigrateReport {
+function report(
+  source: MigratedState,
+  target: MigratedState,
+  findings: Pick<MigrateReport, 'controller' | 'divergence'>,
+): MigrateReport {
   const equal = source.index === target.index && source.stateHash === target.stateHash;
-  return { source, target, equal, controller };
+  return { source, target, equal, ...findings };
 }

@@ -4,19 +4,25 @@
  */
 import { lastIndexOf } from '../../consensus/raft/entries.js';
 import { createReplicatedState, type ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
+import type { ResultDifference } from '../../consensus/state-machine/result-difference.js';
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
+import { ResultCheck } from '../../node/result-check.js';
 import { refuseState } from '../../offline/stored-state.js';
 import { CompactedRevision, type EtcdKeys } from './etcd-keys.js';
 import { batchFrom, listBatchesUpTo } from '../log/containing-batch.js';
 import type { KeyValue, KvOperation, TxnResult } from '../log/kv.js';
 import { get, unconditional } from '../log/kv.js';
 import {
+  afterIndexes,
+  afterKey,
   chunkKey,
   decodeBatch,
   decodeController,
+  decodeHashes,
   decodeHead,
   decodeSnapshotRecord,
+  hashesKey,
   keys,
   logKey,
   missingChunk,
@@ -37,6 +43,8 @@ export interface StateInEtcd<Machine> {
   readonly controller: string | null;
   readonly state: ReplicatedState;
   readonly machine: Machine;
+  /** The first replayed result that differs from the one that a process has acknowledged. */
+  readonly divergence: ResultDifference | null;
 }
 
 /** Creates an empty state machine for each attempt. */
@@ -92,6 +100,11 @@ async function tryToRead<Machine extends HostedStateMachine>(
     });
   const machine = await source.create();
   const state = createReplicatedState(machine, noMembers);
+  // Only a user's state machine has hashes.
+  const check =
+    source.name === undefined
+      ? null
+      : new ResultCheck({ definition: machine.definition, publish: () => undefined, found: () => undefined });
   try {
     if (snapshot !== null) {
       const bytes = await readChunks(find, snapshot);
@@ -99,12 +112,13 @@ async function tryToRead<Machine extends HostedStateMachine>(
         throw new UnreadableLog(`this state machine cannot restore the snapshot at ${snapshot.index}`);
       }
     }
-    await applyUpTo(find, state, head, source.name);
+    if (check !== null) await readHashes(find, check, state.appliedIndex);
+    await applyUpTo(find, { state, check }, head, source.name);
   } catch (error) {
     if (error instanceof MissingKey && revision !== first.revision) return null;
     throw error;
   }
-  return { head, controller: controllerIn(controllers), state, machine };
+  return { head, controller: controllerIn(controllers), state, machine, divergence: check?.difference ?? null };
 }
 
 function controllerIn(found: readonly KeyValue[] | undefined): string | null {
@@ -126,12 +140,29 @@ async function readChunks(find: Find, snapshot: SnapshotRecord): Promise<Uint8Ar
   throw new UnreadableLog(`the snapshot at ${index} has ${content.length} bytes, not ${bytes}`);
 }
 
+/** Gives the check the published hashes of the entries after `appliedIndex`. */
+async function readHashes(find: Find, check: ResultCheck, appliedIndex: number): Promise<void> {
+  for (let from = hashesKey(appliedIndex + 1); ;) {
+    const [found = []] = await find(get(from, { to: afterIndexes(keys.hashes), limit: BATCHES_PER_READ }));
+    check.acknowledged(found.flatMap(decodeHashes), appliedIndex);
+    const last = found[BATCHES_PER_READ - 1];
+    if (last === undefined) return;
+    from = afterKey(last.key);
+  }
+}
+
+interface Replay {
+  readonly state: ReplicatedState;
+  readonly check: ResultCheck | null;
+}
+
 /** The last batch must be the one that `head` names, since the prefix may have a new log by now. */
-async function applyUpTo(find: Find, state: ReplicatedState, head: Head, name?: string): Promise<void> {
+async function applyUpTo(find: Find, { state, check }: Replay, head: Head, name?: string): Promise<void> {
   const apply = (batch: LogBatch): void => {
     const isOfOtherLog = lastIndexOf(batch) >= head.index && batch.batch !== head.batch;
     if (batch.firstIndex !== state.appliedIndex + 1 || isOfOtherLog) throw missingEntry(state.appliedIndex + 1);
-    state.applyRuns([batch]);
+    const results = state.applyRuns([batch]);
+    check?.applied([batch], results, false);
   };
   const rest = state.appliedIndex < head.index ? await findBatchFrom(find, state.appliedIndex + 1, name) : null;
   if (rest !== null) apply(rest);

@@ -24,12 +24,14 @@ function runReadOnly(dataDir: string, words: readonly string[]): ReturnType<type
 }
 
 /** Runs each command on the folder in its present state. */
-function assertReadable(dataDir: string): void {
+function assertReadable(dataDir: string, writable: string): void {
   const node = join(dataDir, 'node-1');
   const snapshot = readdirSync(node).find((name) => name.startsWith('snapshot-')) ?? 'none';
   const reading: [string[], RegExp][] = [
     [['export', dataDir, '--format', 'kcat'], /"brokers":\[\{"id":1,/],
     [['import', dataDir, join(dataDir, 'kcat.json'), '--broker-offset', '1', '--dry-run'], /nothing was changed/],
+    [['verify', '--data', dataDir], /no damage found/],
+    [['snapshot', 'save', join(writable, 'backup'), '--data', dataDir], /holds the state/],
     [['log', 'dump', dataDir], /"kind":"configuration"|"kind":"write"/],
     [['snapshot', 'inspect', join(node, snapshot)], /^entries +up to \d+/m],
   ];
@@ -53,7 +55,7 @@ const whereNothingCanBeWritten = (): Promise<void> =>
     const folders = [dataDir, join(dataDir, 'node-1')];
     for (const folder of folders) chmodSync(folder, 0o555);
     try {
-      assertReadable(dataDir);
+      await withDataDir((writable) => Promise.resolve().then(() => assertReadable(dataDir, writable)));
     } finally {
       for (const folder of folders) chmodSync(folder, 0o755);
     }

@@ -7,12 +7,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, migrateFromEtcd, migrateToEtcd } from '../../../src/index.js';
+import { connectStateMachine, migrateFromEtcd, migrateToEtcd, type MigrateReport } from '../../../src/index.js';
 import { printed, runCommand } from '../../support/cli/command.js';
 import { withCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
 import jobs from '../../support/jobs-machine.js';
+import { crashShop, SHOP_MODULE } from '../../support/crashed-shop.js';
+import { eventually } from '../../support/deadline.js';
+import shop from '../../support/shop-machine.js';
 import { moduleOf, v2 } from '../../support/till.js';
 
 const test = suite("moving a user's data");
@@ -74,6 +77,42 @@ onCluster('the version moves with the state, and older code cannot move it', (et
     await withCluster('back', { stateMachine: moduleOf('v2Alone'), dataDir }, async (cluster) =>
       assert.is(await cluster.client(v2).cents(), 500),
     );
+  }),
+);
+
+onCluster('a copy whose replay has other results is reported, in both directions', (etcd) =>
+  withDataDir(async (folder) => {
+    const migrate = (direction: string, prefix: string, data: string): string[] => {
+      const place = ['--endpoints', etcd.endpoints.join(), '--prefix', prefix];
+      return [
+        'migrate',
+        direction,
+        'etcd',
+        ...place,
+        '--data',
+        join(folder, data),
+        '--state-machine',
+        fileURLToPath(SHOP_MODULE),
+      ];
+    };
+    await crashShop(join(folder, 'first'));
+    assert.not.match(await printed(...migrate('--to', '/shop', 'first')), 'differs');
+
+    await using replica = await connectStateMachine({
+      ...optionsAt(etcd, 0, { prefix: '/shop' }),
+      stateMachine: SHOP_MODULE,
+    });
+    await replica.client(shop, { timeoutMs: 60_000 }).sell();
+    let copies = 0;
+    const copy = async (SHOP: string): Promise<MigrateReport> => {
+      const words = [...migrate('--from', '/shop', `copy-${(copies += 1)}`), '--nodes', '1', '-o', 'json'];
+      const { exitCode, stdout, stderr } = await runCommand(words, { SHOP });
+      const report = JSON.parse(stdout) as MigrateReport;
+      assert.equal([exitCode, report.equal, stderr.includes('"sell"')], [0, true, report.divergence !== null]);
+      return report;
+    };
+    await eventually(async () => (await copy('closed')).divergence?.command === 'sell', 'the published hash', 60_000);
+    assert.is((await copy('open')).divergence, null);
   }),
 );
 

@@ -1,0 +1,29 @@
+/** `conclave snapshot save --data`: backs up the folder of a stopped cluster. */
+import { readMachine } from '../../cluster/machine-name.js';
+import { backUp } from '../../offline/back-up.js';
+import { printable, printableJson } from '../../text/printable.js';
+import { ExitCode } from '../errors.js';
+import { createProgress } from '../output/progress.js';
+import { coloursFor } from '../output/screen.js';
+import type { Terminal } from '../output/terminal.js';
+import type { SaveFolderRequest } from './folder-commands.js';
+
+/** Returns the exit code. */
+export async function saveFolder(request: SaveFolderRequest, terminal: Terminal): Promise<number> {
+  const { data: dataDir, file, output } = request;
+  const { stdout, stderr, environment, interrupt: signal } = terminal;
+  const module = request.stateMachine?.href;
+  const stateMachine = module === undefined ? null : { module, name: (await readMachine(module, 'to be saved')).name };
+  const progress = createProgress(stderr, coloursFor(stderr, environment));
+  const onProgress = (index: number, lastIndex: number): void =>
+    progress.begin(index < lastIndex ? `Replaying the log: entry ${index} of ${lastIndex}` : `Writing ${file}`);
+  progress.begin(`Reading ${dataDir}`);
+  const report = await backUp({ dataDir, stateMachine }, file, { signal, onProgress }).finally(() => progress.stop());
+  const { index, divergence } = report;
+  const summary =
+    divergence === null
+      ? `${file} holds the state up to entry ${index}`
+      : `${file} holds a replay up to entry ${index}, which differs from the acknowledged results at entry ${divergence.index}`;
+  stdout.write(`${output === 'json' ? printableJson(report) : printable(summary)}\n`);
+  return ExitCode.ok;
+}

@@ -1,0 +1,56 @@
+/** `conclave verify --data`: prints the state of each node's files, and the remedy for any damage. */
+import { ClusterError } from '../../errors/errors.js';
+import { verifyFolder, type FolderReport, type VerifiedNode } from '../../offline/verify-folder.js';
+import { printable, printableJson } from '../../text/printable.js';
+import { CommandError, ExitCode } from '../errors.js';
+import { createProgress } from '../output/progress.js';
+import { coloursFor } from '../output/screen.js';
+import type { Terminal } from '../output/terminal.js';
+import type { VerifyFolderRequest } from './folder-commands.js';
+
+/** Returns the exit code. */
+export async function verifyData({ data, output }: VerifyFolderRequest, terminal: Terminal): Promise<number> {
+  const { stdout, stderr, environment } = terminal;
+  const progress = createProgress(stderr, coloursFor(stderr, environment));
+  progress.begin(`Reading ${data}`);
+  const report = await verifyFolder(data, (node) => progress.begin(`Checking node ${node}`))
+    .catch(withRemedy)
+    .finally(() => progress.stop());
+  const problems = problemsOf(report, data);
+  const lines = [...report.nodes.map(nodeText), ...(problems.length === 0 ? [`no damage found in ${data}`] : [])];
+  stdout.write(`${output === 'json' ? printableJson(report) : lines.map((line) => printable(line)).join('\n')}\n`);
+  if (problems.length > 0) throw new CommandError(problems.join(' '), ExitCode.failure);
+  return ExitCode.ok;
+}
+
+/** No command rebuilds `cluster.json`. */
+function withRemedy(error: unknown): never {
+  if (!(error instanceof ClusterError) || error.code !== 'CorruptLog') throw error;
+  const remedy = 'Put that file back from a copy of the folder, or restore a backup with conclave snapshot restore.';
+  throw new ClusterError(error.code, `${error.message} ${remedy}`, error.details);
+}
+
+function nodeText(each: VerifiedNode): string {
+  const start = `node ${each.node} ${each.state}`;
+  if (each.state === 'wiped') return start;
+  if (each.state === 'damaged') return `${start}: ${each.file} at offset ${each.offset}: ${each.reason}`;
+  const snapshot = each.snapshotIndex === 0 ? 'no snapshot' : `snapshot at entry ${each.snapshotIndex}`;
+  return `${start}: ${snapshot}, log up to entry ${each.lastIndex}`;
+}
+
+function problemsOf({ nodes }: FolderReport, data: string): string[] {
+  const problems: string[] = [];
+  const files = nodes.flatMap((each) => (each.state === 'damaged' ? [each.file] : []));
+  if (files.length > 0) {
+    const remedy = `Copy the folder, and run conclave repair ${data}. If that reports lost entries, restore a backup.`;
+    problems.push(`Found damage in ${files.join(', ')}. ${remedy}`);
+  }
+  const withFiles = nodes.filter(({ state }) => state !== 'wiped').length;
+  if (withFiles * 2 <= nodes.length) {
+    const remedy = `Restore a backup${withFiles === 0 ? '' : `, or see conclave recover --help`}.`;
+    problems.push(
+      `Only ${withFiles} of the ${nodes.length} nodes in ${data} have files, which is no majority. ${remedy}`,
+    );
+  }
+  return problems;
+}

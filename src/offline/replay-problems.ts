@@ -1,0 +1,20 @@
+/** The error and the warning for a user's state machine that a tool has run to replay a log. */
+import { describeDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
+import { isStateMachineError, isUnsupportedVersion } from '../consensus/state-machine/state-machine.js';
+import { ClusterError } from '../errors/errors.js';
+import { throwAtCaller } from '../errors/user-frames.js';
+
+/** Turns the failure of a user's method into an error with a code. */
+export function blameMachine(error: unknown): never {
+  if (!isStateMachineError(error)) throw error;
+  const { message, method, index, cause } = error;
+  const code = isUnsupportedVersion(error) ? 'UnsupportedVersion' : 'InvalidArgument';
+  throwAtCaller(new ClusterError(code, message, { method, index }, { cause }));
+}
+
+export function explainDivergedCopy(difference: ResultDifference): string {
+  return (
+    `The copy has diverged from its source: ${describeDifference(difference)}. The source is unchanged. ` +
+    'Discard the copy, and make another with the code and the environment of the service, such as its time zone.'
+  );
+}

@@ -1,0 +1,54 @@
+/** Checks the files of a stopped cluster's Raft nodes, without writing and without the user's module. */
+import { existsSync } from 'node:fs';
+import { refuseOrphans } from '../consensus/storage/data-folder.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import { ClusterError } from '../errors/errors.js';
+import { absolutePath } from './absolute-path.js';
+import { contentOf, readStoredCluster, readStoredNode, type StoredCluster } from './stored-cluster.js';
+import { startingState } from './stored-state.js';
+
+export interface FolderReport {
+  nodes: VerifiedNode[];
+}
+
+export type VerifiedNode =
+  | { node: number; state: 'intact'; snapshotIndex: number; lastIndex: number }
+  | { node: number; state: 'wiped' }
+  | ({ node: number; state: 'damaged' } & Damage);
+
+/** The first damage in a node's files. */
+interface Damage {
+  file: string;
+  offset: number;
+  reason: string;
+}
+
+/**
+ * Calls `onNode` before it reads each node. Rejects with `InvalidArgument` (no cluster), `DataDirInUse`,
+ * `UnsupportedVersion`, `StorageFailed`, and with `CorruptLog` if `cluster.json` is damaged or missing.
+ */
+export async function verifyFolder(dataDir: string, onNode?: (node: number) => void): Promise<FolderReport> {
+  const folder = absolutePath(dataDir, 'dataDir');
+  if (!existsSync(`${folder}/cluster.json`)) refuseOrphans(createNodeDisk(), folder);
+  return readStoredCluster(folder, (cluster) => {
+    const nodes = cluster.file.nodes.map((node) => {
+      onNode?.(node);
+      return verifyNode(cluster, node);
+    });
+    return { nodes };
+  });
+}
+
+function verifyNode(cluster: StoredCluster, node: number): VerifiedNode {
+  try {
+    const stored = readStoredNode(cluster, node);
+    if (stored === null) return { node, state: 'wiped' };
+    const { base, entries, last } = contentOf(stored);
+    // Valid checksums do not show that a node can read the content.
+    startingState(cluster, stored.snapshot).applyRuns(entries);
+    return { node, state: 'intact', snapshotIndex: base.index, lastIndex: last.index };
+  } catch (error) {
+    if (!(error instanceof ClusterError) || error.code !== 'CorruptLog') throw error;
+    return { node, state: 'damaged', ...(error.details as unknown as Damage) };
+  }
+}

@@ -1,0 +1,34 @@
+/** Replays the log of a data folder, and writes the resulting state as a snapshot into another folder. */
+import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import { snapshotPath } from '../consensus/storage/snapshot-files.js';
+import { saveContent } from './copy-snapshot.js';
+import type { WrittenFile } from './replace-file.js';
+import { blameMachine } from './replay-problems.js';
+import type { SaveReport } from './save-snapshot.js';
+import { readStoredCluster } from './stored-cluster.js';
+import { readStoredState, type ReplayOptions } from './stored-state.js';
+
+export interface BackupReport extends SaveReport {
+  /** The first replayed result that differs from the acknowledged one. */
+  divergence: ResultDifference | null;
+}
+
+export async function writeBackup(
+  dataDir: string,
+  folder: string,
+  options: ReplayOptions,
+): Promise<WrittenFile<BackupReport>> {
+  try {
+    const { identity, state, divergence } = await readStoredCluster(dataDir, (cluster) =>
+      readStoredState(cluster, options),
+    );
+    const captured = state.capture();
+    const { description } = captured;
+    saveContent(createNodeDisk(), folder, { identity, description }, captured.serialize());
+    const report = { node: identity.member.id, index: description.index, divergence };
+    return { path: snapshotPath(folder, description), report };
+  } catch (error) {
+    return blameMachine(error);
+  }
+}

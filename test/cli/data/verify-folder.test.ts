@@ -1,0 +1,120 @@
+/**
+ * `conclave verify --data` finds damage, and takes nothing else for it.
+ * @long It runs the command, and kills processes.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { must } from '../../../src/errors/assert.js';
+import { verifyFolder } from '../../../src/offline/verify-folder.js';
+import { printed, runCommand } from '../../support/cli/command.js';
+import { withCluster } from '../../support/clusters.js';
+import { SHOP_MODULE } from '../../support/crashed-shop.js';
+import { damageEntries, damageSnapshot, recordsOf, rewriteSnapshot } from '../../support/damaged-files.js';
+import { withDataDir } from '../../support/data-dirs.js';
+import { isInFull } from '../../support/in-full.js';
+import { repositoryRoot } from '../../support/repository.js';
+import shop from '../../support/shop-machine.js';
+import { keepFiles, restoreFiles, type FolderFixture } from '../../upgrade/fixture.js';
+
+const test = suite('verify --data');
+
+/** Nodes 1 and 2 have snapshots of the same index, and node 3 lags. */
+let stored: FolderFixture['files'];
+
+test.before(() =>
+  withDataDir(async (dataDir) => {
+    await withCluster('stored', { stateMachine: SHOP_MODULE, dataDir, nodes: 3 }, async (cluster) => {
+      await cluster.node(3).kill();
+      await cluster.client(shop).fill(7);
+      for (const node of [1, 2]) await cluster.client(shop, { node }).sales();
+      await Promise.all([1, 2].map((node) => cluster.node(node).takeSnapshot()));
+    });
+    stored = keepFiles(dataDir);
+  }),
+);
+
+const wipe = (data: string, node: number): void => fs.rmSync(`${data}/node-${node}`, { recursive: true });
+
+function tearTail(data: string): void {
+  const { file, offset, endPosition } = must(recordsOf(data, 1).at(-1), 'a record');
+  const length = endPosition - must(recordsOf(data, 1).at(-2), 'a record before it').endPosition;
+  fs.writeFileSync(file, fs.readFileSync(file).copyWithin(offset + length, offset, offset + 20));
+}
+
+const CASES: Record<string, [change: (data: string) => void, error: RegExp | null]> = {
+  'a lagging node and a torn tail': [tearTail, null],
+  'a wiped node': [(data) => wipe(data, 2), null],
+  'a wiped majority': [(data) => [1, 2].forEach((node) => wipe(data, node)), /no majority.*conclave recover/],
+  'a damaged record': [(data) => damageEntries(data, 2, 1, 1), /node-2\/log-00000001.*conclave repair/],
+  'a damaged snapshot': [(data) => damageSnapshot(data, 1), /node-1\/snapshot-.*conclave repair/],
+  'nonsense with valid checksums': [
+    (data) => rewriteSnapshot(data, 1, () => 'x'),
+    /node-1\/snapshot-.*conclave repair/,
+  ],
+  'a missing cluster.json': [(data) => fs.rmSync(`${data}/cluster.json`), /cluster\.json.*Put that file back/],
+};
+
+for (const [name, [change, error]] of Object.entries(CASES)) {
+  test(`it ${error === null ? 'accepts' : 'reports'} ${name}, and writes nothing`, () =>
+    withDataDir(async (data) => {
+      restoreFiles(stored, data);
+      change(data);
+      const before = keepFiles(data);
+      const { exitCode, stderr } = await runCommand(['verify', '--data', data]);
+      assert.match(stderr, error ?? /^$/, stderr);
+      assert.equal([exitCode, keepFiles(data)], [error === null ? 0 : 1, before]);
+      if (!stderr.includes('conclave repair')) return;
+      await printed('repair', data);
+      await printed('verify', '--data', data);
+    }));
+}
+
+test('it accepts the folders that releases wrote', async () => {
+  const folder = new URL('test/upgrade/', repositoryRoot);
+  const names = fs
+    .readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => /(brokers|cleared|folder)-\w+\.json\.gz$/.test(name));
+  assert.ok(names.length >= 12);
+  for (const name of names) {
+    const kept = JSON.parse(gunzipSync(fs.readFileSync(new URL(name, folder))).toString()) as
+      | FolderFixture
+      | typeof stored;
+    await withDataDir(async (data) => {
+      restoreFiles('files' in kept ? kept.files : kept, data);
+      const { nodes } = await verifyFolder(data);
+      assert.equal([...new Set(nodes.map(({ state }) => state))], ['intact'], name);
+    });
+  }
+});
+
+async function killAfter(program: string, words: string[], writes: number): Promise<void> {
+  const file = fileURLToPath(new URL(`../../support/${program}-process.js`, import.meta.url));
+  const child = spawn(process.execPath, [file, ...words], { stdio: ['ignore', 'pipe', 'inherit'], timeout: 120_000 });
+  let count = 0;
+  createInterface(child.stdout).on('line', () => {
+    count += 1;
+    if (count === writes) child.kill('SIGKILL');
+  });
+  assert.equal(await once(child, 'close'), [null, 'SIGKILL']);
+}
+
+for (const program of ['writing', 'selling']) {
+  test(`the folder of a killed ${program} process is accepted, and is saved without a warning`, () =>
+    withDataDir(async (folder) => {
+      const data = `${folder}/data`;
+      const module = program === 'selling' ? ['--state-machine', fileURLToPath(SHOP_MODULE)] : [];
+      for (let round = 1; round <= (isInFull ? 50 : 1); round += 1) {
+        await killAfter(program, [data, String(round)], 1 + ((round * 389) % 600));
+        assert.match(await printed('verify', '--data', data), 'no damage');
+        await printed('snapshot', 'save', `${folder}/backup`, '--data', data, ...module);
+      }
+    }));
+}
+
+test.run();
