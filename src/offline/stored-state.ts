@@ -2,15 +2,20 @@
  * The replicated state in a data folder: the newest snapshot and the entries after it, applied as a node would apply
  * them. This includes metadata, sessions and request ids.
  */
+import type { EntryRun } from '../consensus/raft/entries.js';
 import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
 import type { HostedStateMachine, StateMachineError, Warn } from '../consensus/state-machine/state-machine.js';
 import { hostUserMachine } from '../consensus/state-machine/user-machine.js';
 import { corruptLog } from '../consensus/storage/corrupt-log.js';
+import { ResultFile } from '../consensus/storage/result-file.js';
 import { readSnapshotContent, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import type { StorageIdentity } from '../consensus/storage/storage.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
+import { RecordedResults } from '../node/recorded-results.js';
+import { compareStoredSnapshots } from './compare-snapshots.js';
+import { explainDivergedCopy } from './replay-problems.js';
 import {
   contentOf,
   readStoredNode,
@@ -59,12 +64,32 @@ export function readStoredState(cluster: StoredCluster, options: ReplayOptions =
   // A definition may have changed since the entries that any node's snapshot covers.
   const { stored, base } = nodes.reduce((newest, node) => (node.base.index > newest.base.index ? node : newest));
   const state = startingState(cluster, stored.snapshot, own?.machine);
-  onProgress(state.appliedIndex, furthest.last.index);
-  for (const run of entriesFrom(furthest.entries, base.index + 1)) {
-    state.applyRuns([run]);
-    onProgress(state.appliedIndex, furthest.last.index);
+  const difference = compareStoredSnapshots(cluster);
+  if (difference !== null)
+    warn('snapshots', `${difference.message} The copy has the state of node ${stored.identity.member.id}.`);
+  const definition = own?.machine.definition;
+  const recorded = definition && new RecordedResults(new ResultFile(cluster.disk, cluster.dataDir), definition);
+  const runs = entriesFrom(furthest.entries, base.index + 1);
+  const divergence = replay(state, runs, recorded, () => onProgress(state.appliedIndex, furthest.last.index));
+  if (divergence !== null) warn('replay', explainDivergedCopy(divergence));
+  return { identity: furthest.stored.identity, state, divergence };
+}
+
+/** Returns the first result that differs from the recorded one. */
+function replay(
+  state: ReplicatedState,
+  runs: readonly EntryRun[],
+  recorded: RecordedResults | undefined,
+  onProgress: () => void,
+): ResultDifference | null {
+  let divergence: ResultDifference | null = null;
+  onProgress();
+  for (const run of runs) {
+    const results = state.applyRuns([run]);
+    divergence ??= recorded?.compare([run], results) ?? null;
+    onProgress();
   }
-  return { identity: furthest.stored.identity, state, divergence: null };
+  return divergence;
 }
 
 function checkOwner({ dataDir, file }: StoredCluster, name: string | null): void {

@@ -4,15 +4,18 @@ import { refuseOrphans } from '../consensus/storage/data-folder.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import { ClusterError } from '../errors/errors.js';
 import { absolutePath } from './absolute-path.js';
+import { compareStoredSnapshots, type SnapshotDifference } from './compare-snapshots.js';
 import { contentOf, readStoredCluster, readStoredNode, type StoredCluster } from './stored-cluster.js';
 import { startingState } from './stored-state.js';
 
 export interface FolderReport {
   nodes: VerifiedNode[];
+  /** Where the snapshots of a definition differ at the same log index. */
+  divergence: SnapshotDifference | null;
 }
 
 export type VerifiedNode =
-  | { node: number; state: 'intact'; snapshotIndex: number; lastIndex: number }
+  | { node: number; state: 'intact'; snapshotFile: string | null; snapshotIndex: number; lastIndex: number }
   | { node: number; state: 'wiped' }
   | ({ node: number; state: 'damaged' } & Damage);
 
@@ -35,7 +38,7 @@ export async function verifyFolder(dataDir: string, onNode?: (node: number) => v
       onNode?.(node);
       return verifyNode(cluster, node);
     });
-    return { nodes };
+    return { nodes, divergence: compareStoredSnapshots(cluster) };
   });
 }
 
@@ -46,7 +49,13 @@ function verifyNode(cluster: StoredCluster, node: number): VerifiedNode {
     const { base, entries, last } = contentOf(stored);
     // Valid checksums do not show that a node can read the content.
     startingState(cluster, stored.snapshot).applyRuns(entries);
-    return { node, state: 'intact', snapshotIndex: base.index, lastIndex: last.index };
+    return {
+      node,
+      state: 'intact',
+      snapshotFile: stored.snapshot?.path ?? null,
+      snapshotIndex: base.index,
+      lastIndex: last.index,
+    };
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code !== 'CorruptLog') throw error;
     return { node, state: 'damaged', ...(error.details as unknown as Damage) };

@@ -38,8 +38,14 @@ function nodeText(each: VerifiedNode): string {
   return `${start}: ${snapshot}, log up to entry ${each.lastIndex}`;
 }
 
-function problemsOf({ nodes }: FolderReport, data: string): string[] {
+function problemsOf({ nodes, divergence }: FolderReport, data: string): string[] {
   const problems: string[] = [];
+  if (divergence !== null) {
+    const compared = nodes.flatMap((each) =>
+      each.state === 'intact' && each.snapshotIndex === divergence.index ? [each.snapshotFile] : [],
+    );
+    problems.push(`${divergence.message} The snapshots are ${compared.join(', ')}.`);
+  }
   const files = nodes.flatMap((each) => (each.state === 'damaged' ? [each.file] : []));
   if (files.length > 0) {
     const remedy = `Copy the folder, and run conclave repair ${data}. If that reports lost entries, restore a backup.`;

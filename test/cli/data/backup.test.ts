@@ -56,6 +56,18 @@ test("a backup has the log's tail with its request ids, and is restored by the d
     });
   }));
 
+test('a replay with other results warns, and so does a copy of the snapshot alone', () =>
+  withShop(async (folder, save) => {
+    const { exitCode, stdout, stderr } = await runCommand(save, { SHOP: 'closed' });
+    assert.is(exitCode, 0);
+    assert.match(stderr, /Warning: The copy has diverged.*"sell" at log index \d+/);
+    assert.match(stdout, 'differs from the acknowledged results');
+    assert.match(
+      (await warningsOf(() => saveSnapshot(`${folder}/data`, `${folder}/backup`))).join(),
+      'lacks 3 later writes',
+    );
+  }));
+
 test('Ctrl-C ends a replay that is stuck, and the earlier backup stays', () =>
   withShop(async (folder, save) => {
     fs.writeFileSync(`${folder}/backup`, 'earlier');

@@ -58,6 +58,10 @@ const CASES: Record<string, [change: (data: string) => void, error: RegExp | nul
     /node-1\/snapshot-.*conclave repair/,
   ],
   'a missing cluster.json': [(data) => fs.rmSync(`${data}/cluster.json`), /cluster\.json.*Put that file back/],
+  'diverged snapshots': [
+    (data) => rewriteSnapshot(data, 2, (text) => text.replace('aaaaaaa', 'bbbbbbb')),
+    /state\.stock.*recover.*node-2\/snapshot-/,
+  ],
 };
 
 for (const [name, [change, error]] of Object.entries(CASES)) {

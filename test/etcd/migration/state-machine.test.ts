@@ -96,6 +96,10 @@ onCluster('a copy whose replay has other results is reported, in both directions
       ];
     };
     await crashShop(join(folder, 'first'));
+    const wrong = await runCommand(migrate('--to', '/wrong-shop', 'first'), { SHOP: 'closed' });
+    assert.is(wrong.exitCode, 0);
+    assert.match(wrong.stderr, /Warning: The copy has diverged.*"sell"/);
+    assert.match(wrong.stdout, 'differs from the copy');
     assert.not.match(await printed(...migrate('--to', '/shop', 'first')), 'differs');
 
     await using replica = await connectStateMachine({
