@@ -135,11 +135,12 @@ const parts = {
       'index',
       'cluster/error-advice',
       'cluster/helpers',
+      'cluster/replicas/machine-failures',
       'cluster/start-cluster',
       'store/method-forms',
       'typed/methods',
     ],
-    types: ['cluster/cluster', 'cluster/replicas/machine-failures', 'service', 'typed/format'],
+    types: ['cluster/cluster', 'service'],
   },
   build: {},
 };

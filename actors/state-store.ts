@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import type {
+  CaptureControl,
   HostToStore,
   NodeToStore,
   StateStoreConfig,
@@ -88,6 +89,10 @@ export class StateStore implements StateStoreControl {
     node.on('message', (posted: NodeToStore | FlatCommit) =>
       this.#orEnd(() => this.#receiveFromNode(unflattenCommit(posted))),
     );
+  }
+
+  get captures(): CaptureControl {
+    return this.#store.captures;
   }
 
   appliedIndex(): number {

@@ -34,6 +34,8 @@ import type {
   TracedMessage,
 } from './helpers/topic-messages.js';
 import type { ClusterStatus, LinkStatus, NodeStatus } from './status.js';
+import type { SaveReport } from '../offline/save-snapshot.js';
+import type { VerifyReport } from './replicas/verify-report.js';
 
 export interface ResetOptions {
   /** The longest time to wait for the groups that were consuming to rejoin and find their positions. Default: 0. */
@@ -94,6 +96,9 @@ export interface KafkaHelpers {
   waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void>;
 }
 
+/** A `Cluster` from Conclave, which has all of the members that a fake may leave out. */
+export type StartedCluster = Required<Cluster>;
+
 export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /** The ids of the current members. Changes with the membership. */
   readonly nodeIds: readonly number[];
@@ -153,6 +158,16 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * Without `timeoutMs`, nodes that only have to catch up get a minute.
    */
   waitForHealthy(options?: Wait & { brokers?: boolean }): Promise<ClusterStatus>;
+  /**
+   * Compares the nodes' states at one log index, while writes continue. A difference is in the report, and is no error.
+   * It has no default timeout, but skips a node that makes no progress within `proposalTimeoutMs`.
+   */
+  verify?(options?: Wait): Promise<VerifyReport>;
+  /**
+   * Saves every write that was acknowledged before this call in a snapshot file, while writes continue. It replaces the
+   * file atomically, with mode 0600. It needs a leader, and has no default timeout.
+   */
+  saveSnapshot?(file: string, options?: Wait): Promise<SaveReport>;
   status(): Promise<ClusterStatus>;
   /**
    * The counters of all threads since they started. Collecting them costs nothing until you call this. A dead, paused

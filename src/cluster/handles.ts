@@ -94,7 +94,7 @@ async function valueIn(state: unknown): Promise<unknown> {
 }
 
 /** The `snapshot()` of a user's state machine may fail. Its error then arrives from the thread without a code. */
-function withCode(thrown: unknown): never {
+export function withCode(thrown: unknown): never {
   const error = reviveSnapshotError(thrown);
   throw error instanceof ClusterError
     ? error

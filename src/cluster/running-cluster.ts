@@ -69,6 +69,9 @@ import { CLIENT_WAIT_TIMEOUT_MS } from '../time/default-timeouts.js';
 import { fits } from '../text/wildcards.js';
 import { readTestDefaults, readTestOptions, TEST_OPTION_NAMES } from './isolation/test-options.js';
 import { COMMITS_TIMEOUT_MS, RETRY_TIMEOUT_MS } from '../time/wait-durations.js';
+import type { SaveReport } from '../offline/save-snapshot.js';
+import type { VerifyReport } from './replicas/verify-report.js';
+import { verifyCluster } from './replicas/verify.js';
 
 /** Tells Conclave's own tests what each poll of a wait or a clear has waited for. */
 const BUSY_CHANNEL = channel('conclave:busy');
@@ -350,6 +353,20 @@ export class RunningCluster implements Cluster {
 
   async metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics> {
     return gatherMetrics(this.#host.sources, readFlag(readOptions(options, ['metadata']), 'metadata', true));
+  }
+
+  async verify(options?: Wait): Promise<VerifyReport> {
+    const report = await verifyCluster(
+      this.#host,
+      callerDeadline(options, MAX_DELAY_MS, "the nodes' states to be compared"),
+    );
+    this.#checkRuns();
+    return report;
+  }
+
+  async saveSnapshot(file: string, options?: Wait): Promise<SaveReport> {
+    const deadline = callerDeadline(options, MAX_DELAY_MS, 'the snapshot to be saved');
+    return (await import('./save-snapshot.js')).saveRunningCluster(this.#host, file, deadline);
   }
 
   topic(name: string, ...more: unknown[]): TopicHandle {

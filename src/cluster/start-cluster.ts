@@ -10,14 +10,13 @@ import { openHostLogger } from '../runtime/logger.js';
 import { createProposer } from '../store/proposer.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';
-import type { Format } from '../typed/format.js';
 import { openClusterFolder, stepMs } from './hosts/cluster-folder.js';
 import { storeStaticSettings } from './hosts/static-settings.js';
 import { ClusterHost } from './hosts/cluster-host.js';
 import { readMachine } from './machine-name.js';
 import { ClusterMemory } from './hosts/cluster-memory.js';
 import type { ClusterStorage } from './hosts/cluster-storage.js';
-import type { Cluster } from './cluster.js';
+import type { Cluster, StartedCluster } from './cluster.js';
 import type { NodeHost } from './hosts/node-host.js';
 import { DEFAULT_NODES, resolveOptions, type ClusterOptions, type ResolvedOptions } from './options/options.js';
 import { noteStart } from './own-cluster-note.js';
@@ -32,7 +31,10 @@ import { proposeUpgrade } from './upgrade-definition.js';
 const LAST_LINKS = 'all nodes to connect';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */
-export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
+export function startCluster(options?: ClusterOptions): Promise<StartedCluster>;
+/** `ReturnType` and the mocks of test runners take the last signature, so they accept any `Cluster`. */
+export function startCluster(options?: ClusterOptions): Promise<Cluster>;
+export async function startCluster(options?: ClusterOptions): Promise<StartedCluster> {
   noteStart();
   const host = await startHost(options);
   host.replicas?.failures.warnOfCrashes();
@@ -44,8 +46,8 @@ export interface CheckedCluster {
   readonly cluster: Cluster;
   readonly countWrites: () => number;
   readonly listFailures: () => readonly MachineFailure[];
-  /** Lets the followers apply the last entries, so that the list is complete. `format`: that of a definition. */
-  readonly check: (format: Format | undefined) => Promise<void>;
+  /** Lets the followers apply the last entries, so that the list is complete. `withStates`: of a definition. */
+  readonly check: (withStates: boolean) => Promise<void>;
 }
 
 export async function startCheckedCluster(options: ClusterOptions): Promise<CheckedCluster> {
@@ -55,12 +57,12 @@ export async function startCheckedCluster(options: ClusterOptions): Promise<Chec
     cluster: new RunningCluster(host),
     countWrites: () => host.router.writeCount,
     listFailures: () => host.replicas?.failures.list() ?? [],
-    async check(format) {
+    async check(withStates) {
       if (host.replicas === null) return;
       const leader = host.router.leader();
       if (leader === null) host.replicas.compare();
       else await compareLastResults(host.sources, host.changes, leader.id);
-      if (format !== undefined) await compareStates(host, format);
+      if (withStates) await compareStates(host);
     },
   };
 }

@@ -168,3 +168,6 @@ export interface EngineControl<Status> {
 export function nameOfParked({ batch, position }: ParkedRead): string {
   return `${batch}:${position}`;
 }
+
+/** A read that asks only for the log index of its response. It reaches no state machine. */
+export const INDEX_REQUEST = 'index';

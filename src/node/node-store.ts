@@ -32,6 +32,7 @@ import type { StoreShell, StoreTimer } from './store-shell.js';
 import { WriteTracer } from './write-tracer.js';
 import type { ResultFile } from '../consensus/storage/result-file.js';
 import { ReplayCheck } from './replay-check.js';
+import { StateCaptures } from './state-captures.js';
 
 export const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
 /**
@@ -86,6 +87,7 @@ interface Client {
 
 export class NodeStore {
   readonly snapshots: SnapshotKeeping;
+  readonly captures: StateCaptures;
   readonly #shell: StoreShell;
   readonly #host: Client;
   /** Keyed by the incarnation of the broker's thread. */
@@ -123,6 +125,7 @@ export class NodeStore {
     this.#machine = options.machine;
     this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, options.pendingRules);
     this.#state = state;
+    this.captures = new StateCaptures(state, options.machine);
     const watching = { machine: options.machine, appliedIndex: () => state.appliedIndex, now: () => shell.now() };
     this.#watchedQueries = options.machine.definition === undefined ? null : new WatchedQueries(watching);
     this.#meters = meters;
@@ -224,7 +227,12 @@ export class NodeStore {
 
   /** A snapshot begins only after the last part, since the log in etcd is read and trimmed by whole batches. */
   #applyCommitted(committed: Committed): void {
-    for (const runs of this.#partsOf(committed)) this.#apply(runs, committed);
+    for (const part of this.#partsOf(committed)) {
+      for (const runs of this.captures.split(part)) {
+        this.captures.captureDue();
+        this.#apply(runs, committed);
+      }
+    }
     if (this.#resultCheck !== null && !committed.answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
     this.snapshots.applied(bytesOf(committed.runs));
   }

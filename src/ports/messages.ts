@@ -18,7 +18,13 @@ import type {
 } from '../consensus/engine.js';
 import type { CopiedEntry } from '../consensus/raft/copy-entries.js';
 import type { RaftLimits } from '../consensus/raft/limits.js';
-import type { Configuration, Member, MembershipChange, RefusalReason } from '../consensus/raft/messages.js';
+import type {
+  Configuration,
+  Member,
+  MembershipChange,
+  RefusalReason,
+  SnapshotDescription,
+} from '../consensus/raft/messages.js';
 import type { RaftStatus } from '../consensus/raft/status.js';
 import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
 import type { ResultRun } from '../consensus/state-machine/result-runs.js';
@@ -175,7 +181,28 @@ export interface LogExcerpt {
   readonly entries: readonly CopiedEntry[];
 }
 
+/** A captured state is read as its bytes, or as their hash. */
+export type CaptureForm = 'bytes' | 'hash';
+
+export interface CaptureProgress {
+  readonly appliedIndex: number;
+  readonly isCaptured: boolean;
+}
+
+/** The host chooses the id of each capture, and must release it. */
+export interface CaptureControl {
+  /** Captures the whole state now, with its sessions and request ids. */
+  captureSnapshot(id: string): SnapshotDescription;
+  /** Captures the state machine's own state once it reaches an `AgreedIndex`. */
+  plan(id: string, agreedIndex: SharedArrayBuffer): void;
+  progress(id: string): CaptureProgress;
+  /** Null after the last slice. */
+  nextSlice(id: string, form: CaptureForm): Uint8Array | null;
+  release(id: string): void;
+}
+
 export interface StateStoreControl {
+  readonly captures: CaptureControl;
   resultDifference(): ResultDifference | null;
   appliedIndex(): number;
   /** Whether the rules in force are those that a leader here would put in force. */

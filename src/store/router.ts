@@ -33,6 +33,7 @@ import { Subscriptions } from './subscriptions.js';
 import { Views } from './view-feed.js';
 import { Watches } from './watches.js';
 import type { EncodedCommand, Write, Writer } from './write.js';
+import { INDEX_REQUEST } from '../consensus/engine.js';
 
 export interface RouterOptions extends Encoding {
   /** The deadline of calls without their own. */
@@ -55,9 +56,6 @@ export interface Leader {
   readonly term: number;
   readonly committedInTerm: boolean;
 }
-
-/** An arbitrary query, sent only to learn the log index of its response. */
-const ANY_QUERY = { type: 'get_broker', id: 1 };
 
 export class Router {
   readonly options: RouterOptions;
@@ -212,7 +210,7 @@ export class Router {
   /** An index up to which a linearizable read has seen everything. */
   currentIndex(nodeId: number | null, call: CallLimits): Promise<number> {
     const read = { ...call, calledAtMs: performance.now(), requestId: undefined, local: false };
-    return this.read(nodeId, ANY_QUERY, read, (index) => index) as Promise<number>;
+    return this.read(nodeId, INDEX_REQUEST, read, (index) => index) as Promise<number>;
   }
 
   /** The leader responds through `event`. Does nothing while there is none. */

@@ -16,7 +16,6 @@ import type {
 import { format } from './format.js';
 import { FORMAT, isDefinition } from './methods.js';
 import { DefinedReplica } from './replica.js';
-import { compareSnapshots } from './snapshot.js';
 import { versionOf } from './versions.js';
 
 export type {
@@ -67,7 +66,7 @@ export function defineStateMachine(options: DefinitionOptions<object, object, ob
   const create = (): DefinedReplica => new DefinedReplica(definition);
   // A function's own name is neither writable nor enumerable.
   Object.defineProperty(create, 'name', { writable: true, enumerable: true });
-  return Object.assign(create, definition, { [FORMAT]: { ...format, compareSnapshots } });
+  return Object.assign(create, definition, { [FORMAT]: format });
 }
 
 function checkVersion(definition: AnyDefinition): void {

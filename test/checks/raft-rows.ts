@@ -56,6 +56,12 @@ export const CLUSTER = {
       await waitsUntil(cluster.waitForHealthy(), () => cluster.node(3).resume());
     }),
   },
+  verify: {
+    'finds a difference': shownBy('cluster/replicas/verify', 'under load it names the nodes', '.verify('),
+  },
+  saveSnapshot: {
+    'needs a majority': shownBy('cluster/save-snapshot', 'the metadata is saved', '.partition('),
+  },
   client: {
     'rejects what cannot be applied': shownBy('typed/client', 'calls that the running definition', '.client('),
   },

@@ -2,10 +2,7 @@
  * Processes of earlier releases share a prefix with this build, and are killed at any moment of their uploads.
  * @proof It builds the releases from the git history.
  */
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../src/index.js';
@@ -14,30 +11,17 @@ import { startWriter } from '../support/etcd/bank-writer.js';
 import { keysInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 import { runsOf } from '../support/in-full.js';
-import { runProgram } from '../support/installed-package.js';
-import { repositoryRoot } from '../support/repository.js';
+import { buildRelease } from '../support/releases.js';
 
 const test = suite('earlier releases in one prefix');
 const onCluster = onEtcd(test, 'earlier releases in one prefix', { size: 1 });
 
 /** The oldest comes first, since it can only follow a prefix in its own format. */
-const RELEASES = ['f8f6ac33', 'e3119a39'];
-const root = fileURLToPath(repositoryRoot);
-const folders: string[] = [];
-
-test.after(() => {
-  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
-});
+const RELEASES = ['f8f6ac33', 'e3119a39', '8f973b3e'];
 
 /** Resolves with the path of that release's writing program. */
 async function build(release: string): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), `conclave-${release}-`));
-  folders.push(folder);
-  await runProgram(root, 'git', ['archive', `--output=${join(folder, 'release.tar')}`, release]);
-  await runProgram(folder, 'tar', ['-xf', 'release.tar']);
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
-  await runProgram(folder, process.execPath, ['src/build/build.js', '--tests']);
-  return join(folder, 'dist/test/support/etcd/bank-program.js');
+  return join(await buildRelease(release), 'dist/test/support/etcd/bank-program.js');
 }
 
 onCluster('no acknowledged command is lost or repeated, and every release can start', async (etcd) => {

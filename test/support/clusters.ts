@@ -1,8 +1,15 @@
 /** Helpers for tests with real threads: clusters that are always stopped, and small metadata to write to. */
 import { inspect } from 'node:util';
-import { startCluster, ClusterError, type Cluster, type ClusterOptions, type MetadataStore } from '../../src/index.js';
+import {
+  startCluster,
+  ClusterError,
+  type Cluster,
+  type ClusterOptions,
+  type MetadataStore,
+  type StartedCluster,
+} from '../../src/index.js';
 import { must } from '../../src/errors/assert.js';
-import { withDeadline } from './deadline.js';
+import { eventually, withDeadline } from './deadline.js';
 
 const DEADLINE_MS = 240_000;
 
@@ -13,7 +20,7 @@ const DEADLINE_MS = 240_000;
 export async function withCluster<T>(
   name: string,
   options: ClusterOptions,
-  body: (cluster: Cluster) => Promise<T>,
+  body: (cluster: StartedCluster) => Promise<T>,
   deadlineMs = DEADLINE_MS,
 ): Promise<T> {
   const cluster = await withDeadline(
@@ -95,4 +102,22 @@ export async function equalState(cluster: Cluster): Promise<string> {
     // A heartbeat carries the commit index to followers that lag.
     await cluster.waitForHealthy();
   }
+}
+
+/** Gives all nodes of an idle cluster a snapshot at the same index. */
+export async function snapshotAll(cluster: Cluster): Promise<void> {
+  await eventually(async () => {
+    const taken = await Promise.all(cluster.nodeIds.map((id) => cluster.node(id).takeSnapshot()));
+    return new Set(taken.map(({ index }) => index)).size === 1;
+  }, 'snapshots at one index');
+}
+
+/** Runs `work` while 16 writers repeat `write`. */
+export async function whileWriting<T>(write: () => Promise<unknown>, work: () => Promise<T>): Promise<T> {
+  const done = new AbortController();
+  const writers = Array.from({ length: 16 }, async () => {
+    while (!done.signal.aborted) await write();
+  });
+  const [result] = await Promise.all([work().finally(() => done.abort()), ...writers]);
+  return result;
 }

@@ -27,6 +27,22 @@ export function nodeFolders(dataDir: string): string[] {
   return fs.readdirSync(dataDir).filter((name) => name.startsWith('node-'));
 }
 
+const SNAPSHOT = /snapshot-(\d+)-\d+$/;
+
+function snapshotsIn(dataDir: string): string[] {
+  return fs.readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).filter((path) => SNAPSHOT.test(path));
+}
+
+/** 0 if no node has a snapshot. */
+export function newestSnapshotIndexIn(dataDir: string): number {
+  return Math.max(0, ...snapshotsIn(dataDir).map((path) => Number(SNAPSHOT.exec(path)?.[1])));
+}
+
+/** Makes the next start replay the whole log, which must be too short to have been trimmed. */
+export function removeSnapshots(dataDir: string): void {
+  for (const path of snapshotsIn(dataDir)) fs.rmSync(join(dataDir, path));
+}
+
 export function incarnationOf(dataDir: string, id: number): string {
   const text = fs.readFileSync(join(dataDir, `node-${id}`, 'identity.json'), 'utf8');
   return (JSON.parse(text) as { incarnation: string }).incarnation;

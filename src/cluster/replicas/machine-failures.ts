@@ -16,7 +16,7 @@ export interface MachineFailure {
 }
 
 const MAX_SITES = 1_000;
-const DIVERGENCE = { key: 'divergence', node: null, summary: 'replicas have diverged' };
+export const DIVERGENCE = { key: 'divergence', node: null, summary: 'replicas have diverged' };
 
 export class MachineFailures {
   /** The latest failure of each kind on each node. */

@@ -118,10 +118,15 @@ export function entriesWithin(run: EntryRun, from: number, bytes: number): numbe
 /** Splits consecutive runs with at least two entries in the middle. */
 export function halveRuns(runs: readonly EntryRun[]): [EntryRun[], EntryRun[]] {
   const middle = Math.floor((must(runs[0], 'a run').firstIndex + lastIndexOf(must(runs.at(-1), 'a run'))) / 2);
+  return splitRuns(runs, middle);
+}
+
+/** Splits consecutive runs after the entry at `index`. */
+export function splitRuns(runs: readonly EntryRun[], index: number): [EntryRun[], EntryRun[]] {
   const first = [...runs];
-  truncateRuns(first, middle);
+  truncateRuns(first, index);
   const second = runs
-    .filter((run) => lastIndexOf(run) > middle)
-    .map((run) => sliceRun(run, Math.max(run.firstIndex, middle + 1), lastIndexOf(run)));
+    .filter((run) => lastIndexOf(run) > index)
+    .map((run) => sliceRun(run, Math.max(run.firstIndex, index + 1), lastIndexOf(run)));
   return [first, second];
 }

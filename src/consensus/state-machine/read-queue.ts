@@ -5,6 +5,7 @@
  */
 import { toThrownError, messageOf, type ErrorValue } from '../../errors/errors.js';
 import {
+  INDEX_REQUEST,
   nameOfParked,
   type AnsweredReads,
   type ParkedResult,
@@ -116,6 +117,10 @@ export class ReadQueue {
     const begun: Unfinished[] = [];
     const index = this.#options.appliedIndex();
     for (const request of requests) {
+      if (request === INDEX_REQUEST) {
+        values.push(null);
+        continue;
+      }
       const position = values.length;
       const pieces = this.#options.inPieces?.answer(request) ?? null;
       if (pieces !== null) {

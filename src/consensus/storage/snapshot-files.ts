@@ -102,30 +102,15 @@ export function createSnapshotWriter(disk: Disk, folder: string, header: Snapsho
     isOpen = false;
     file.close();
   };
-  let seed: number | undefined;
-  const block = new Uint8Array(BLOCK_BYTES);
-  let number = 0;
-  let filled = 0;
-  const flush = (last: boolean): void => {
-    seed ??= writeHeader(file, header);
-    const bytes = encodeBlock(block, { filled, number, last, seed });
-    file.write([bytes], HEADER_BYTES + number * BLOCK_BYTES);
-    number += 1;
-    filled = 0;
-    if (number % SYNC_EVERY_BLOCKS === 0) file.sync();
-  };
+  const encoder = createSnapshotEncoder(header, (bytes, offset) => {
+    file.write([bytes], offset);
+    const blocks = (offset - HEADER_BYTES) / BLOCK_BYTES + 1;
+    if (offset > 0 && blocks % SYNC_EVERY_BLOCKS === 0) file.sync();
+  });
   return {
-    write(bytes) {
-      for (let taken = 0; taken < bytes.length;) {
-        if (filled === CONTENT_BYTES) flush(false);
-        const part = bytes.subarray(taken, taken + CONTENT_BYTES - filled);
-        block.set(part, BLOCK_HEAD_BYTES + filled);
-        filled += part.length;
-        taken += part.length;
-      }
-    },
+    write: (bytes) => encoder.write(bytes),
     finish(deleted) {
-      flush(true);
+      encoder.finish();
       file.sync();
       close();
       disk.rename(temporary, path);
@@ -144,6 +129,35 @@ export function createSnapshotWriter(disk: Disk, folder: string, header: Snapsho
         if (!isStorageFailure(error)) throw error;
       }
     },
+  };
+}
+
+/** Passes the header and the blocks of a snapshot file to `emit`, in order. The bytes are valid only during that call. */
+export function createSnapshotEncoder(
+  header: SnapshotHeader,
+  emit: (bytes: Uint8Array, offset: number) => void,
+): Pick<SnapshotWriter, 'write' | 'finish'> {
+  const { bytes: headerBytes, seed } = encodeHeader(header);
+  const block = new Uint8Array(BLOCK_BYTES);
+  let number = 0;
+  let filled = 0;
+  const flush = (last: boolean): void => {
+    if (number === 0) emit(headerBytes, 0);
+    emit(encodeBlock(block, { filled, number, last, seed }), HEADER_BYTES + number * BLOCK_BYTES);
+    number += 1;
+    filled = 0;
+  };
+  return {
+    write(bytes) {
+      for (let taken = 0; taken < bytes.length;) {
+        if (filled === CONTENT_BYTES) flush(false);
+        const part = bytes.subarray(taken, taken + CONTENT_BYTES - filled);
+        block.set(part, BLOCK_HEAD_BYTES + filled);
+        filled += part.length;
+        taken += part.length;
+      }
+    },
+    finish: () => flush(true),
   };
 }
 
@@ -210,16 +224,15 @@ export function readSnapshotContent(disk: Disk, path: string): Uint8Array {
   }
 }
 
-/** Returns the seed for the checksums of the blocks, so that blocks of another snapshot do not verify. */
-function writeHeader(file: DiskFile, header: SnapshotHeader): number {
+/** `seed` is for the checksums of the blocks, so that blocks of another snapshot do not verify. */
+function encodeHeader(header: SnapshotHeader): { bytes: Uint8Array; seed: number } {
   const text = new TextEncoder().encode(`${JSON.stringify({ format: FORMAT, ...header })}\n`);
   assert(text.length <= HEADER_CONTENT_BYTES, `header of ${text.length} bytes`);
   const bytes = new Uint8Array(HEADER_BYTES).fill(0x20);
   bytes.set(text);
   const seed = checksum(bytes.subarray(0, HEADER_CONTENT_BYTES));
   new DataView(bytes.buffer).setUint32(HEADER_CONTENT_BYTES, seed, true);
-  file.write([bytes], 0);
-  return seed;
+  return { bytes, seed };
 }
 
 function readHeader(file: DiskFile): { header: SnapshotHeader; seed: number } {

@@ -7,10 +7,9 @@ import type { CheckedCluster } from '../../cluster/start-cluster.js';
 import { invalid, messageOf } from '../../errors/errors.js';
 import { warnWithFrames } from '../../errors/user-frames.js';
 import { warn } from '../../errors/warn.js';
-import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore } from '../../index.js';
+import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore, StartedCluster } from '../../index.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
-import type { Format } from '../../typed/format.js';
-import { createMethods, formatOf, handlersOf, queriesOf } from '../../typed/methods.js';
+import { createMethods, handlersOf, queriesOf } from '../../typed/methods.js';
 import { DiscardedSetUp } from './discarded-set-up.js';
 import { createFollowingStore } from './following-store.js';
 import type { Hooks } from './isolation.js';
@@ -41,7 +40,7 @@ export interface TestStoreOptions extends Omit<
 export type FixtureName = 'testCluster' | 'testStore';
 
 /** The cluster of whichever test is running. Its nodes, links and event streams last for one test. */
-export interface MachineTestCluster extends Cluster {
+export interface MachineTestCluster extends StartedCluster {
   /** The same cluster, as in a test cluster with brokers. */
   readonly inProcess: Cluster;
 }
@@ -62,6 +61,8 @@ const ASYNC_METHODS = new Set<PropertyKey>([
   'addNode',
   'removeNode',
   'transferLeadership',
+  'verify',
+  'saveSnapshot',
 ] satisfies (keyof Cluster)[]);
 /** Limited, so that a test that waits for nothing at all still ends its process. */
 const KEEP_ALIVE_MS = 120_000;
@@ -86,8 +87,8 @@ export class MachineCluster implements ManagedCluster {
   readonly #setUp = new DiscardedSetUp();
   /** Whether concurrent tests have run on the present cluster, and whether the warning of that is out. */
   #sharing: 'none' | 'shared' | 'warned' = 'none';
-  /** Known once a test has created a client of a definition. */
-  #format: Format | undefined;
+  /** Whether a test has created a client of a definition. */
+  #hasClient = false;
   readonly #keepAliveTimers = new Map<object, NodeJS.Timeout>();
 
   constructor(options: MachineTestClusterOptions | TestStoreOptions, owner: ClusterOwner, name: FixtureName) {
@@ -161,7 +162,7 @@ export class MachineCluster implements ManagedCluster {
 
   async takeFailure(): Promise<Error | undefined> {
     const started = this.#started;
-    await started?.check(this.#format);
+    await started?.check(this.#hasClient);
     return started?.unseen.take()?.toError();
   }
 
@@ -186,7 +187,7 @@ export class MachineCluster implements ManagedCluster {
     const call = (name: string, args: unknown[]): unknown =>
       this.#current().unseen.observe('client', current()[name]?.(...args));
     const handlers = handlersOf(given[0]);
-    this.#format = formatOf(given[0] as never);
+    this.#hasClient = true;
     return createMethods(handlers, (name, args) => this.#whenStarted(() => call(name, args)));
   }
 

@@ -1,11 +1,11 @@
 /**
  * Finds the failures of a state machine that its test has not seen. Like a handled rejection, one that has reached
- * the test in a status, an event or the error of a call does not fail it.
+ * the test in a status, an event, the report of `verify()` or the error of a call does not fail it.
  */
 import { types } from 'node:util';
-import type { MachineFailure } from '../../cluster/replicas/machine-failures.js';
+import { DIVERGENCE, type MachineFailure } from '../../cluster/replicas/machine-failures.js';
 import { messageOf } from '../../errors/errors.js';
-import type { ClusterEvent, ClusterMetrics, ClusterStatus, NodeHandle, NodeStatus } from '../../index.js';
+import type { ClusterEvent, ClusterMetrics, ClusterStatus, NodeHandle, NodeStatus, VerifyReport } from '../../index.js';
 
 export class UnseenFailures {
   readonly #list: () => readonly MachineFailure[];
@@ -35,6 +35,9 @@ export class UnseenFailures {
         return this.#observeEvents(result as AsyncIterable<ClusterEvent>);
       case 'status':
         this.#seeStatus(result as ClusterStatus | NodeStatus);
+        return result;
+      case 'verify':
+        if ((result as VerifyReport).equal === false) this.#seenKeys.add(DIVERGENCE.key);
         return result;
       case 'metrics':
         for (const { node, up } of (result as ClusterMetrics).nodes) if (!up) this.#seeCrash(node);

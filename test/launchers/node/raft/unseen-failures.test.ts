@@ -90,6 +90,14 @@ test("a definition's states are compared, also after a restore, and the error ha
   await rejects(run(false), /diverged: state\.jobs\.get\(.b.\)\.at differs between nodes/);
 });
 
+test('a difference of states that verify() has shown passes', async () => {
+  const options = { ...OPTIONS, stateMachine: new URL('../../../support/stamping-machine.js', import.meta.url) };
+  await asOneTest(options, async (cluster) => {
+    await cluster.client(stamps).add('a', false);
+    assert.is((await cluster.verify()).equal, false);
+  });
+});
+
 test('a comparison of states that leaves out a node warns, unless two others stand in for a paused one', async () => {
   const options = { ...OPTIONS, stateMachine: new URL('../../../support/stamping-machine.js', import.meta.url) };
   const warningsWith = (paused: number) =>

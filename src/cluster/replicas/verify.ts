@@ -1,0 +1,134 @@
+/** Compares the states of running nodes at one log index, by their hashes, while writes continue. */
+import { AgreedIndex } from '../../consensus/state-machine/agreed-index.js';
+import type { StateDifference } from '../../consensus/state-machine/state-difference.js';
+import { ClusterError } from '../../errors/errors.js';
+import { checkDeadline, type Deadline } from '../../store/waiting.js';
+import { performance, setImmediate } from '../../time/real-time.js';
+import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { NodeHost } from '../hosts/node-host.js';
+import { NodeCapture } from './node-capture.js';
+import type { SkippedNode, VerifyReport } from './verify-report.js';
+
+/** Even a node that is cut off may have committed entries on their way to its store. */
+const MIN_POLLS = 3;
+
+export interface VerifyOptions {
+  readonly nodes: readonly NodeHost[];
+  readonly deadline: Deadline;
+  /** Whether a node that is behind is worth waiting for. */
+  readonly mayCatchUp: (node: NodeHost) => boolean;
+}
+
+/** Compares all nodes, and waits for those that the leader can reach. */
+export function verifyCluster(host: ClusterHost, deadline: Deadline): Promise<VerifyReport> {
+  const mayCatchUp = ({ id }: NodeHost): boolean => {
+    const leader = host.router.leader()?.id ?? id;
+    return leader === id || !host.links.between(leader, id).isBlocked;
+  };
+  return new Verification(host, { nodes: [...host.nodes.values()], deadline, mayCatchUp }).run();
+}
+
+export class Verification {
+  readonly #host: ClusterHost;
+  readonly #options: VerifyOptions;
+  readonly #skipped = new Map<number, SkippedNode['reason']>();
+  readonly #captures: NodeCapture[] = [];
+
+  constructor(host: ClusterHost, options: VerifyOptions) {
+    this.#host = host;
+    this.#options = options;
+    for (const node of options.nodes) {
+      if (host.replicas !== null && !host.runsDefinition) this.#skipped.set(node.id, 'notComparable');
+      else if (node.instance === null) this.#skipped.set(node.id, 'stopped');
+      else if (node.paused) this.#skipped.set(node.id, 'paused');
+      else this.#captures.push(new NodeCapture(node, host.options.proposalTimeoutMs, options.deadline));
+    }
+  }
+
+  async run(): Promise<VerifyReport> {
+    try {
+      const index = await this.#captureAll();
+      const groups = await this.#groupByHash();
+      const difference = groups.length < 2 ? null : await this.#locate(index, groups);
+      const compared = idsOf(this.#remaining());
+      const skipped = Array.from(this.#skipped, ([node, reason]) => ({ node, reason })).sort((a, b) => a.node - b.node);
+      return { equal: compared.length < 2 ? null : difference === null, index, compared, skipped, difference };
+    } finally {
+      for (const capture of this.#captures) capture.release();
+    }
+  }
+
+  async #captureAll(): Promise<number> {
+    const agreed = new AgreedIndex();
+    await this.#onEachNode((capture) => capture.call((captures, id) => captures.plan(id, agreed.memory)));
+    const index = agreed.fix();
+    await this.#onEachNode(async (capture) => {
+      if (!(await this.#reaches(capture, index))) this.#skipped.set(capture.node.id, 'lagging');
+    });
+    return index;
+  }
+
+  /** Waits for as long as the node makes progress. */
+  #reaches(capture: NodeCapture, index: number): Promise<boolean> {
+    const { changes, nodes, options } = this.#host;
+    let polls = 0;
+    let progress = { appliedIndex: -1, at: 0 };
+    return changes.until(async () => {
+      const { appliedIndex, isCaptured } = await capture.call((captures, id) => captures.progress(id));
+      if (isCaptured || appliedIndex > index) return isCaptured;
+      if (appliedIndex > progress.appliedIndex) progress = { appliedIndex, at: performance.now() };
+      if (performance.now() > progress.at + options.proposalTimeoutMs) return false;
+      polls += 1;
+      if (polls >= MIN_POLLS && !(nodes.has(capture.node.id) && this.#options.mayCatchUp(capture.node))) return false;
+      for (const node of nodes.values()) if (!node.paused) node.flushCommits();
+      return null;
+    }, this.#options.deadline);
+  }
+
+  async #groupByHash(): Promise<NodeCapture[][]> {
+    const hashes = new Map<NodeCapture, string>();
+    await this.#onEachNode(async (capture) => hashes.set(capture, (await capture.read('hash')).toString('hex')));
+    const captures = this.#remaining();
+    const distinct = new Set(captures.map((capture) => hashes.get(capture)));
+    return Array.from(distinct, (hash) => captures.filter((capture) => hashes.get(capture) === hash));
+  }
+
+  /** Only the hashes count for the metadata, and if a node ends before it has sent its state. */
+  async #locate(index: number, groups: readonly NodeCapture[][]): Promise<StateDifference | null> {
+    const ofHashes = { index, groups: groups.map(idsOf), path: null };
+    if (!this.#host.runsDefinition) return ofHashes;
+    // Loaded only now, since other clusters do not need the serializer.
+    const states = new (await import('../../typed/state-groups.js')).StateGroups();
+    for (const group of groups) {
+      const snapshot = await group[0]?.read('bytes').catch(() => undefined);
+      checkDeadline(this.#options.deadline);
+      if (snapshot === undefined) return ofHashes;
+      for (const steps = states.add(idsOf(group), snapshot); steps.next().done !== true;) {
+        await new Promise<void>((resolve) => void setImmediate(resolve));
+        checkDeadline(this.#options.deadline);
+      }
+    }
+    return states.differenceAt(index);
+  }
+
+  /** A node for which `work` fails is skipped from then on. */
+  async #onEachNode(work: (capture: NodeCapture) => Promise<unknown>): Promise<void> {
+    const skip = ({ id, paused }: NodeHost, error: unknown): void => {
+      const hasEnded = error instanceof ClusterError && error.code === 'Stopped';
+      const whySilent = paused ? 'paused' : 'unresponsive';
+      this.#skipped.set(id, hasEnded ? 'stopped' : whySilent);
+    };
+    await Promise.all(
+      this.#remaining().map((capture) => work(capture).catch((error: unknown) => skip(capture.node, error))),
+    );
+    checkDeadline(this.#options.deadline);
+  }
+
+  #remaining(): NodeCapture[] {
+    return this.#captures.filter(({ node }) => !this.#skipped.has(node.id));
+  }
+}
+
+function idsOf(captures: readonly NodeCapture[]): number[] {
+  return captures.map(({ node }) => node.id);
+}

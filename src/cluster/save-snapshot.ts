@@ -1,0 +1,72 @@
+/** Saves the state of a running cluster's leader in a snapshot file, while writes continue. */
+import { open } from 'node:fs/promises';
+import { createSnapshotEncoder, type SnapshotHeader } from '../consensus/storage/snapshot-files.js';
+import { ClusterError } from '../errors/errors.js';
+import { replaceFile } from '../offline/replace-file.js';
+import type { SaveReport } from '../offline/save-snapshot.js';
+import { checkDeadline, type Deadline } from '../store/waiting.js';
+import { performance } from '../time/real-time.js';
+import { withCode } from './handles.js';
+import type { ClusterHost } from './hosts/cluster-host.js';
+import { NodeCapture } from './replicas/node-capture.js';
+
+/** The metadata holds SCRAM keys. */
+const OWNER_ONLY = 0o600;
+/** How long a store may be silent. A state machine with bytes makes its whole snapshot in one step. */
+const STEP_MS = 60_000;
+
+/** Starts over with the next leader if the node ends or is paused meanwhile. */
+export function saveRunningCluster(host: ClusterHost, file: string, deadline: Deadline): Promise<SaveReport> {
+  return replaceFile(file, async (folder) => {
+    const path = `${folder}/snapshot`;
+    const report = await host.changes.until(() => attempt(host, path, deadline), deadline);
+    return { path, report };
+  });
+}
+
+/** Null if it must be repeated. */
+async function attempt(host: ClusterHost, path: string, deadline: Deadline): Promise<SaveReport | null> {
+  const { router, clusterId, options } = host;
+  // A linearizable read has seen every acknowledged write, also those of the brokers.
+  const index = await router.currentIndex(null, {
+    deadline: Math.min(deadline.at, performance.now() + options.proposalTimeoutMs),
+    signal: deadline.signal ?? undefined,
+  });
+  const node = host.nodes.get(router.leader()?.id ?? 0);
+  if (node?.paused !== false || node.instance === null) return null;
+  const { ended } = node.instance;
+  const identity = { clusterId, member: node.member };
+  const capture = new NodeCapture(node, Math.max(STEP_MS, options.proposalTimeoutMs), deadline);
+  try {
+    const description = await capture.call((captures, id) => captures.captureSnapshot(id)).catch(withCode);
+    if (description.index < index) return null;
+    await writeFile(path, { identity, description }, capture.slices('bytes'));
+    return { node: node.id, index: description.index };
+  } catch (error) {
+    checkDeadline(deadline);
+    const hasEnded = error instanceof ClusterError && error.code === 'Stopped';
+    // If the snapshot itself has crashed the node, it would also crash the next one.
+    if ((hasEnded && (await ended).kind !== 'crashed') || host.nodes.get(node.id)?.paused === true) return null;
+    throw error;
+  } finally {
+    capture.release();
+  }
+}
+
+/** Asynchronous, since this thread also passes on the calls of the clients. */
+async function writeFile(path: string, header: SnapshotHeader, slices: AsyncIterable<Uint8Array>): Promise<void> {
+  const file = await open(path, 'w', OWNER_ONLY);
+  try {
+    const blocks: Uint8Array[] = [];
+    const encoder = createSnapshotEncoder(header, (bytes) => blocks.push(bytes.slice()));
+    for await (const slice of slices) {
+      encoder.write(slice);
+      await file.writeFile(Buffer.concat(blocks.splice(0)));
+    }
+    encoder.finish();
+    await file.writeFile(Buffer.concat(blocks));
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}

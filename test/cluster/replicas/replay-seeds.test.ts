@@ -1,0 +1,142 @@
+/**
+ * Seeded histories of one data folder: correct code gets no warning, and a changed result of a recorded command does.
+ * In full, some runs use the release 1.0.0. Otherwise `compareResults: false` stands in for it, and records nothing too.
+ * @long Each seed starts five clusters.
+ */
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { restoreSnapshot, startCluster, type Cluster, type ClusterOptions } from '../../../src/index.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
+import { newestSnapshotIndexIn, withDataDir } from '../../support/data-dirs.js';
+import { isInFull } from '../../support/in-full.js';
+import ledger, { ledgerAt } from '../../support/ledger-machine.js';
+import { buildRelease } from '../../support/releases.js';
+import { warningsOf } from '../../support/warnings.js';
+
+const test = suite('seeded histories of a folder');
+/** `CONCLAVE_TEST_SEEDS` asks for another count. */
+const SEEDS = Number(process.env['CONCLAVE_TEST_SEEDS'] ?? (isInFull ? 30 : 3));
+/** A call that is under way in an election may not be recorded. */
+const OPTIONS = {
+  proposalTimeoutMs: 120_000,
+  startTimeoutMs: 120_000,
+  electionTimeoutMs: 3_000,
+  reuseThreads: true,
+  durability: 'os',
+} as const;
+
+type Start = (options: ClusterOptions, parameters: string) => Promise<Cluster>;
+
+const startPresent: Start = (options, parameters) =>
+  startCluster({ ...OPTIONS, ...options, stateMachine: ledgerAt(parameters) });
+
+async function loadRelease(): Promise<Start> {
+  if (!isInFull) return (options, parameters) => startPresent({ ...options, compareResults: false }, parameters);
+  const root = pathToFileURL(join(await buildRelease('8f973b3e'), 'dist/'));
+  const module = new URL('test/support/ledger-machine.js', root);
+  fs.copyFileSync(ledgerAt(), module);
+  const release = (await import(new URL('src/index.js', root).href)) as { startCluster: typeof startCluster };
+  return (options, parameters) =>
+    release.startCluster({ ...OPTIONS, ...options, stateMachine: new URL(`?${parameters}`, module) });
+}
+
+class History {
+  readonly amounts: number[] = [];
+  readonly random: Random;
+  readonly options: { dataDir: string; nodes: number };
+  /** The log index of each amount that the present code has acknowledged. */
+  readonly recorded = new Map<number, number>();
+  version = 1;
+
+  constructor(seed: number, folder: string) {
+    this.random = createRandom(seed);
+    this.options = { dataDir: join(folder, 'data'), nodes: seed % 3 === 0 ? 3 : 1 };
+  }
+
+  async run(start: Start, end: 'kill' | 'stop' | 'restore'): Promise<void> {
+    if (drawChance(this.random, 0.3)) this.version += 1;
+    const { dataDir, nodes } = this.options;
+    await using cluster = await start(this.options, `version=${this.version}`);
+    assert.equal(await cluster.client(ledger).amounts(), this.amounts);
+    await this.#write(cluster, start);
+    await this.#disturb(cluster);
+    await this.#write(cluster, start);
+    if (end === 'kill') await Promise.all(cluster.nodeIds.map((id) => cluster.node(id).kill()));
+    if (end !== 'restore' || start !== startPresent) return;
+    await cluster.saveSnapshot?.(`${dataDir}.snapshot`);
+    // The hashes of these lost commands stay behind, for log indexes that other commands will get.
+    for (let count = 0; count < 8; count += 1) await cluster.client(ledger).add(-1);
+    await cluster.stop();
+    const stale = fs.readFileSync(join(dataDir, 'result-hashes'));
+    fs.rmSync(dataDir, { recursive: true });
+    await restoreSnapshot(`${dataDir}.snapshot`, dataDir, { nodes, stateMachine: ledger });
+    fs.writeFileSync(join(dataDir, 'result-hashes'), stale);
+  }
+
+  async #write(cluster: Cluster, start: Start): Promise<void> {
+    if (drawChance(this.random, 0.3))
+      await cluster
+        .client(ledger)
+        .fail()
+        .catch(() => undefined);
+    const add = async (): Promise<void> => {
+      const amount = this.amounts.length;
+      this.amounts.push(amount);
+      const client = cluster.client(ledger, { requestId: `add-${amount}` });
+      const { index } = await client.add(amount);
+      if (amount % 3 === 0) await client.add(amount);
+      if (start === startPresent) this.recorded.set(amount, index);
+    };
+    await Promise.all(Array.from({ length: drawInteger(this.random, 1, 4) }, add));
+  }
+
+  async #disturb(cluster: Cluster): Promise<void> {
+    const node = cluster.node(drawInteger(this.random, 1, this.options.nodes));
+    const step = (['none', 'takeSnapshot', 'kill', 'stop', 'wipe'] as const)[drawInteger(this.random, 0, 4)] ?? 'none';
+    if (step === 'none') return;
+    await node[step === 'wipe' ? 'kill' : step]();
+    if (step !== 'takeSnapshot')
+      await node.restart({ wipe: step === 'wipe' && this.options.nodes > 1, timeoutMs: 120_000 });
+    await cluster.waitForHealthy();
+  }
+
+  /** Starts with a changed result of one replayed, recorded command. False if a snapshot covers them all. */
+  async plantChange(): Promise<boolean> {
+    const replayed = [...this.recorded].filter(([, index]) => index > newestSnapshotIndexIn(this.options.dataDir));
+    const planted = replayed[drawInteger(this.random, 0, Math.max(0, replayed.length - 1))];
+    if (planted === undefined) return false;
+    const [amount, index] = planted;
+    const parameters = `version=${this.version}&refused=${amount}`;
+    const warnings = await warningsOf(async () => (await startPresent(this.options, parameters)).stop());
+    assert.is(warnings.length, 1, `the warnings for ${parameters}`);
+    assert.match(warnings.join(), `"add" at log index ${index} differs`);
+    return true;
+  }
+}
+
+test('correct code gets no warning, and each planted change gets one', async () => {
+  const startRelease = await loadRelease();
+  let planted = 0;
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
+    await withDataDir(async (folder) => {
+      const history = new History(seed, folder);
+      const { random } = history;
+      const runQuietly = async (...given: Parameters<History['run']>) =>
+        assert.equal(await warningsOf(() => history.run(...given)), [], `seed ${seed}`);
+      for (let run = 0; run < 2; run += 1) {
+        const end = (['kill', 'kill', 'stop', 'restore'] as const)[drawInteger(random, 0, 3)] ?? 'kill';
+        await runQuietly(drawChance(random, 0.35) ? startRelease : startPresent, end);
+      }
+      await runQuietly(startPresent, 'kill');
+      if (await history.plantChange()) planted += 1;
+      await runQuietly(startPresent, 'stop');
+    });
+  }
+  console.log(`${SEEDS} seeds, ${planted} planted changes`);
+  assert.ok(planted > 0);
+});
+
+test.run();

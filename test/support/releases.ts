@@ -1,0 +1,19 @@
+/** Builds a release from the git history. */
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { runProgram } from './installed-package.js';
+import { repositoryRoot } from './repository.js';
+
+/** Resolves with its folder, which is removed when the process exits. */
+export async function buildRelease(commit: string): Promise<string> {
+  const root = fileURLToPath(repositoryRoot);
+  const folder = mkdtempSync(join(tmpdir(), `conclave-${commit}-`));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  await runProgram(root, 'git', ['archive', `--output=${join(folder, 'release.tar')}`, commit]);
+  await runProgram(folder, 'tar', ['-xf', 'release.tar']);
+  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+  await runProgram(folder, process.execPath, ['src/build/build.js', '--tests']);
+  return folder;
+}
