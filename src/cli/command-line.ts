@@ -101,6 +101,7 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     program.enablePositionalOptions();
     runner.passThroughOptions();
   }
+  if (isCall(words)) program.enablePositionalOptions();
   for (const command of withSubcommands(program)) configure(command, output);
   try {
     program.parse(words, { from: 'user' });
@@ -114,7 +115,12 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
   return request;
 }
 
-function explain({ message }: CommanderError, program: Command, words: readonly string[]): string {
+/** An argument of a call, such as the id -Vq81x, must not be taken for --version. */
+function isCall([command, next]: readonly string[]): boolean {
+  return command === 'call' && next !== '-V' && next !== '--version';
+}
+
+function explain({ code, message }: CommanderError, program: Command, words: readonly string[]): string {
   const problem = capitalized(message.replace(/^error: /, ''));
   const advice = findUsageHints(program, words);
   // Drop Commander's second line, which suggests a similar name: the advice for another tool's option is the better
@@ -122,6 +128,8 @@ function explain({ message }: CommanderError, program: Command, words: readonly 
   if (advice.length > 0) return oneLine([problem.replace(/\.?(\n.*)?$/s, ''), ...advice].join('. '));
   // Commander ends a suggestion with "?)", which needs no period.
   const sentence = oneLine(problem.endsWith('?)') ? problem : asSentence(problem));
+  if (isCall(words) && code === 'commander.unknownOption')
+    return `${sentence} If it is an argument, put -- before it, and all options before that.`;
   if (!isTooSoon(program, words[0])) return sentence;
   return `${sentence} It must follow the command: conclave COMMAND ${words[0]} …`;
 }

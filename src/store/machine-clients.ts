@@ -3,6 +3,7 @@ import { ClusterError, invalid, messageOf } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
 import { isObject } from '../input/objects.js';
 import { performance } from '../time/real-time.js';
+import { findRefusals, type RefusalsByVersion } from '../typed/arguments.js';
 import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../typed/definition.js';
 import type { Description, Failure, Format, FormatVersion } from '../typed/format.js';
 import { createMethods, formatOf, handlersOf, notInVersion, queriesOf } from '../typed/methods.js';
@@ -58,11 +59,13 @@ export class MachineClients {
     const client = { format: formatOf(definition), entryFormat: this.#entryFormat, options };
     const call = async (name: string, args: unknown[]): Promise<unknown> => {
       const bytes = encode(client, name, args, now);
+      const refusals = this.#checkArguments(definition, name, args, options.requestId);
       const isQuery = Object.hasOwn(definition.queries, name);
       // An upgrade may have added the command.
       if (!isQuery && this.#running?.commands.includes(name) === false) this.#running = null;
       const running = this.#running ?? (await this.#describe(client, name));
       checkName(running, definition);
+      throwIfRefused(refusals, running.version, options.requestId);
       if (isQuery) return await this.#query(client, name, bytes);
       // A retry gets its stored result even after an upgrade has removed its command. Without one, the log refuses it.
       const mayBeRetry = options.requestId !== undefined && (definition.version ?? 1) < running.version;
@@ -88,16 +91,36 @@ export class MachineClients {
     const signal = readSignal(options.signal);
     const { now = callerTime } = options;
     const client = { format: formatOf(definition), entryFormat: this.#entryFormat, options: {} };
-    const prepare = async (until: AbortSignal): Promise<void> => {
+    const prepare = async (name: string, args: unknown[], until: AbortSignal): Promise<void> => {
+      const refusals = this.#checkArguments(definition, name, args);
       const patient = { ...client, options: { signal: until, timeoutMs: MAX_DELAY_MS } };
-      checkName(this.#running ?? (await this.#describe(patient, 'watch')), definition);
+      const running = this.#running ?? (await this.#describe(patient, 'watch'));
+      checkName(running, definition);
+      throwIfRefused(refusals, running.version);
     };
     const methods = createMethods(queries, (name, args) => {
       const decode = (outcome: unknown): unknown => toResult(client.format, name, outcome);
-      const query = { prepare, encode: () => encode(client, name, args, now), decode };
+      const query = {
+        prepare: (until: AbortSignal) => prepare(name, args, until),
+        encode: () => encode(client, name, args, now),
+        decode,
+      };
       return watchQuery(this.#proposer.router, query, signal);
     });
     return methods as StateMachineWatcher<Definition>;
+  }
+
+  /** Throws a refusal at once, unless it depends on the version in force, which the call then reads again. */
+  #checkArguments(
+    definition: StateMachineDefinition,
+    name: string,
+    args: unknown[],
+    requestId?: string,
+  ): RefusalsByVersion | null {
+    const refusals = findRefusals(definition, this.#running?.version ?? 1, name, args);
+    if (refusals?.size === 1) throwIfRefused(refusals, definition.version ?? 1, requestId);
+    if (refusals !== null) this.#running = null;
+    return refusals;
   }
 
   async #query({ format, options }: Client, query: string, request: Uint8Array): Promise<unknown> {
@@ -144,6 +167,16 @@ export class MachineClients {
 function checkName(running: Description, { name }: StateMachineDefinition): void {
   if (running.name !== name)
     throw invalid(`This client is for the state machine "${name}", but "${running.name}" is running.`);
+}
+
+/** A client that lacks the version in force applies its newest one. */
+function throwIfRefused(refusals: RefusalsByVersion | null, version: number, requestId?: string): void {
+  if (refusals === null) return;
+  const refusal = refusals.has(version) ? refusals.get(version) : refusals.values().next().value;
+  if (!refusal) return;
+  // The schemas may have changed since that attempt.
+  const retry = requestId === undefined ? '' : ' An earlier attempt with this request id may have taken effect.';
+  throw invalid(refusal.message + retry, { reason: 'refusedArguments', argument: refusal.argument });
 }
 
 function toResult(format: Format, query: string, outcome: unknown): unknown {

@@ -1,5 +1,57 @@
 /** The arguments of a call to a definition, as users type them in the command or the console, and send them as JSON. */
 
+/** An argument in a definition's `args`. */
+export interface DeclaredArgument {
+  readonly name: string;
+  readonly optional: boolean;
+  /** Its JSON Schema, if its library gives one. */
+  readonly schema?: object;
+  /** The types that this schema allows, such as `string`, if it names them. */
+  readonly types?: readonly string[];
+}
+
+/** By command or query. */
+export type DeclaredArguments = Readonly<Record<string, readonly DeclaredArgument[]>>;
+
+/** Undefined if the call declares none. */
+export function declaredFor(call: string, all: DeclaredArguments = {}): readonly DeclaredArgument[] | undefined {
+  return Object.hasOwn(all, call) ? all[call] : undefined;
+}
+
+/** As in TypeScript: `note?: string | null`. */
+export function labelOf({ name, optional, types }: DeclaredArgument): string {
+  return `${name}${optional ? '?' : ''}${types === undefined ? '' : `: ${types.join(' | ')}`}`;
+}
+
+export function jsonTypeOf(value: unknown): string {
+  if (value === null) return 'null';
+  return Array.isArray(value) ? 'array' : typeof value;
+}
+
+/** Like `readArgument`, but a word for a string stays text unless its JSON has one of the declared types. */
+export function readArguments(words: readonly string[], declared: readonly DeclaredArgument[] = []): unknown[] {
+  return words.map((word, position) => {
+    const value = readArgument(word);
+    const types = declared[position]?.types ?? [];
+    const fits = types.includes(jsonTypeOf(value)) || (Number.isInteger(value) && types.includes('integer'));
+    return types.includes('string') && !fits ? word : value;
+  });
+}
+
+/** A sentence for each word with a number that is sent in another spelling, since it may be meant as an id. */
+export function listRespelledNumbers(words: readonly string[], declared: readonly DeclaredArgument[] = []): string[] {
+  const values = readArguments(words, declared);
+  return words.flatMap((word, position) => {
+    const type = typeof values[position];
+    if (type === 'string' || (type === 'number' && declared[position]?.types?.includes('string') === false)) return [];
+    const respell = (number: string): string => JSON.stringify(Number(number));
+    const numbers = word.replaceAll(/"(?:[^"\\]|\\.)*"/g, '').match(/-?\d[\d.e+-]*/gi);
+    const number = numbers?.find((each) => respell(each) !== each);
+    if (number === undefined) return [];
+    return `Argument ${position + 1} has ${number}, which is sent as the number ${respell(number)}. For text, pass the JSON string "${number}", and keep its quotes from the shell.`;
+  });
+}
+
 /** JSON, or else the text itself. */
 export function readArgument(text: string): unknown {
   try {
@@ -10,8 +62,11 @@ export function readArgument(text: string): unknown {
 }
 
 /** Returns a clause about the first word that begins like an object or an array but is not JSON, or null. */
-export function findBrokenJson(words: readonly string[]): string | null {
-  const position = words.findIndex((word) => /^\s*[[{]/.test(word) && readArgument(word) === word);
+export function findBrokenJson(words: readonly string[], declared: readonly DeclaredArgument[] = []): string | null {
+  const position = words.findIndex(
+    (word, at) =>
+      declared[at]?.types?.includes('string') !== true && /^\s*[[{]/.test(word) && readArgument(word) === word,
+  );
   return position === -1 ? null : `Argument ${position + 1} begins like JSON, but is not valid JSON`;
 }
 

@@ -42,15 +42,41 @@ export interface VersionOptions<State, Previous> {
   readonly migrate?: ((state: Previous) => State) | undefined;
 }
 
-export interface CheckOptions {
+/** The part of https://standardschema.dev that checks a value. zod, valibot and ArkType implement it. */
+export interface StandardSchema {
+  readonly '~standard': {
+    readonly version: number;
+    readonly vendor: string;
+    readonly validate: (value: unknown) => SchemaResult | PromiseLike<SchemaResult>;
+  };
+}
+
+interface SchemaResult {
+  readonly value?: unknown;
+  readonly issues?: readonly SchemaIssue[] | undefined;
+}
+
+export interface SchemaIssue {
+  readonly message: string;
+  readonly path?: readonly unknown[] | undefined;
+}
+
+export interface ArgumentOptions {
+  /**
+   * A schema for each argument of a command or query, in order, as in `{ deposit: { amount: z.number() } }`. Schemas
+   * only check, on the caller's side. Defaults and conversions belong in the handler.
+   */
+  readonly args?: Readonly<Record<string, Readonly<Record<string, StandardSchema>>>> | undefined;
+}
+
+export interface CheckOptions extends ArgumentOptions {
   /** False: a command that reads the clock or a random source, such as for a log line, gets no warning. */
   readonly checkDeterminism?: boolean | undefined;
 }
 
 /** The result of `defineStateMachine()`. It is also the function that creates a replica with the byte interface. */
-export interface StateMachineDefinition<State = object, Commands = object, Queries = object> extends Required<
-  DefinitionOptions<State, Commands, Queries>
-> {
+export interface StateMachineDefinition<State = object, Commands = object, Queries = object>
+  extends Required<DefinitionOptions<State, Commands, Queries>>, ArgumentOptions {
   readonly version?: number | undefined;
   (): Replica<State>;
 }

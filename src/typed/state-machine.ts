@@ -3,6 +3,7 @@ import { isAsyncFunction } from 'node:util/types';
 import { invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
 import { isObject } from '../input/objects.js';
+import { checkDeclaredArguments } from './arguments.js';
 import type {
   AnyDefinition,
   CheckOptions,
@@ -28,7 +29,7 @@ export type {
 export { copy } from './copy.js';
 export { currentNodeId } from './node-id.js';
 
-const OPTIONS = ['name', 'state', 'commands', 'queries', 'version', 'previous', 'migrate', 'checkDeterminism'];
+const OPTIONS = ['name', 'state', 'args', 'commands', 'queries', 'version', 'previous', 'migrate', 'checkDeterminism'];
 
 /** Like `NoInfer`, which older versions of TypeScript lack. */
 type Given<Type> = [Type][Type extends unknown ? 0 : never];
@@ -61,6 +62,7 @@ export function defineStateMachine(options: DefinitionOptions<object, object, ob
   if (shared !== undefined) throw invalid(`"${shared}" is both a command and a query. Rename one of them.`);
   const definition: AnyDefinition = { ...options, name, state, commands, queries };
   checkVersion(definition);
+  checkDeclaredArguments(definition);
   if (definition.checkDeterminism !== undefined && typeof definition.checkDeterminism !== 'boolean')
     throw invalid('checkDeterminism must be a boolean.');
   const create = (): DefinedReplica => new DefinedReplica(definition);

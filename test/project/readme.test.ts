@@ -47,7 +47,7 @@ const examples = suite('pages');
 examples.before(() => {
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(fileURLToPath(repositoryRoot), join(folder, 'node_modules', 'conclave'));
-  for (const name of ['kafkajs', 'uvu'])
+  for (const name of ['kafkajs', 'uvu', 'zod'])
     symlinkSync(fileURLToPath(new URL(`node_modules/${name}`, repositoryRoot)), join(folder, 'node_modules', name));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
 });

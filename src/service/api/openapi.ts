@@ -1,5 +1,10 @@
 /** Describes the table of operations in OpenAPI 3.1. */
+import { must } from '../../errors/assert.js';
+import { labelOf, type DeclaredArgument } from '../../text/call-arguments.js';
+import type { ArgumentOptions } from '../../typed/definition.js';
 import type { ErrorBody } from '../requests/error-response.js';
+import { describeArguments } from '../results/declared-arguments.js';
+import { argumentsSchema, type ArgumentsSchema } from './argument-schemas.js';
 import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
 import { boolean, object, record, recordsIn, string, described, int32, type Fields, type Shape } from './shape.js';
 
@@ -18,7 +23,8 @@ const PLAIN = {
   any: {},
 };
 
-export function openApiDocument(version: string): object {
+/** Each call in the definition's `args` also gets a path of its own. */
+export function openApiDocument(version: string, definition?: ArgumentOptions | null): object {
   const paths: Record<string, Record<string, object>> = {};
   for (const [subject, operations] of Object.entries(SUBJECTS)) {
     for (const [route, operation] of Object.entries(operations)) {
@@ -34,6 +40,8 @@ export function openApiDocument(version: string): object {
       };
     }
   }
+  const calls = Object.entries(describeArguments(definition ?? {}).args ?? {}).map(describeCall);
+  for (const { path, post } of calls) paths[path] = { post };
   const shapes = [...OPERATIONS.values()].flatMap(({ body = {}, gives }) => [
     ...Object.values(body),
     ...(typeof gives === 'object' ? [gives] : []),
@@ -50,9 +58,29 @@ export function openApiDocument(version: string): object {
     paths,
     components: {
       securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
-      schemas: Object.fromEntries(schemas),
+      schemas: Object.fromEntries([...schemas, ...calls.flatMap(({ components }) => components)]),
     },
   };
+}
+
+function describeCall([name, declared]: [string, readonly DeclaredArgument[]]): Pick<ArgumentsSchema, 'components'> & {
+  path: string;
+  post: object;
+} {
+  const route = 'POST /v1/calls/:name';
+  const operation = must(OPERATIONS.get(route), route);
+  const path = `/v1/calls/${encodeURIComponent(name)}`;
+  const operationId = `call_${name.replaceAll(/\W/g, (other) => `-${other.charCodeAt(0)}-`)}`;
+  const { schema: args, components } = argumentsSchema(operationId, declared);
+  const required = args.minItems > 0;
+  const schema = { ...objectOf(operation.body ?? {}, required ? ['args'] : [], { args }), additionalProperties: false };
+  const post = {
+    operationId,
+    tags: Object.entries(SUBJECTS).flatMap(([subject, operations]) => (route in operations ? subject : [])),
+    ...withDescription(path, { ...operation, does: `runs ${name}(${declared.map(labelOf).join(', ')})` }),
+    requestBody: { required, content: { 'application/json': { schema } } },
+  };
+  return { path, post, components };
 }
 
 function withDescription(path: string, operation: Operation): object {
@@ -83,9 +111,9 @@ function withDescription(path: string, operation: Operation): object {
   };
 }
 
-function objectOf(fields: Fields, required: readonly string[]): object {
+function objectOf(fields: Fields, required: readonly string[], replaced: object = {}): object {
   const properties = Object.entries(fields).map(([name, shape]) => [name, schemaOf(shape)] as const);
-  return { type: 'object', properties: Object.fromEntries(properties), required };
+  return { type: 'object', properties: { ...Object.fromEntries(properties), ...replaced }, required };
 }
 
 function schemaOf(shape: Shape): object {

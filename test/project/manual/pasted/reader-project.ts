@@ -44,7 +44,7 @@ export function writeReaderProject(home: string, pythonPackages: string): { cwd:
   }
   for (const name of ['ledger.py', 'test_ledger.py']) cpSync(join(root, 'test/recipes/drill', name), join(cwd, name));
   symlinkSync(root, join(cwd, 'node_modules/conclave'));
-  symlinkSync(join(root, 'node_modules/kafkajs'), join(cwd, 'node_modules/kafkajs'));
+  for (const name of ['kafkajs', 'zod']) symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name));
   // The launcher as its wheel has it, with this checkout as its runtime.
   cpSync(join(root, 'src/launchers/python/conclave'), join(cwd, 'conclave'), { recursive: true });
   symlinkSync(root, join(cwd, 'conclave/runtime_files'));
