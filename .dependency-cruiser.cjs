@@ -81,8 +81,6 @@ const parts = {
       'cluster/isolation/members',
       'cluster/isolation/baseline',
       'cluster/own-registry',
-      'cluster/events',
-      'cluster/health-monitor',
       'typed/arguments',
       'typed/methods',
       'index',
@@ -107,6 +105,7 @@ const parts = {
     may: [
       'cluster/faults/faults-in-force',
       'cluster/machine-name',
+      'cluster/stalled-machine',
       'cluster/own-cluster-note',
       'cluster/isolation/baseline',
       'cluster/broker-health',
@@ -181,7 +180,7 @@ function inOrder(parent, names) {
 
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
-  '^src/cli/up/(fill-cluster|print-cluster|start-kafka|up-check)\\.ts$',
+  '^src/cli/up/(fill-cluster|print-cluster|start-and-serve|start-kafka|stay-up|up-check)\\.ts$',
   '^src/cli/up/(up|up-config|up-etcd|up-machine|start-nodes|machine-module|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
   '^src/cli/(up/provision|up/run-brokers|run/run|run/run-trace|run/drill|run/test-runner|run/known-failures|run/service-command|run/fresh-start|launch/cluster-pool|input/import-file)\\.ts$',
   '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|save-folder|verify-folder|upgrade)\\.ts$',

@@ -24,7 +24,7 @@ export async function measurePage({ quick }: { readonly quick: boolean }): Promi
   const store = cluster.store();
   await registerBrokers(store);
   const unseen = contender((await leaderChanges(store, 'page', size)).call);
-  const service = await startService(cluster, serving);
+  const service = await startService({ engine: 'embedded', handle: cluster }, serving);
   const viewer = new Worker(new URL('./page-viewer.js', import.meta.url), { workerData: service.url });
   const rates: number[] = [];
   try {

@@ -60,6 +60,7 @@ export type { StartedCluster } from './cluster/cluster.js';
 export type { SkippedNode, VerifyReport } from './cluster/replicas/verify-report.js';
 export type { StateDifference } from './consensus/state-machine/state-difference.js';
 export type { StateWarning } from './errors/state-warning.js';
+export type { EngineHandle, EngineStatus } from './cluster/engine-handle.js';
 export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/faults/link-faults.js';
 export type { ClientError, ClientInfo } from './broker/clients/client-info.js';

@@ -36,6 +36,7 @@ import type {
 import type { ClusterStatus, LinkStatus, NodeStatus } from './status.js';
 import type { SaveReport } from '../offline/save-snapshot.js';
 import type { VerifyReport } from './replicas/verify-report.js';
+import type { EngineHandle } from './engine-handle.js';
 
 export interface ResetOptions {
   /** The longest time to wait for the groups that were consuming to rejoin and find their positions. Default: 0. */
@@ -99,7 +100,7 @@ export interface KafkaHelpers {
 /** A `Cluster` from Conclave, which has all of the members that a fake may leave out. */
 export type StartedCluster = Required<Cluster>;
 
-export interface Cluster extends KafkaHelpers, AsyncDisposable {
+export interface Cluster extends KafkaHelpers, EngineHandle<ClusterStatus> {
   /** The ids of the current members. Changes with the membership. */
   readonly nodeIds: readonly number[];
   /** Throws `NodeNotFound` for an unknown id. */
@@ -168,7 +169,6 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * file atomically, with mode 0600. It needs a leader, and has no default timeout.
    */
   saveSnapshot?(file: string, options?: Wait): Promise<SaveReport>;
-  status(): Promise<ClusterStatus>;
   /**
    * The counters of all threads since they started. Collecting them costs nothing until you call this. A dead, paused
    * or unresponsive thread is left out, and delays the result by at most a second. `metadata: false` skips the metadata

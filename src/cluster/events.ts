@@ -39,6 +39,7 @@ export function eventLog(logger: HostLogger | null, term: () => number | undefin
 export class EventFeed {
   onEvent: (kind: ClusterEvent['kind'], details: Readonly<Record<string, unknown>>) => void = () => undefined;
   #subscriptions = new Set<Subscription>();
+  #isClosed = false;
   readonly #onSubscribe: () => void;
 
   constructor(onSubscribe: () => void) {
@@ -65,7 +66,7 @@ export class EventFeed {
 
   /** Delivers events from now on. An abort or the end of the cluster ends the iterable without an error. */
   subscribe(signal: AbortSignal | null): AsyncIterable<ClusterEvent> {
-    const ended = signal?.aborted ?? false;
+    const ended = this.#isClosed || signal?.aborted === true;
     const subscription: Subscription = { unread: [], states: new Map(), ended, failure: null, wake: null };
     const end = (): void => {
       signal?.removeEventListener('abort', end);
@@ -80,6 +81,7 @@ export class EventFeed {
   }
 
   close(): void {
+    this.#isClosed = true;
     for (const subscription of this.#subscriptions) this.#end(subscription);
   }
 

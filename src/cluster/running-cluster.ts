@@ -107,6 +107,10 @@ export class RunningCluster implements Cluster {
     };
   }
 
+  get ended(): Promise<ClusterError | null> {
+    return this.#host.ended;
+  }
+
   get nodeIds(): readonly number[] {
     return [...this.#host.nodes.keys()].sort((a, b) => a - b);
   }

@@ -24,7 +24,7 @@ import { compareLastResults } from './replicas/compare-last-results.js';
 import { compareStates } from './replicas/compare-states.js';
 import type { MachineFailure } from './replicas/machine-failures.js';
 import { RunningCluster } from './running-cluster.js';
-import { withStalledEntry } from './stalled-start.js';
+import { withStall } from './stalled-machine.js';
 import { withUnconnectedLinks } from './unconnected-links.js';
 import { proposeUpgrade } from './upgrade-definition.js';
 
@@ -104,6 +104,16 @@ async function compareSnapshots(host: ClusterHost, storage: ClusterStorage, dead
   const warning = (await storage.compareSnapshots?.()) ?? null;
   if (warning !== null) host.system.warnOnce('different snapshots', warning, 'snapshotsDiffer');
   deadline.advance();
+}
+
+/** Names the entry in which a user's state machine is stuck, if there is one. Call it while the nodes still run. */
+async function withStalledEntry(error: unknown, { nodes, replicas }: ClusterHost): Promise<unknown> {
+  if (!(error instanceof ClusterError) || !['Timeout', 'Aborted'].includes(error.code)) return error;
+  for (const node of nodes.values()) {
+    const stall = replicas?.stallOf(node);
+    if (stall?.method === 'apply') return withStall(error, stall, () => node.readCommandName(stall.index));
+  }
+  return error;
 }
 
 async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> {

@@ -172,11 +172,16 @@ function contactFindings(node: NodeStatus, { leader, nodes, links, silentFollowe
   return [{ reason: 'unreachableNodes', names: [String(node.id)], line }];
 }
 
+/** `method`: null if other code blocks the thread. */
+export function describeBlocked(replica: string, method: string | null): string {
+  const what = method === null ? 'thread has not responded' : `${method}() has not returned`;
+  return `${replica} is blocked: its state machine's ${what} within ${BLOCKED_AFTER_MS} ms`;
+}
+
 function machineFindings({ blocked, divergence = null }: Gathered): Finding[] {
   const findings: Finding[] = [];
   for (const [id, method] of blocked ?? []) {
-    const what = method === null ? 'thread has not responded' : `${method}() has not returned`;
-    const line = `node ${id} is blocked: its state machine's ${what} within ${BLOCKED_AFTER_MS} ms`;
+    const line = describeBlocked(`node ${id}`, method);
     findings.push({ reason: 'blockedNodes', names: [String(id)], line });
   }
   if (divergence !== null) {

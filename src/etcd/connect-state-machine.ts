@@ -8,9 +8,11 @@ import { createProposer } from '../store/proposer.js';
 import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../typed/definition.js';
 import { resolveMachineOptions, type ConnectStateMachineOptions } from './connect-options.js';
 import { startEtcdHost, type TakeSnapshotOptions } from './etcd-host.js';
-import { checkStore, type EtcdStatus } from './etcd-status.js';
+import type { EtcdStatus } from './etcd-status.js';
+import type { EngineHandle } from '../cluster/engine-handle.js';
+import { createEtcdHandle } from './etcd-handle.js';
 
-export interface ConnectedStateMachine extends AsyncDisposable {
+export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
   /** Resolves with the error that has ended this replica, or with null after `close()`. Never rejects. */
   readonly ended: Promise<ClusterError | null>;
   /** Returns an object with one method for each command and query of the definition. */
@@ -52,16 +54,13 @@ export async function connectStateMachine(options: ConnectStateMachineOptions): 
   // An entry of a newer format would put that format in force, which only `upgrade()` may do.
   const clients = new MachineClients(proposer, 1);
   return {
-    ended: host.ended,
+    ...createEtcdHandle(host),
     client: (definition, given) => clients.create(definition, given),
     watch: (definition, given) => clients.watch(definition, given),
     propose: (entry, given) => proposer.propose(entry, given),
     query: (request, given) => proposer.query(request, given),
-    status: async () => checkStore(await host.report(), null),
-    metrics: () => host.metrics(),
     upgrade: (given) => host.upgrade(given).catch(throwAtCaller),
     takeSnapshot: (given) => host.takeSnapshot(given).catch(throwAtCaller),
     close: () => host.close(),
-    [Symbol.asyncDispose]: () => host.close(),
   };
 }

@@ -5,18 +5,19 @@
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import { RoutedStore } from '../store/routed-store.js';
 import type { MetadataStore } from '../store/metadata-store.js';
-import { readFlag, readOptions, readSignal } from '../store/options.js';
-import { EventFeed, type ClusterEvent } from '../cluster/events.js';
-import { HealthMonitor } from '../cluster/health-monitor.js';
+import { readFlag, readOptions } from '../store/options.js';
+import type { ClusterEvent } from '../cluster/events.js';
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import type { MetadataHealth } from '../metadata/queries/health.js';
 import { resolveConnectOptions, type ConnectOptions } from './connect-options.js';
 import { startEtcdHost, type EtcdHost } from './etcd-host.js';
-import { checkStore, type EtcdStatus } from './etcd-status.js';
+import type { EtcdStatus } from './etcd-status.js';
+import type { EngineHandle } from '../cluster/engine-handle.js';
+import { createEtcdHandle, type EtcdHandle } from './etcd-handle.js';
 
 const HEALTH_TIMEOUT_MS = 1_000;
 
-export interface ConnectedStore extends MetadataStore {
+export interface ConnectedStore extends MetadataStore, EngineHandle<EtcdStatus> {
   /**
    * The status of the log, of this process and of etcd. Rejects with the error that ended the store, if it has ended.
    */
@@ -47,38 +48,28 @@ export async function connectStore(options: ConnectOptions): Promise<ConnectedSt
 
 class StoreInEtcd extends RoutedStore implements ConnectedStore {
   readonly #host: EtcdHost;
-  readonly #events = new EventFeed(() => this.#monitor.wake());
-  readonly #monitor: HealthMonitor;
-  /** The end of the log at the last event about the controller. */
-  #publishedIndex = 0;
+  readonly #handle: EtcdHandle;
 
   constructor(host: EtcdHost) {
     super(host.router, null);
     this.#host = host;
-    this.#monitor = new HealthMonitor(this.#events, () => this.status().catch(() => undefined));
-    host.router.event.on('leadership', () => this.#monitor.wake());
-    void host.ended.then(() => {
-      this.#monitor.close();
-      this.#events.close();
-    });
+    this.#handle = createEtcdHandle(host, () => this.#metadataHealth());
   }
 
-  async status(): Promise<EtcdStatus> {
-    const publish = this.#monitor.begin();
-    const [report, metadata] = await Promise.all([this.#host.report(), this.#metadataHealth()]);
-    const status = checkStore(report, metadata);
-    this.#publishController(status);
-    publish(status);
-    return status;
+  get ended(): EtcdHandle['ended'] {
+    return this.#handle.ended;
+  }
+
+  status(): Promise<EtcdStatus> {
+    return this.#handle.status();
   }
 
   events(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent> {
-    return this.#events.subscribe(readSignal(readOptions(options)['signal']) ?? null);
+    return this.#handle.events(options);
   }
 
-  async metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics> {
-    const metadata = readFlag(readOptions(options, ['metadata']), 'metadata', true);
-    return { ...(await this.#host.metrics()), metadata: metadata ? await this.#metadataHealth() : null };
+  metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics> {
+    return this.#handle.metrics(options);
   }
 
   consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]> {
@@ -97,14 +88,5 @@ class StoreInEtcd extends RoutedStore implements ConnectedStore {
   /** The health of the applied state, which is known even while etcd does not respond. */
   async #metadataHealth(): Promise<MetadataHealth | null> {
     return this.health({ consistency: 'local', timeoutMs: HEALTH_TIMEOUT_MS }).catch(() => null);
-  }
-
-  #publishController({ controller, writer, head }: EtcdStatus): void {
-    const { index, term } = head;
-    // A newer event has overtaken this one.
-    if (index < this.#publishedIndex) return;
-    this.#publishedIndex = index;
-    const details = { writer: controller, here: controller === writer, term };
-    this.#events.emitState('controller', `${term} ${controller ?? ''}`, details);
   }
 }

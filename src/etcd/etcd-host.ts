@@ -28,7 +28,7 @@ import {
   stepTimeoutMs,
   type Deadline,
 } from '../store/waiting.js';
-import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
+import { ClusterError, invalid, toClusterError, type ErrorCode } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import { refuseMalformed } from '../metadata/apply.js';
 import { refuseSnapshot, reviveSnapshotError } from '../consensus/state-machine/snapshot-not-saved.js';
@@ -48,7 +48,9 @@ import { readCredentials } from './etcd-access.js';
 import type { EtcdReport } from './etcd-status.js';
 import type { EtcdLogConfig } from './log/inputs.js';
 import { noMembers } from './log/layout.js';
-import { describeStall, describeStalledCommand } from './machine-stall.js';
+import { readCommandName } from './command-name.js';
+import { describeStall, withStall } from '../cluster/stalled-machine.js';
+import { STATUS_TIMEOUT_MS } from '../cluster/metrics/gather.js';
 import type { GrpcTls } from './grpc-connection.js';
 import type { EtcdActors } from './etcd-actors.js';
 
@@ -118,6 +120,8 @@ export class EtcdHost {
   readonly #store: Actor<EtcdActors['metadata-store']>;
   readonly #changes = new Changes();
   #end: ActorEnd | null = null;
+  /** The last response of the store's thread, which the user's code may keep busy. */
+  #storeReport: Pick<EtcdReport, 'appliedIndex' | 'version' | 'divergence'> = { appliedIndex: 0 };
   #isReady = false;
   /** How many calls wait for a takeover. */
   #forcingCalls = 0;
@@ -139,7 +143,10 @@ export class EtcdHost {
       proposalTimeoutMs,
       random,
       refuseMalformed,
-      describeStall: () => this.#stall && describeStall(this.#stall),
+      describeStall: () => {
+        const stall = this.#stall?.stall ?? null;
+        return stall && describeStall(stall);
+      },
       callSites: new CallSites(),
       trace: hostTrace(logger),
     });
@@ -187,7 +194,14 @@ export class EtcdHost {
     });
     this.router.event.on('leadership', () => this.#changes.announce());
     this.router.attachNode(ONLY_NODE, this.#log.instanceId, hostLog.port1, hostStore.port1);
+    void this.#store.ended.then((end) => this.#failCrashedRead(end));
     this.ended = linkLifetimes([this.#log, this.#store]).then((end) => this.#noteEnd(end));
+  }
+
+  #failCrashedRead(end: ActorEnd): void {
+    const read = this.#stall?.record.runningRead ?? null;
+    if (end.kind === 'crashed' && read !== null)
+      this.router.failCrashedRead(ONLY_NODE, read, 'this replica', end.cause);
   }
 
   #noteEnd(end: ActorEnd): ClusterError | null {
@@ -214,7 +228,8 @@ export class EtcdHost {
         return null;
       }
       const { head } = await this.#log.within(MAX_DELAY_MS).status();
-      const appliedIndex = await this.#store.within(MAX_DELAY_MS).appliedIndex();
+      await this.#refreshStoreReport();
+      const { appliedIndex } = this.#storeReport;
       if (appliedIndex > applied) deadline.advance();
       applied = appliedIndex;
       return appliedIndex >= head.index || null;
@@ -230,13 +245,16 @@ export class EtcdHost {
   async #explainLateStart(deadline: StartDeadline, hasResponded: boolean): Promise<ClusterError> {
     const { problem } = this.router;
     if (problem !== null) return toClusterError(problem);
-    const { access } = this.#options;
-    const stall = this.#stall && this.#machine && (await describeStalledCommand(this.#stall, this.#machine, access));
-    if (stall !== null) return new ClusterError('Timeout', `${stall} ${timeoutMessage(deadline)}`);
-    if (this.router.leader() !== null) return new ClusterError('Timeout', timeoutMessage(deadline));
+    const late = (code: ErrorCode, ...found: string[]): ClusterError =>
+      new ClusterError(code, timeoutMessage(deadline, found), { reason: 'startTimeout' });
+    const stall = this.#stall?.stall ?? null;
+    const machine = this.#machine;
+    if (stall !== null && machine !== null)
+      return withStall(late('Timeout'), stall, () => readCommandName(this.#options.access, machine, stall.index));
+    if (this.router.leader() !== null) return late('Timeout');
     return hasResponded
-      ? new ClusterError('Timeout', timeoutMessage(deadline, ['etcd responds, and the log is still being read']))
-      : new ClusterError('NoLeader', timeoutMessage(deadline, ['etcd has not responded']));
+      ? late('Timeout', 'etcd responds, and the log is still being read')
+      : late('NoLeader', 'etcd has not responded');
   }
 
   /** Throws the error that ended the store. */
@@ -248,21 +266,38 @@ export class EtcdHost {
   async report(): Promise<EtcdReport> {
     this.checkRuns();
     const { endpoints, prefix } = this.#options.access;
-    const [log, appliedIndex, version, divergence, responses] = await Promise.all([
-      this.#log.status(),
-      this.#store.appliedIndex(),
-      this.#store.version(),
-      this.#store.resultDifference(),
-      this.#log.askEtcd(),
+    const [log, answers] = await Promise.all([this.#log.status(), this.#log.askEtcd(), this.#refreshUnlessBusy()]);
+    const record = this.#stall?.record;
+    const appliedIndex = Math.max(this.#storeReport.appliedIndex, record?.finishedIndex ?? 0);
+    const blockedIn = this.#monitor.blocked().get(ONLY_NODE);
+    return { endpoints, prefix, ...log, ...this.#storeReport, appliedIndex, answers, blockedIn };
+  }
+
+  get #isBlocked(): boolean {
+    return this.#monitor.blocked().has(ONLY_NODE);
+  }
+
+  /** A response that is too late for this status still counts for the next one. */
+  async #refreshUnlessBusy(): Promise<void> {
+    if (this.#isBlocked) return;
+    const deadline = deadlineIn(STATUS_TIMEOUT_MS, null, 'the status of the store');
+    await endsBy(this.#refreshStoreReport(), deadline).catch(async (error: unknown) => {
+      await this.#explainEnd(error);
+      if (!isTimeout(error)) throw error;
+    });
+  }
+
+  async #refreshStoreReport(): Promise<void> {
+    const store = this.#store.within(MAX_DELAY_MS);
+    const [appliedIndex, version, divergence] = await Promise.all([
+      store.appliedIndex(),
+      store.version(),
+      store.resultDifference(),
     ]);
-    return {
-      endpoints,
-      prefix,
-      ...log,
+    this.#storeReport = {
       appliedIndex,
       ...(version !== null && { version }),
       ...(divergence !== null && { divergence }),
-      answers: responses,
     };
   }
 
@@ -274,7 +309,9 @@ export class EtcdHost {
     await this.#catchUp(definition, options, 'upgrade');
     // The upgrade of another process can overtake this one, which then has no effect.
     while (await proposeUpgrade(this.#store, proposer, true, options));
-    return { version: definition.version ?? 1 };
+    const version = definition.version ?? 1;
+    this.#storeReport = { ...this.#storeReport, version };
+    return { version };
   }
 
   takeSnapshot(options?: TakeSnapshotOptions): Promise<{ index: number }> {
@@ -342,7 +379,12 @@ export class EtcdHost {
 
   /** The store appears as node 1, without counters if its thread does not respond. */
   async metrics(): Promise<ClusterMetrics> {
-    const store = await this.#store.metrics().catch(() => null);
+    const store = this.#isBlocked
+      ? null
+      : await this.#store
+          .within(STATUS_TIMEOUT_MS)
+          .metrics()
+          .catch(() => null);
     return {
       process: processMetrics(),
       client: this.router.metrics(),

@@ -2,13 +2,15 @@
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
 import { describeDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
 import type { EtcdResponses, EtcdLogReport } from './etcd-messages.js';
+import { describeBlocked } from '../cluster/status.js';
 
 /**
  * The reasons why a store in etcd is not healthy. `noEngine`: etcd does not respond, or refuses writes. `notJoined`:
  * this process does not follow the log yet. `noController`: no process leads. `alarms`: etcd has raised the named
- * alarms. `diverged`: a result of this process differs from the acknowledged one.
+ * alarms. `diverged`: a result of this process differs from the acknowledged one. `blocked`: one call of your state
+ * machine has not returned within five seconds.
  */
-export type EtcdReason = 'noEngine' | 'notJoined' | 'noController' | 'alarms' | 'diverged';
+export type EtcdReason = 'noEngine' | 'notJoined' | 'noController' | 'alarms' | 'diverged' | 'blocked';
 
 /** The health of etcd itself. */
 export interface EtcdHealth {
@@ -60,10 +62,12 @@ export interface EtcdStatus extends StoreFacts {
 
 export interface EtcdReport extends StoreFacts {
   readonly answers: EtcdResponses;
+  /** The method in which the state machine is blocked, or null for other code. Undefined if it is not blocked. */
+  readonly blockedIn?: string | null | undefined;
 }
 
-export function checkStore({ answers, ...facts }: EtcdReport, metadata: MetadataHealth | null): EtcdStatus {
-  const reasons = reasonsOf(facts, 'kind' in answers.alarms ? [] : answers.alarms);
+export function checkStore({ answers, blockedIn, ...facts }: EtcdReport, metadata: MetadataHealth | null): EtcdStatus {
+  const reasons = reasonsOf(facts, 'kind' in answers.alarms ? [] : answers.alarms, blockedIn);
   return {
     engine: 'etcd',
     ...facts,
@@ -84,6 +88,7 @@ function healthIn({ member, alarms }: EtcdResponses, endpoint: string): EtcdStat
 function reasonsOf(
   { problem, joined, controller, divergence }: StoreFacts,
   alarms: readonly string[],
+  blockedIn: EtcdReport['blockedIn'],
 ): HealthProblem<EtcdReason>[] {
   const reasons: HealthProblem<EtcdReason>[] = [];
   const find = (reason: EtcdReason, detail: string, names: string[] = []): void => {
@@ -93,6 +98,7 @@ function reasonsOf(
   else if (!joined) find('notJoined', 'the log in etcd is being joined');
   if (joined && controller === null) find('noController', 'no process leads');
   if (alarms.length > 0) find('alarms', `etcd has raised ${alarms.join(', ')}`, [...alarms]);
+  if (blockedIn !== undefined) find('blocked', describeBlocked('this process', blockedIn));
   if (divergence !== undefined) find('diverged', `replicas have diverged: ${describeDifference(divergence)}`);
   return reasons;
 }

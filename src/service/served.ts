@@ -5,42 +5,47 @@
  */
 import type {
   Cluster,
-  ClusterEvent,
-  ClusterMetrics,
   ClusterStatus,
   ConnectedStateMachine,
   ConnectedStore,
   ConsumerGroup,
   DisturbedRegistry,
   DisturbedRequests,
+  EngineHandle,
   EtcdStatus,
   GroupOptions,
   MetadataStore,
   RequestRecord,
 } from '../index.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
-import { eventsOf } from './replica-events.js';
 
-/** A user's state machine, with the cluster or the replica on etcd that runs it. */
-export interface ServedMachine {
+/** A user's state machine. */
+export interface LoadedMachine {
   readonly name: string;
   /** Null for a state machine with bytes. */
   readonly definition: StateMachineDefinition | null;
+}
+
+export interface ServedMachine extends LoadedMachine {
   readonly runner: Cluster | ConnectedStateMachine;
 }
 
-export type Servable = Cluster | ConnectedStore | ServedMachine;
+/** Without `machine`, the handle replicates Kafka's metadata. */
+export type Servable =
+  | { readonly engine: 'embedded'; readonly handle: Cluster; readonly machine?: LoadedMachine }
+  | { readonly engine: 'etcd'; readonly handle: ConnectedStore; readonly machine?: undefined }
+  | { readonly engine: 'etcd'; readonly handle: ConnectedStateMachine; readonly machine: LoadedMachine };
+
+export type ServedHandle = Required<EngineHandle<ServedStatus>>;
 
 export interface Served {
+  readonly handle: ServedHandle;
   /** Exactly one of these two is null. The store follows the leader. */
   readonly store: MetadataStore | null;
   readonly machine: ServedMachine | null;
   /** Null: etcd orders the entries. */
   readonly cluster: Cluster | null;
-  status(): Promise<ServedStatus>;
-  metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics>;
   consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]>;
-  events(options: { signal: AbortSignal }): AsyncIterable<ClusterEvent>;
   /** Faults and recordings that clients of the service have started, and that end with the service. */
   readonly begun: Begun;
   /** Releases what was created for the service. The served cluster continues. */
@@ -69,32 +74,43 @@ export interface BegunDisturbance {
 
 export type ServedStatus = ClusterStatus | EtcdStatus;
 
+/** Only a user's own implementation may lack the optional members. */
+export function handleOf({ handle }: Servable): ServedHandle {
+  return handle as ServedHandle;
+}
+
+function contentOf(given: Servable): Pick<Served, 'store' | 'machine' | 'consumerGroups'> {
+  if (given.machine !== undefined)
+    return {
+      store: null,
+      machine: { ...given.machine, runner: given.handle },
+      consumerGroups: () => Promise.resolve([]),
+    };
+  const { engine, handle } = given;
+  const store = engine === 'embedded' ? handle.store() : handle;
+  return { store, machine: null, consumerGroups: (options) => handle.consumerGroups(options) };
+}
+
 export function servedOf(given: Servable): Served {
-  const source = 'runner' in given ? given.runner : given;
-  const cluster = 'nodeIds' in source ? source : null;
-  const ownStore = 'nodeIds' in given ? given.store() : null;
-  const feed = 'events' in source ? source : eventsOf(source);
+  const content = contentOf(given);
+  const cluster = given.engine === 'embedded' ? given.handle : null;
   const begun: Begun = { record: null, trace: null, disturbances: new Map(), registryDisturbances: new Map() };
   return {
-    store: 'listBrokers' in given ? given : ownStore,
-    machine: 'runner' in given ? given : null,
-    begun,
+    ...content,
+    handle: handleOf(given),
     cluster,
-    status: () => source.status(),
-    metrics: (options) => source.metrics(options),
-    consumerGroups: async (options) => ('runner' in given ? [] : given.consumerGroups(options)),
-    events: (options) => feed.events(options),
+    begun,
     async close() {
       for (const { requests } of [...begun.disturbances.values(), ...begun.registryDisturbances.values()])
         requests.end();
       await begun.record?.stop();
       await begun.trace?.stop();
-      await ownStore?.close();
+      if (cluster !== null) await content.store?.close();
     },
   };
 }
 
-/** Decides from the status alone. */
+/** The status of Raft nodes names no engine. */
 export function isEtcd(status: ServedStatus): status is EtcdStatus {
-  return 'engine' in status;
+  return (status as Partial<EtcdStatus>).engine === 'etcd';
 }

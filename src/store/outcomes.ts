@@ -64,6 +64,13 @@ export function machineFailed(
   return new ClusterError(ended.code, text, { ...ended.details, method, index }, { cause });
 }
 
+/** `method`: undefined for a watch. */
+export function queryCrashed(method: string | undefined, replica: string, cause: Error): ClusterError {
+  const what = method === undefined ? 'The watched query' : `The query ${method}()`;
+  const message = `${what} has crashed ${replica}: ${asSentence(cause.message)} Check its code and its arguments, since repeating it may crash another replica.`;
+  return new ClusterError('InvalidArgument', message, { reason: 'queryCrashed' }, { cause });
+}
+
 interface TimeoutCauses {
   readonly call: TimedCall | undefined;
   /** What holds up the user's state machine. */

@@ -1,7 +1,7 @@
 /**
  * All pending reads of a host. A linearizable read goes to a raft-node, which confirms that it is up to date. A local
  * read goes directly to a metadata-store. Reads have no effect, so they are repeated until there is an answer or the
- * deadline passes: if a node refuses, ends, or is no longer the right one.
+ * deadline passes: if a node refuses, ends, or is no longer the right one. A read that has crashed its node fails.
  */
 import { must } from '../errors/assert.js';
 import {
@@ -213,6 +213,12 @@ export class Reads {
       if (link !== null && link !== read.link) this.#wait(read);
     }
     this.#retry();
+  }
+
+  /** Ends one read of a batch that has no response. */
+  failSent(link: ReadLink, { batch, position }: ParkedRead, errorOf: (read: Read) => ClusterError): void {
+    const read = (link.reads.linearizable.get(batch) ?? link.reads.local.get(batch))?.[position];
+    if (read !== undefined) this.#fail(read, errorOf(read));
   }
 
   /** The threads behind this link have ended. */

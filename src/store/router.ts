@@ -4,6 +4,7 @@
  * The thread of each broker has a router of its own.
  */
 import type { MessagePort } from 'node:worker_threads';
+import type { ParkedRead } from '../consensus/engine.js';
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
 import { assert } from '../errors/assert.js';
 import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../errors/errors.js';
@@ -23,7 +24,7 @@ import {
 } from './call.js';
 import { Caller, type CallSites, type OnSuccess } from './call-sites.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
-import { leaderLostForGood, machineFailed, neverSent, stopped, withTimeoutCauses } from './outcomes.js';
+import { leaderLostForGood, machineFailed, neverSent, queryCrashed, stopped, withTimeoutCauses } from './outcomes.js';
 import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
 import type { CallArguments } from './options.js';
 import { Proposals, type Explain, type Trace } from './proposals.js';
@@ -147,6 +148,12 @@ export class Router {
   detachNode(id: number, instanceId: number): void {
     const link = this.#links.get(id);
     if (link?.instanceId === instanceId) this.#detach(link);
+  }
+
+  /** Call it before the node is detached, which would send the query on to crash the next one. `replica`: its name. */
+  failCrashedRead(id: number, read: ParkedRead, replica: string, cause: Error): void {
+    const link = this.#links.get(id);
+    if (link !== undefined) this.#reads.failSent(link, read, ({ method }) => queryCrashed(method, replica, cause));
   }
 
   /** A majority of the voters is lost with their logs. No call can ever succeed, so none waits. */

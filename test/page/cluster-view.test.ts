@@ -314,7 +314,7 @@ inBrowser('asks for the token, keeps it for the tab, and refuses a wrong one', a
 
 inBrowser('shows when the service is gone, and reconnects', async () => {
   const options = { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' };
-  const first = await startService(cluster, options);
+  const first = await startService({ engine: 'embedded', handle: cluster }, options);
   const { url } = first;
   let second: Service | null = null;
   try {
@@ -325,7 +325,10 @@ inBrowser('shows when the service is gone, and reconnects', async () => {
         await page.getByText('✓ healthy').waitFor();
         await first.close();
         await page.getByText('Not connected', { exact: true }).waitFor();
-        second = await startService(cluster, { ...options, port: Number(new URL(url).port) });
+        second = await startService(
+          { engine: 'embedded', handle: cluster },
+          { ...options, port: Number(new URL(url).port) },
+        );
         await page.getByText('live', { exact: true }).waitFor();
         assert.is(await page.getByText('Not connected', { exact: true }).count(), 0);
       },

@@ -32,7 +32,7 @@ async function answers(host: string, port: number): Promise<boolean> {
 testWithIpv6('brokers, the registry and the service answer at ::1 too, until they stop', async () => {
   const ports = await withCluster('both', { nodes: 1, brokers: 1, schemaRegistry: true }, async (cluster) => {
     const options = { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '0.1.0' };
-    const service = await startService(cluster, options);
+    const service = await startService({ engine: 'embedded', handle: cluster }, options);
     const all = [cluster.bootstrapServers[0], cluster.schemaRegistryUrl, service.url].map((url) => portOf(url ?? ''));
     try {
       assert.is((await ask(`[::1]:${all[0]}`, metadata, { topics: [] })).brokers.length, 1);

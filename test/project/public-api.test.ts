@@ -116,6 +116,8 @@ const types = [
   'DumpedDamage',
   'DumpedEntry',
   'EffectiveSetting',
+  'EngineHandle',
+  'EngineStatus',
   'ErrorCode',
   'EtcdHealth',
   'EtcdPlace',

@@ -4,9 +4,10 @@ import { request, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'nod
 import { text } from 'node:stream/consumers';
 import { serviceLimits, type ServiceLimits } from '../../src/service/limits.js';
 import type { ServiceOptions } from '../../src/service/parts.js';
-import type { Servable } from '../../src/service/served.js';
+import type { Servable, ServedMachine } from '../../src/service/served.js';
 import { startService, type Service } from '../../src/service/service.js';
 import { withDeadline } from './deadline.js';
+import type { Cluster, ConnectedStore } from '../../src/index.js';
 
 export interface Answer {
   status: number;
@@ -30,12 +31,21 @@ interface Given extends Partial<ServiceOptions> {
   deadlineMs?: number;
 }
 
+export type Subject = Cluster | ConnectedStore | ServedMachine;
+
+export function servableOf(subject: Subject): Servable {
+  if ('nodeIds' in subject) return { engine: 'embedded', handle: subject };
+  if ('listBrokers' in subject) return { engine: 'etcd', handle: subject };
+  const { runner: handle, ...machine } = subject;
+  return 'nodeIds' in handle ? { engine: 'embedded', handle, machine } : { engine: 'etcd', handle, machine };
+}
+
 export async function withService<T>(
-  served: Servable,
+  subject: Subject,
   { limits, deadlineMs = 60_000, ...options }: Given,
   body: (service: Service) => Promise<T>,
 ): Promise<T> {
-  const service = await startService(served, { ...defaults, ...options }, { ...serviceLimits, ...limits });
+  const service = await startService(servableOf(subject), { ...defaults, ...options }, { ...serviceLimits, ...limits });
   try {
     return await withDeadline('use of the service', deadlineMs, body(service));
   } finally {

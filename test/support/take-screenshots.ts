@@ -13,13 +13,12 @@ import type { Browser, Page } from 'playwright-core';
 import { packageVersion } from '../../src/cli/version.js';
 import { must } from '../../src/errors/assert.js';
 import { startCluster, type Cluster, type DrillReport } from '../../src/index.js';
-import type { Servable } from '../../src/service/served.js';
 import bank from './bank-machine.js';
 import { findChromium, openBrowser, press, withPage } from './browser.js';
 import { runCommand } from './cli/command.js';
 import { withCluster } from './clusters.js';
 import { repositoryRoot } from './repository.js';
-import { withService } from './service.js';
+import { withService, type Subject } from './service.js';
 
 /** The path is relative to dist/test/support. */
 const MANUAL = fileURLToPath(new URL('../../../src/page/screenshots/', import.meta.url));
@@ -146,7 +145,7 @@ async function takeForManual(page: Page, url: string): Promise<void> {
 
 /** The pictures of what `up --brokers 0` and `up --state-machine` open. */
 async function takeWithoutBrokers(browser: Browser): Promise<void> {
-  const take = (served: Servable, name: string): Promise<void> =>
+  const take = (served: Subject, name: string): Promise<void> =>
     withService(served, { version: packageVersion() }, ({ url }) =>
       withPage(browser, { url, viewport: { width: 1280, height: 800 } }, async (page) => {
         await delay(2 * SETTLE_MS);

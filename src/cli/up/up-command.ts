@@ -20,6 +20,7 @@ import {
   countUpTo,
   offsetOption,
   outputOption,
+  parseDuration,
   parseIds,
   parseListenAddress,
   stateMachineOption,
@@ -38,6 +39,7 @@ export interface ServingRequest {
   /** Null: no logging. */
   logLevel: LogLevel | null;
   timeoutMs: number;
+  exitWhenUnreadyMs?: number;
 }
 
 /** The options for Raft nodes in this process. */
@@ -165,6 +167,14 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
   addClusterOptions(command, UP_DEFAULTS)
     .addOption(stateMachineOption())
     .addOption(outputOption())
+    .addOption(
+      new Option(
+        '--exit-when-unready <duration>',
+        'exit with code 1 once /readyz has failed for this long, such as 30s',
+      )
+        .argParser(parseDuration)
+        .conflicts('check'),
+    )
     .option('--check', 'run a failover check: kill a broker and the Raft leader, verify the data, exit')
     .addOption(
       new Option('--engine <engine>', 'where the metadata is stored; with etcd, Kafka clients cannot connect')
@@ -364,6 +374,7 @@ function workOf(options: ParsedClusterOptions): UpWork {
     readOnly,
     logLevel,
     timeoutMs,
+    ...(options.exitWhenUnready !== undefined && { exitWhenUnreadyMs: options.exitWhenUnready }),
   };
 }
 
@@ -393,6 +404,7 @@ export interface ParsedClusterOptions
   readOnly?: boolean;
   logLevel?: LogLevel;
   timeout: number;
+  exitWhenUnready?: number;
 }
 
 /** Throws a usage `CommandError` if killing the leader would leave no majority. */

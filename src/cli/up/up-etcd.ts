@@ -11,80 +11,54 @@ import {
   type ErrorCode,
   type EtcdPlace,
   type LogSink,
-  type Wait,
 } from '../../index.js';
 import { printableJson } from '../../text/printable.js';
-import type { Service } from '../../service/service.js';
 import { counted } from '../../text/words.js';
 import { countsOf, elapsedMs } from './check.js';
 import { engineFacts } from '../output/engine-text.js';
-import { ExitCode, remark } from '../errors.js';
+import { remark } from '../errors.js';
 import { withAdvice } from '../etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
-import { writeEvents } from './live-events.js';
 import { logWriter } from '../output/log-lines.js';
-import { createProgress, type Progress } from '../output/progress.js';
 import { reviewTopics } from '../input/topic-review.js';
 import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
-import { coloursFor, withPlainText } from '../output/screen.js';
-import { checkAddress, serve } from './serving.js';
+import { coloursFor } from '../output/screen.js';
 import { countsText, factLines, topicTable } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
-import { UP_DEFAULTS, type ServingRequest, type UpEtcdRequest } from './up-command.js';
+import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
 import type { UpFilling } from './up-filling.js';
 import { readEtcdInput } from './up-input.js';
-import { TimeLimit } from '../time-limit.js';
-import { packageVersion } from '../version.js';
+import { startAndServe, type UpRun } from './start-and-serve.js';
 
 /** The connection timeout. A reachable etcd responds sooner, unless it has no majority. */
 const LONGEST_CONNECT_MS = 10_000;
 
-interface Run {
-  options: UpEtcdRequest;
-  terminal: Terminal;
-  progress: Progress;
-  /** Limits every call until the store stays up. */
-  wait: Wait & { timeoutMs: number };
+type Run = UpRun<UpEtcdRequest>;
+
+interface ServedStore {
+  readonly engine: 'etcd';
+  readonly handle: ConnectedStore;
 }
 
 /** Returns the exit code. An interrupt rejects with the error of the interrupted call. */
-export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Promise<number> {
-  const stderr = options.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
-  const terminal = { ...onTerminal, stderr };
-  const { requested, location } = await readEtcdInput(options, UP_DEFAULTS, (line) => remark(stderr, line));
-  await checkAddress(options.listen);
-  const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
-  const { wait } = limit;
-  const progress = createProgress(stderr, coloursFor(stderr, terminal.environment));
-  const run = { options, terminal, progress, wait };
+export async function upOnEtcd(options: UpEtcdRequest, terminal: Terminal): Promise<number> {
+  const { requested, location } = await readEtcdInput(options, UP_DEFAULTS, (line) => remark(terminal.stderr, line));
+  return startAndServe(options, terminal, (run) => startStore(run, location, requested), printState);
+}
+
+async function startStore(run: Run, location: EtcdPlace, requested: UpFilling): Promise<ServedStore> {
+  const store = await joinEtcd(run, location, connectStore);
+  run.defer(() => store.close());
+  await prepare(run, store, requested);
   const heartbeats = new Heartbeats();
-  let store: ConnectedStore | undefined;
-  let service: Service | undefined;
-  try {
-    store = await joinEtcd(run, location, connectStore);
-    await prepare(run, store, requested);
-    heartbeats.begin(store, (await store.listBrokers(wait)).filter(isOwn));
-    service = await serve(store, { ...options, version: packageVersion() }, stderr);
-    await printState(run, store, service.url);
-    limit.end();
-    await writeEvents(store, store, terminal.interrupt, stderr);
-    // Without an interrupt, the store has ended by itself, and `status()` rejects with the reason.
-    if (!terminal.interrupt.aborted) await store.status();
-    return ExitCode.ok;
-  } catch (error) {
-    throw limit.hasCaused(error) ? limit.error(progress.step) : error;
-  } finally {
-    limit.end();
-    progress.stop();
-    await service?.close();
-    await heartbeats.end();
-    await store?.close();
-  }
+  run.defer(() => heartbeats.end());
+  heartbeats.begin(store, (await store.listBrokers(run.wait)).filter(isOwn));
+  return { engine: 'etcd', handle: store };
 }
 
 /** Shows the progress of `connect`, and adds advice to its errors. */
 export async function joinEtcd<Connected>(
-  { options, terminal, progress, wait }: Omit<Run, 'options'> & { options: ServingRequest },
+  { options, terminal, progress, wait }: UpRun,
   location: EtcdPlace,
   connect: (options: ConnectOptions) => Promise<Connected>,
 ): Promise<Connected> {
@@ -99,7 +73,7 @@ export async function joinEtcd<Connected>(
       ...location,
       ...(logLevel === null ? {} : { logger: { level: logLevel, write } }),
       startTimeoutMs: Math.min(Math.ceil(timeoutMs / 2), LONGEST_CONNECT_MS),
-      ...(wait.signal === undefined ? {} : { signal: wait.signal }),
+      signal: wait.signal,
     });
     progress.end(`Joined ${location.prefix} in etcd at ${endpoints} in ${elapsedMs(beganAtMs)} ms`);
     return connected;
@@ -135,7 +109,7 @@ async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): P
 
 async function printState(
   { options, terminal, progress, wait }: Run,
-  store: ConnectedStore,
+  { handle: store }: ServedStore,
   url: string,
 ): Promise<void> {
   const { stdout, stderr, environment } = terminal;

@@ -13,6 +13,7 @@ import type { KafkaRun } from './fill-cluster.js';
 import { printState } from './print-cluster.js';
 import { startKafka } from './start-kafka.js';
 import { runCheck } from './up-check.js';
+import { stayUp } from './stay-up.js';
 
 /** A cluster that clients can use, and the address of its HTTP service. */
 export interface ServedCluster {
@@ -43,9 +44,9 @@ export async function up(options: UpRequest, onTerminal: Terminal): Promise<numb
   });
   const { shown, terminal } = result;
   try {
-    await showUntil(terminal.interrupt, shown, terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
-    // If the cluster has ended by itself, this rejects with the reason.
-    if (!terminal.interrupt.aborted) await shown.store.listBrokers();
+    const colours = coloursFor(terminal.stderr, terminal.environment);
+    const show = (signal: AbortSignal): Promise<void> => showUntil(signal, shown, terminal.stderr, colours);
+    await stayUp({ engine: 'embedded', handle: shown.cluster }, options, terminal.interrupt, show);
     return ExitCode.ok;
   } finally {
     await stop();
@@ -73,7 +74,11 @@ export async function startServed(
 
 async function serveUntilStop(run: KafkaRun, cluster: Cluster, stderr: Screen, lending?: Lending): Promise<Service> {
   const listen = run.options.listen ?? (run.defaults.hasFreePorts ? { host: '127.0.0.1', port: 0 } : null);
-  const service = await serve(cluster, { ...run.options, listen, version: packageVersion(), lending }, stderr);
+  const service = await serve(
+    { engine: 'embedded', handle: cluster },
+    { ...run.options, listen, version: packageVersion(), lending },
+    stderr,
+  );
   run.endings.unshift(() => service.close());
   return service;
 }

@@ -62,6 +62,9 @@ export class ClusterHost {
   /** Ids of nodes that are being removed. */
   readonly leaving = new Set<number>();
   #stopping: Promise<void> | null = null;
+  #resolveEnded: (error: ClusterError | null) => void = () => undefined;
+  /** Crashed nodes can be restarted, so only a stop or the loss of the data folder ends a cluster. */
+  readonly ended = new Promise<ClusterError | null>((resolve) => (this.#resolveEnded = resolve));
 
   constructor(options: ResolvedOptions, logger: HostLogger | null, storage: ClusterStorage) {
     this.options = options;
@@ -217,6 +220,7 @@ export class ClusterHost {
         this.events.emit('node', { node: id, change: 'started' });
       },
       onCrash: (summary, error) => this.replicas?.failures.addCrash(id, summary, error),
+      onReadCrashed: (read, cause) => this.router.failCrashedRead(id, read, `node ${id}`, cause),
       onEnd: (instance, stopReason) => {
         this.router.detachNode(id, instance.hello.instanceId);
         this.membership.forget(id);
@@ -259,7 +263,7 @@ export class ClusterHost {
   }
 
   async stop(reason?: () => ClusterError): Promise<void> {
-    this.#stopping ??= this.#stopAll(reason);
+    this.#stopping ??= this.#stopAll(reason).finally(() => this.#resolveEnded(reason?.() ?? null));
     await this.#stopping;
   }
 

@@ -25,6 +25,8 @@ import type { ReplicaMonitor } from '../replicas/replica-monitor.js';
 import { saveLastSnapshot } from './last-snapshot.js';
 import { randomUuid } from '../../random/random-uuid.js';
 import type { ClusterActors } from './cluster-actors.js';
+import type { ParkedRead } from '../../consensus/engine.js';
+import { contentOf } from '../../offline/entry-content.js';
 
 /** One incarnation of the node's threads. */
 export interface NodeInstance {
@@ -55,6 +57,8 @@ export interface NodeHostOptions {
   onStart(instance: NodeInstance, nodePort: MessagePort, storePort: MessagePort): void;
   /** Called when the user's code has ended the node. `summary`: what the status says of it. */
   onCrash(summary: string, error: StateMachineError): void;
+  /** Called before `onEnd` if the crash happened within a query. */
+  onReadCrashed(read: ParkedRead, cause: Error): void;
   /** Called when the node's threads have ended, for whatever reason. */
   onEnd(instance: NodeInstance, stopReason: NonNullable<NodeStatus['stopReason']>): void;
 }
@@ -329,16 +333,33 @@ export class NodeHost {
         .within(timeoutMs)
         .status()
         .catch(() => null),
-      instance.store
-        .within(timeoutMs)
-        .appliedIndex()
-        .catch(() => null),
+      this.#isBlocked
+        ? null
+        : instance.store
+            .within(timeoutMs)
+            .appliedIndex()
+            .catch(() => null),
     ]);
     if (raft === null || this.#instance !== instance) return;
     // A user's machine may be too busy to respond. Its record still shows how far it is.
     const knownIndex = Math.max(this.#lastKnown.appliedIndex, instance.record?.lastIndex ?? 0);
     this.#lastKnown = fromResponses(raft, appliedIndex ?? knownIndex);
     this.#silentFollowers = raft.followers.filter(({ connected }) => !connected).map(({ member }) => member.id);
+  }
+
+  /** A blocked thread is not asked, so that it does not delay every status. */
+  get #isBlocked(): boolean {
+    return this.#options.replicas?.blocked().has(this.id) === true;
+  }
+
+  /** Reads the name of a definition's command from the Raft log. Null for other entries. */
+  async readCommandName(index: number): Promise<string | null> {
+    const { raft, record } = this.running();
+    if (record?.isDefinition !== true) return null;
+    const [entry] = (await raft.entries(index, index)).entries;
+    const { callText } = await import('../../typed/call-text.js');
+    const text = entry && callText(Buffer.from(contentOf(entry.payload).bytes ?? '', 'base64'));
+    return text?.split('(', 1)[0] ?? null;
   }
 
   /** Passes the commit index on without the usual delays: a leader to its followers, a follower to its store. */
@@ -356,16 +377,19 @@ export class NodeHost {
         .within(timeoutMs)
         .metrics()
         .catch(() => null),
-      instance.store
-        .within(timeoutMs)
-        .metrics()
-        .catch(() => null),
+      this.#isBlocked
+        ? null
+        : instance.store
+            .within(timeoutMs)
+            .metrics()
+            .catch(() => null),
     ]);
     return { ...known, raft, store };
   }
 
-  #noteMachineEnd(end: ActorEnd, { lastIndex }: MachineRecord): void {
+  #noteMachineEnd(end: ActorEnd, { lastIndex, runningRead }: MachineRecord): void {
     if (end.kind === 'crashed') {
+      if (runningRead !== null) this.#options.onReadCrashed(runningRead, end.cause);
       this.#machineError = toStateMachineError(end.cause, lastIndex);
       this.#options.onCrash(end.message, this.#machineError);
     } else if (end.kind === 'failed' && end.error.details?.['method'] === 'restore') {

@@ -6,7 +6,7 @@ import {
   ResultComparison,
   type Divergence,
 } from '../../consensus/state-machine/result-comparison.js';
-import { StallDetector } from '../../consensus/state-machine/stall-detector.js';
+import { StallDetector, type Stall } from '../../consensus/state-machine/stall-detector.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { BLOCKED_AFTER_MS } from '../status.js';
 import { MachineFailures } from './machine-failures.js';
@@ -76,6 +76,10 @@ export class ReplicaMonitor {
       if (stall.isStalledFor(BLOCKED_AFTER_MS)) blocked.set(id, stall.method);
     }
     return blocked;
+  }
+
+  stallOf(node: MonitoredNode): Stall | null {
+    return this.#replicas.get(node)?.stall ?? null;
   }
 
   /** Names a method that has been running since the last check or longer, for the error of a call that timed out. */

@@ -6,6 +6,7 @@
 import { withoutErrorFields } from './outcome.js';
 import { hashResult } from './result-hash.js';
 import type { HostedStateMachine, StateMachine } from './state-machine.js';
+import type { ParkedRead } from '../engine.js';
 
 /** A power of two, so that the count of results may overflow. */
 export const RECORDED_RESULTS = 2 ** 17;
@@ -14,9 +15,11 @@ const METHODS = [null, 'apply', 'query', 'snapshot', 'restore'] as const;
 /** Positions in `METHODS`. */
 const Method = { none: 0, apply: 1, query: 2, snapshot: 3, restore: 4 } as const;
 const Header = { results: 0, progress: 1, method: 2, isDefinition: 3, length: 4 } as const;
+/** The entry that is being applied, and the read that is being answered. */
+const Running = { index: 0, batch: 1, position: 2, length: 3 } as const;
 const HASHES_OFFSET = RECORDED_RESULTS * Float64Array.BYTES_PER_ELEMENT;
 const RUNNING_OFFSET = HASHES_OFFSET + RECORDED_RESULTS * Int32Array.BYTES_PER_ELEMENT;
-const HEADER_OFFSET = RUNNING_OFFSET + Float64Array.BYTES_PER_ELEMENT;
+const HEADER_OFFSET = RUNNING_OFFSET + Running.length * Float64Array.BYTES_PER_ELEMENT;
 const RECORD_BYTES = HEADER_OFFSET + Header.length * Int32Array.BYTES_PER_ELEMENT;
 
 export class MachineRecord {
@@ -31,7 +34,7 @@ export class MachineRecord {
     this.memory = memory;
     this.#indexes = new Float64Array(memory, 0, RECORDED_RESULTS);
     this.#hashes = new Int32Array(memory, HASHES_OFFSET, RECORDED_RESULTS);
-    this.#running = new Float64Array(memory, RUNNING_OFFSET, 1);
+    this.#running = new Float64Array(memory, RUNNING_OFFSET, Running.length);
     this.#header = new Int32Array(memory, HEADER_OFFSET, Header.length);
   }
 
@@ -46,11 +49,28 @@ export class MachineRecord {
 
   /** The log index of the entry that is being applied, or was applied last. */
   get runningIndex(): number {
-    return this.#running[0] ?? 0;
+    return this.#running[Running.index] ?? 0;
   }
 
   set runningIndex(index: number) {
-    this.#running[0] = index;
+    this.#running[Running.index] = index;
+  }
+
+  /** A log index up to which all entries are applied. */
+  get finishedIndex(): number {
+    const { runningIndex } = this;
+    return this.runningMethod === 'apply' ? runningIndex - 1 : runningIndex;
+  }
+
+  /** The read whose query is running, or was running when the thread ended. */
+  get runningRead(): ParkedRead | null {
+    if (this.runningMethod !== 'query') return null;
+    return { batch: this.#running[Running.batch] ?? 0, position: this.#running[Running.position] ?? 0 };
+  }
+
+  noteRead(batch: number, position: number): void {
+    this.#running[Running.batch] = batch;
+    this.#running[Running.position] = position;
   }
 
   /** False until the machine is loaded. */
@@ -134,6 +154,7 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord, w
       if (withResults) record.addResult(context.index, hashResult(withoutErrorFields(result)));
       return result;
     },
+    noteRead: (batch, position) => record.noteRead(batch, position),
     query: (request) => run(Method.query, () => machine.query(request)),
     capture: () => run(Method.snapshot, () => machine.capture()),
     restore: (bytes) => run(Method.restore, () => machine.restore(bytes)),

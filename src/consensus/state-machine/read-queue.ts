@@ -31,7 +31,7 @@ interface Unfinished extends ParkedRead {
 type Answered = { readonly value: unknown } | { readonly error: ErrorValue } | NotYet;
 
 export interface ReadQueueOptions {
-  readonly machine: Pick<HostedStateMachine, 'query' | 'changedKeys'>;
+  readonly machine: Pick<HostedStateMachine, 'query' | 'changedKeys' | 'noteRead'>;
   /** Passes a confirmed read to the controller. Returns undefined if the request is not for the controller. */
   readonly answerControl: (request: unknown) => unknown;
   appliedIndex(): number;
@@ -129,6 +129,7 @@ export class ReadQueue {
         begun.push({ batch: id, position, index, pieces });
         continue;
       }
+      this.#options.machine.noteRead?.(id, position);
       const answered = this.#ask(request, confirmed);
       values.push('value' in answered ? answered.value : undefined);
       if ('error' in answered) errors.push({ position, error: answered.error });

@@ -2,6 +2,12 @@
 import type { MachineRecord } from './machine-record.js';
 import type { StateMachine } from './state-machine.js';
 
+/** A method that has not returned. For `apply`, `index` is the log index of its entry. */
+export interface Stall {
+  readonly method: keyof StateMachine;
+  readonly index: number;
+}
+
 export class StallDetector {
   readonly record: MachineRecord;
   #progress = 0;
@@ -15,6 +21,11 @@ export class StallDetector {
   get method(): keyof StateMachine | null {
     const { runningMethod, progress } = this.record;
     return progress === this.#progress ? runningMethod : null;
+  }
+
+  get stall(): Stall | null {
+    const { method } = this;
+    return method && { method, index: this.record.runningIndex };
   }
 
   isStalledFor(ms: number): boolean {

@@ -167,6 +167,8 @@ export interface HostedStateMachine {
    * returns one.
    */
   readonly changedKeys?: () => ReadonlySet<string>;
+  /** Names the read that the next `query` answers, so that the host knows it if that query crashes the thread. */
+  noteRead?(batch: number, position: number): void;
   /** Do not call it between `begin` and `end`. The result may be a `NotYet`. */
   query(request: unknown): unknown;
   /**

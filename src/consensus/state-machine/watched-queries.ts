@@ -19,13 +19,13 @@ const ANY_ENTRY = new NotYet('any entry');
 const CHANGED_KEYS: ReadonlySet<string> = new Set([ANY_ENTRY.key]);
 
 export interface WatchedQueriesOptions {
-  readonly machine: Pick<HostedStateMachine, 'query'>;
+  readonly machine: Pick<HostedStateMachine, 'query' | 'noteRead'>;
   readonly appliedIndex: () => number;
   /** A monotonic clock, in milliseconds. */
   readonly now: () => number;
 }
 
-export class WatchedQueries implements Pick<HostedStateMachine, 'query' | 'changedKeys'> {
+export class WatchedQueries implements Pick<HostedStateMachine, 'query' | 'changedKeys' | 'noteRead'> {
   readonly changedKeys = (): ReadonlySet<string> => CHANGED_KEYS;
   readonly #options: WatchedQueriesOptions;
   /** The moment until which the queries so far have used up the share. */
@@ -33,6 +33,10 @@ export class WatchedQueries implements Pick<HostedStateMachine, 'query' | 'chang
 
   constructor(options: WatchedQueriesOptions) {
     this.#options = options;
+  }
+
+  noteRead(batch: number, position: number): void {
+    this.#options.machine.noteRead?.(batch, position);
   }
 
   /** Passes other requests on to the state machine. */

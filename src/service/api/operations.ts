@@ -141,7 +141,7 @@ function actionsOf(noun: 'broker' | 'node'): Record<string, Operation> {
 
 const ofCluster: Record<string, Operation> = {
   'GET /livez': { does: 'succeeds while the process runs', gives: 'text/plain' },
-  'GET /readyz': { does: 'succeeds while a Raft node leads and a broker serves', gives: 'text/plain' },
+  'GET /readyz': { does: 'succeeds while a call can be served', gives: 'text/plain' },
   'GET /metrics': { does: 'returns the metrics for Prometheus', gives: 'text/plain' },
   'GET /v1/openapi.json': { does: 'describes every route in OpenAPI', gives: object },
   'GET /v1/health': {

@@ -47,7 +47,7 @@ export class DashboardBuilder {
 
   async make(): Promise<DashboardState> {
     const { served, options, limits, startedAtMs } = this.#sources;
-    const metrics = await served.metrics({ metadata: false });
+    const metrics = await served.handle.metrics({ metadata: false });
     const status = await this.#judgement(metrics);
     const { healthy, reasons, metadata } = status;
     const faults = faultsInForce(served, status, metrics);
@@ -94,7 +94,7 @@ export class DashboardBuilder {
     if (this.#status === null || isOld || states !== this.#checkedStates) {
       this.#statusAtMs = now;
       this.#checkedStates = states;
-      this.#status = await this.#sources.served.status();
+      this.#status = await this.#sources.served.handle.status();
     }
     return this.#status;
   }

@@ -91,7 +91,7 @@ export class EventStreams {
       const nextAtMs = performance.now() + this.#limits.statusMs;
       const wanted = [...this.#streams.values()].some((reported) => reported.has('status'));
       // A cluster that has ended has no status.
-      const status = wanted ? await this.#served.status().catch(() => null) : null;
+      const status = wanted ? await this.#served.handle.status().catch(() => null) : null;
       const text = eventText('status', status);
       for (const [stream, reported] of this.#streams) {
         if (status !== null && reported.has('status')) stream.offer(text);
@@ -121,7 +121,7 @@ export class EventStreams {
 
   async #sendCluster(stream: EventStream): Promise<void> {
     try {
-      for await (const event of this.#served.events({ signal: stream.signal })) {
+      for await (const event of this.#served.handle.events({ signal: stream.signal })) {
         await stream.send(eventText('cluster', event));
       }
     } catch (error) {

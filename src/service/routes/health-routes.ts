@@ -7,12 +7,13 @@ import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
 import type { CommonParts } from '../parts.js';
 import { isEtcd, type ServedStatus } from '../served.js';
 import type { RouteTable } from '../requests/route-table.js';
+import { whyNotReady } from '../readiness.js';
 
 /** The two probes respond with plain text, and need no token. */
 export function addHealthRoutes(app: RouteTable, { served }: CommonParts): void {
   app.get('/livez', (context) => context.text('ok'));
   app.get('/readyz', async (context) => {
-    const reason = whyNotReady(await served.status());
+    const reason = await whyNotReady(served.handle);
     return reason === null ? context.text('ok') : context.text(reason, 503);
   });
   app.post('/v1/health/wait', async (context) => {
@@ -22,17 +23,10 @@ export function addHealthRoutes(app: RouteTable, { served }: CommonParts): void 
   app.get('/v1/health', async (context) => {
     const brokers = context.req.query('brokers') ?? 'false';
     if (brokers !== 'true' && brokers !== 'false') throw invalid('brokers must be true or false.');
-    const status = await served.status();
+    const status = await served.handle.status();
     const faults = served.cluster === null || isEtcd(status) ? [] : faultsBesideHealth(served.cluster, status);
     return context.json({ ...healthOf(status, brokers === 'true'), ...(faults.length > 0 && { faults }) });
   });
-}
-
-/** Null: the cluster accepts writes and confirms reads, and Kafka clients can connect if it has brokers. */
-function whyNotReady(status: ServedStatus): string | null {
-  if (isEtcd(status)) return status.joined && status.problem === null ? null : status.problems.join('; ');
-  if (status.leader === null) return status.problems.join('; ');
-  return whyNoBrokerServes(status)[0]?.detail ?? null;
 }
 
 /** Includes the current leader: a node, or a process. */

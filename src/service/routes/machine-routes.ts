@@ -100,7 +100,10 @@ function checkArguments(args: unknown): unknown[] {
 
 /** Tells what the user's code has thrown from a malformed request, which has the same code in the library. */
 function asFailedCall(error: unknown): never {
-  if (!(error instanceof ClusterError) || !('command' in error.details || 'query' in error.details)) throw error;
+  if (!(error instanceof ClusterError)) throw error;
+  const { reason, command, query } = error.details;
+  if (reason === 'queryCrashed') throw new Refusal('CallFailed', error.message, { details: error.details });
+  if (command === undefined && query === undefined) throw error;
   const { message: _message, stack: _stack, ...fields } = error.cause as Error;
   const at = firstUserFrame(error.cause);
   const details = { ...error.details, thrown: toJsonValue(fields), ...(at !== undefined && { at }) };

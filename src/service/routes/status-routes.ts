@@ -14,12 +14,14 @@ const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 /** The counters: for Prometheus, and as the table of actors. */
 export function addMetricsRoutes(app: RouteTable, { served, limits }: CommonParts): void {
   app.get('/metrics', async (context) =>
-    context.text(prometheusText(await served.metrics()), 200, { 'Content-Type': METRICS_TYPE }),
+    context.text(prometheusText(await served.handle.metrics()), 200, { 'Content-Type': METRICS_TYPE }),
   );
   app.get('/v1/actors', async (context) => {
-    const before = await served.metrics({ metadata: false });
+    const before = await served.handle.metrics({ metadata: false });
     await new Promise((resolve) => setTimeout(resolve, limits.actorsMs));
-    return context.json(actorsBetween(before, await served.metrics({ metadata: false }), served.cluster !== null));
+    return context.json(
+      actorsBetween(before, await served.handle.metrics({ metadata: false }), served.cluster !== null),
+    );
   });
 }
 
@@ -29,8 +31,8 @@ export function addStatusRoutes(app: RouteTable, { served, options, startedAtMs 
     const { version, readOnly } = options;
     const upMs = Math.round(performance.now() - startedAtMs);
     const [status, metrics, groups] = await Promise.all([
-      served.status(),
-      served.metrics({ metadata: false }),
+      served.handle.status(),
+      served.handle.metrics({ metadata: false }),
       // A local read works without a leader.
       served.consumerGroups({ consistency: 'local', timeoutMs: 1_000 }).catch(() => []),
     ]);
@@ -42,7 +44,7 @@ export function addStatusRoutes(app: RouteTable, { served, options, startedAtMs 
   });
   app.get('/v1/faults', async (context) => {
     const isGrouped = readFlag(context, 'grouped') === true;
-    const [status, metrics] = await Promise.all([served.status(), served.metrics({ metadata: false })]);
+    const [status, metrics] = await Promise.all([served.handle.status(), served.handle.metrics({ metadata: false })]);
     const faults = faultsInForce(served, status, metrics);
     return context.json(isGrouped ? withPartitionAsOne(faults, metrics) : faults);
   });

@@ -15,7 +15,10 @@ let cluster: Cluster;
 let service: Service;
 test.before(async () => {
   cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 2 });
-  service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '0.1.0' });
+  service = await startService(
+    { engine: 'embedded', handle: cluster },
+    { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '0.1.0' },
+  );
 });
 test.after(async () => {
   await service.close();

@@ -20,7 +20,7 @@ let service: Service;
 test.before(async () => {
   cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: { count: 1, defaultPartitions: 3 } });
   const options = { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: packageVersion() };
-  service = await startService(cluster, options);
+  service = await startService({ engine: 'embedded', handle: cluster }, options);
 });
 test.after(async () => {
   await service.close();

@@ -34,7 +34,10 @@ test.before(async () => {
     brokers: { count: 2, advice: true },
     schemaRegistry: true,
   });
-  service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' });
+  service = await startService(
+    { engine: 'embedded', handle: cluster },
+    { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' },
+  );
   document = (await ask(service, 'GET /v1/openapi.json')).body as typeof document;
 });
 test.after(async () => {

@@ -19,7 +19,10 @@ test.before(async () => {
     schemaRegistry: true,
     reuseThreads: true,
   });
-  service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' });
+  service = await startService(
+    { engine: 'embedded', handle: cluster },
+    { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' },
+  );
 });
 test.after(async () => {
   await service.close();

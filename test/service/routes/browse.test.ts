@@ -15,7 +15,10 @@ let cluster: Cluster;
 let service: Service;
 test.before(async () => {
   cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 2, reuseThreads: true });
-  service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' });
+  service = await startService(
+    { engine: 'embedded', handle: cluster },
+    { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' },
+  );
 });
 test.after.each(() => cluster.reset());
 test.after(async () => {

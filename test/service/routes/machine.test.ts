@@ -9,7 +9,7 @@ import { startService, type Service } from '../../../src/service/service.js';
 import type { StatePage } from '../../../src/typed/state-pages.js';
 import bank from '../../support/bank-machine.js';
 import { withCluster } from '../../support/clusters.js';
-import { ask, codeIn, withService, type Answer } from '../../support/service.js';
+import { ask, codeIn, servableOf, withService, type Answer } from '../../support/service.js';
 
 const test = suite('service: a state machine');
 
@@ -21,7 +21,13 @@ test.before(async () => {
   const stateMachine = new URL('../../support/bank-machine.js', import.meta.url);
   cluster = await startCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
   machine = { name: 'bank', definition: bank, runner: cluster };
-  service = await startService(machine, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' });
+  service = await startService(servableOf(machine), {
+    host: '127.0.0.1',
+    port: 0,
+    token: null,
+    readOnly: false,
+    version: '1.2.3',
+  });
 });
 test.after(async () => {
   await service.close();

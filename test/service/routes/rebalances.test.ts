@@ -15,13 +15,16 @@ let cluster: Cluster;
 let service: Service;
 test.before(async () => {
   cluster = await startCluster({ nodes: 3, proposalTimeoutMs: 60_000, brokers: 2, reuseThreads: true });
-  service = await startService(cluster, {
-    host: '127.0.0.1',
-    port: 0,
-    token: null,
-    readOnly: false,
-    version: packageVersion(),
-  });
+  service = await startService(
+    { engine: 'embedded', handle: cluster },
+    {
+      host: '127.0.0.1',
+      port: 0,
+      token: null,
+      readOnly: false,
+      version: packageVersion(),
+    },
+  );
 });
 test.after(async () => {
   await service.close();

@@ -14,7 +14,10 @@ let cluster: Cluster;
 let service: Service;
 test.before(async () => {
   cluster = await startCluster({ nodes: 3, reuseThreads: true });
-  service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' });
+  service = await startService(
+    { engine: 'embedded', handle: cluster },
+    { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' },
+  );
 });
 test.after(async () => {
   await service.close();

@@ -37,7 +37,10 @@ test.before(async () => {
     brokers: { count: 2, config },
     reuseThreads: true,
   });
-  service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version });
+  service = await startService(
+    { engine: 'embedded', handle: cluster },
+    { host: '127.0.0.1', port: 0, token: null, readOnly: false, version },
+  );
   kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING, connectionTimeout: timeoutMs });
 });
 test.after(async () => {

@@ -1,0 +1,66 @@
+/** The course of an `up` without brokers, on either engine: starts within the time limit, serves, and prints events. */
+import { ClusterError } from '../../index.js';
+import { CommandError, ExitCode } from '../errors.js';
+import { writeEvents } from './live-events.js';
+import { createProgress, type Progress } from '../output/progress.js';
+import { coloursFor, withPlainText } from '../output/screen.js';
+import { checkAddress, serve } from './serving.js';
+import type { Terminal } from '../output/terminal.js';
+import type { ServingRequest } from './up-command.js';
+import { TimeLimit } from '../time-limit.js';
+import { packageVersion } from '../version.js';
+import { describeStall, type NamedStall } from '../../cluster/stalled-machine.js';
+import { handleOf, type Servable } from '../../service/served.js';
+import { stayUp } from './stay-up.js';
+
+export interface UpRun<Options extends ServingRequest = ServingRequest> {
+  readonly options: Options;
+  readonly terminal: Terminal;
+  readonly progress: Progress;
+  /** Limits every call of the start. */
+  readonly wait: TimeLimit['wait'];
+  /** Registers a step of the stop, which also runs after a failed start. The last one runs first. */
+  readonly defer: (end: () => Promise<void>) => void;
+}
+
+/** Returns the exit code. An interrupt rejects with the error of the interrupted call. */
+export async function startAndServe<Options extends ServingRequest, Served extends Servable>(
+  options: Options,
+  onTerminal: Terminal,
+  start: (run: UpRun<Options>) => Promise<Served>,
+  printState: (run: UpRun<Options>, served: Served, url: string) => Promise<void>,
+): Promise<number> {
+  const stderr = options.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
+  const terminal = { ...onTerminal, stderr };
+  await checkAddress(options.listen);
+  const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
+  const progress = createProgress(stderr, coloursFor(stderr, terminal.environment));
+  const endings: (() => Promise<void>)[] = [];
+  const run: UpRun<Options> = { options, terminal, progress, wait: limit.wait, defer: (end) => endings.unshift(end) };
+  try {
+    const served = await start(run);
+    progress.stop();
+    const service = await serve(served, { ...options, version: packageVersion() }, stderr);
+    run.defer(() => service.close());
+    await printState(run, served, service.url);
+    limit.end();
+    const store = served.engine === 'etcd' && served.machine === undefined ? served.handle : null;
+    await stayUp(served, options, terminal.interrupt, (signal) => writeEvents(handleOf(served), store, signal, stderr));
+    return ExitCode.ok;
+  } catch (error) {
+    throw limit.hasCaused(error) ? (stalledEntryError(error) ?? limit.error(progress.step)) : error;
+  } finally {
+    limit.end();
+    progress.stop();
+    for (const end of endings) await end();
+  }
+}
+
+function stalledEntryError(error: unknown): CommandError | null {
+  if (!(error instanceof ClusterError) || error.details['reason'] !== 'stalled') return null;
+  const stall = error.details as unknown as NamedStall;
+  if (stall.method !== 'apply') return null;
+  const remedy =
+    'If it never returns, correct it in place, under the same version: no replica has a result for that entry yet. If it is only slow, raise --timeout.';
+  return new CommandError(`Timed out while applying the log. ${describeStall(stall, remedy)}`, ExitCode.timeout);
+}

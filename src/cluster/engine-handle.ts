@@ -1,0 +1,27 @@
+/** What `startCluster`, `connectStore` and `connectStateMachine` all return. Types only. */
+import type { ClusterError } from '../errors/errors.js';
+import type { HealthProblem } from '../metadata/queries/health.js';
+import type { ClusterEvent } from './events.js';
+import type { ClusterMetrics } from './metrics/metrics.js';
+
+/** The fields that the statuses of both engines have. */
+export interface EngineStatus {
+  readonly healthy: boolean;
+  readonly problems: readonly string[];
+  readonly reasons: readonly HealthProblem[];
+}
+
+/**
+ * Every handle from Conclave has all of these members. `events` and `ended` are optional only so that your own
+ * implementations, such as fakes, need not have them.
+ */
+export interface EngineHandle<Status extends EngineStatus = EngineStatus> extends AsyncDisposable {
+  /** Resolves with the error that has ended this handle, or with null after a clean stop. Never rejects. */
+  readonly ended?: Promise<ClusterError | null>;
+  /** Resolves even while your state machine is blocked. */
+  status(): Promise<Status>;
+  /** `metadata: false` leaves out the health of the metadata. */
+  metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics>;
+  /** Changes of the leader and of the health. The iterable ends with the handle. */
+  events?(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent>;
+}

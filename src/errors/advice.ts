@@ -1,0 +1,27 @@
+/**
+ * Advice that names a method or an option of the library. The command has its own words for each entry, and learns from
+ * an error's `details` which entries the message has.
+ */
+export const ADVICE = {
+  compareResults: 'If the results differ on purpose, set compareResults: false.',
+  forceSnapshot:
+    'If corrected code still differs from the results in the log, stop all other processes, and call takeSnapshot({ force: true }) in the one whose state is right.',
+  proposalTimeout: 'Keep less in the state, or set a larger proposalTimeoutMs.',
+  startTimeout: 'Set a larger startTimeoutMs to allow more time.',
+  requestId: 'Retry it with the same request id. The error has it as details.requestId.',
+  tlsFiles: 'check caFile, certFile and keyFile',
+  restartBroker: 'Use restart().',
+  upgrade: 'Call upgrade()',
+  upgradeForDrafts: 'Inherit from a copy() of the draft, or call upgrade().',
+  /** It is part of a logged result, so it must not change. */
+  upgradeForCommand: 'A new command needs a higher version, and on etcd a call of upgrade().',
+} as const;
+
+/** What keeps Raft nodes from their majority. An error lists these as `details.faults`. */
+export type MajorityFault = 'stopped' | 'paused' | 'cut';
+
+const REMEDIES: Readonly<Record<MajorityFault, string>> = { stopped: 'restart()', paused: 'resume()', cut: 'heal()' };
+
+export function adviseOnMajority(faults: readonly MajorityFault[], remedies = REMEDIES): string {
+  return `Bring it back with ${faults.map((fault) => remedies[fault]).join(' or ')}.`;
+}

@@ -1,0 +1,53 @@
+/** The status, metrics and events of a process on etcd, whether it runs the metadata or a user's state machine. */
+import type { EngineHandle } from '../cluster/engine-handle.js';
+import { EventFeed } from '../cluster/events.js';
+import { HealthMonitor } from '../cluster/health-monitor.js';
+import type { MetadataHealth } from '../metadata/queries/health.js';
+import { readFlag, readOptions, readSignal } from '../store/options.js';
+import type { EtcdHost } from './etcd-host.js';
+import { checkStore, type EtcdStatus } from './etcd-status.js';
+
+export type EtcdHandle = Required<EngineHandle<EtcdStatus>>;
+
+/** `metadataHealth`: absent for a user's state machine. The status is polled only while the events have a reader. */
+export function createEtcdHandle(host: EtcdHost, metadataHealth?: () => Promise<MetadataHealth | null>): EtcdHandle {
+  const events: EventFeed = new EventFeed(() => monitor.wake());
+  // The status rejects once the host has ended, which `ended` reports.
+  const monitor = new HealthMonitor(events, () => status().catch(() => undefined));
+  /** The end of the log at the last event about the controller. */
+  let publishedIndex = 0;
+
+  async function status(): Promise<EtcdStatus> {
+    const publishHealth = monitor.begin();
+    const [report, metadata = null] = await Promise.all([host.report(), metadataHealth?.()]);
+    const checked = checkStore(report, metadata);
+    publishController(checked);
+    publishHealth(checked);
+    return checked;
+  }
+
+  function publishController({ controller, writer, head: { index, term } }: EtcdStatus): void {
+    // A newer event has overtaken this one.
+    if (index < publishedIndex) return;
+    publishedIndex = index;
+    const details = { writer: controller, here: controller === writer, term };
+    events.emitState('controller', `${term} ${controller ?? ''}`, details);
+  }
+
+  host.router.event.on('leadership', () => monitor.wake());
+  void host.ended.then(() => {
+    monitor.close();
+    events.close();
+  });
+  return {
+    ended: host.ended,
+    status,
+    async metrics(options) {
+      const withMetadata =
+        metadataHealth !== undefined && readFlag(readOptions(options, ['metadata']), 'metadata', true);
+      return { ...(await host.metrics()), metadata: withMetadata ? await metadataHealth() : null };
+    },
+    events: (options) => events.subscribe(readSignal(readOptions(options)['signal']) ?? null),
+    [Symbol.asyncDispose]: () => host.close(),
+  };
+}

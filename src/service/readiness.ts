@@ -1,0 +1,26 @@
+/** Whether a call can be served now. A divergence does not count, since some results differ on purpose. */
+import { whyNoBrokerServes } from '../cluster/broker-health.js';
+import type { ClusterStatus, EtcdReason, EtcdStatus } from '../index.js';
+import { isEtcd, type ServedHandle } from './served.js';
+
+const UNREADY_ON_ETCD: readonly EtcdReason[] = ['noEngine', 'notJoined', 'blocked'];
+
+/** Null: the handle accepts writes and confirms reads, and Kafka clients can connect if it has brokers. */
+export async function whyNotReady(handle: ServedHandle): Promise<string | null> {
+  const status = await handle.status();
+  return isEtcd(status) ? checkProcess(status) : checkNodes(status);
+}
+
+function checkProcess({ reasons, problems }: EtcdStatus): string | null {
+  return reasons.some(({ reason }) => UNREADY_ON_ETCD.includes(reason)) ? problems.join('; ') : null;
+}
+
+/** The leader serves all calls, so a blocked or paused follower does not count. */
+function checkNodes(status: ClusterStatus): string | null {
+  const { leader, reasons, problems } = status;
+  const stuck = reasons.flatMap(({ reason, names }) =>
+    reason === 'blockedNodes' || reason === 'pausedNodes' ? names : [],
+  );
+  if (leader === null || stuck.includes(String(leader))) return problems.join('; ');
+  return whyNoBrokerServes(status)[0]?.detail ?? null;
+}
