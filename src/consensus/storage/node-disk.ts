@@ -143,11 +143,14 @@ function attemptFreely<T>(operation: string, path: string, call: () => T): T {
   }
 }
 
-/** The size and free space of the disk that holds `path`, or null if they cannot be read. */
+/** The size and free space of the disk that holds `path`. Null if they cannot be read, or if it has none, like ramfs. */
 export function spaceOfDisk(path: string): { readonly totalBytes: number; readonly usableBytes: number } | null {
   try {
-    const { bsize, blocks, bavail } = fs.statfsSync(path);
-    return { totalBytes: bsize * blocks, usableBytes: bsize * bavail };
+    const { bsize, frsize = 0, blocks, bavail }: fs.StatsFs & { frsize?: number } = fs.statfsSync(path);
+    // Blocks are counted in `frsize`, which only newer versions of Node report. On virtiofs, `bsize` is far larger.
+    const blockBytes = frsize > 0 ? frsize : bsize;
+    const totalBytes = blockBytes * blocks;
+    return totalBytes > 0 ? { totalBytes, usableBytes: blockBytes * bavail } : null;
   } catch {
     return null;
   }
