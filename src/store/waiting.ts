@@ -45,7 +45,7 @@ export function stepTimeoutMs(storedBytes: number): number {
 export class StartDeadline implements Deadline {
   readonly signal: AbortSignal | null;
   what: string;
-  readonly limit: string;
+  limit: string;
   readonly advice = 'Set a larger startTimeoutMs to allow more time.';
   /** Null: there is a fixed limit. */
   readonly #stepMs: number | null;
@@ -55,7 +55,7 @@ export class StartDeadline implements Deadline {
     this.#allowance = new Allowance(limitMs ?? stepMs);
     this.signal = signal;
     this.what = what;
-    this.limit = limitMs === null ? `${Math.round(stepMs / 1_000)} s without progress` : limitText(limitMs);
+    this.limit = limitMs === null ? stepLimitText(stepMs) : limitText(limitMs);
     this.#stepMs = limitMs === null ? stepMs : null;
   }
 
@@ -63,15 +63,24 @@ export class StartDeadline implements Deadline {
     return this.#allowance.endsAt;
   }
 
-  /** Extends the deadline after progress that cannot repeat for ever. An election, for instance, does not count. */
-  advance(next = this.what): void {
+  /**
+   * Extends the deadline after progress that cannot repeat for ever. An election, for instance, does not count.
+   * `steps`: how many steps follow without reporting their progress.
+   */
+  advance(next = this.what, steps = 1): void {
     this.what = next;
-    if (this.#stepMs !== null) this.#allowance.renew(this.#stepMs);
+    if (this.#stepMs === null) return;
+    this.limit = stepLimitText(steps * this.#stepMs);
+    this.#allowance.renew(steps * this.#stepMs);
   }
 
   end(): void {
     this.#allowance.end();
   }
+}
+
+function stepLimitText(limitMs: number): string {
+  return `${Math.round(limitMs / 1_000)} s without progress`;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Finds where the states of two replicas differ. */
-import { childPath, formatPath, isPrimitive, kindOf, type Path } from './values.js';
+import { childPath, formatPath, isPrimitive, kindOf, type Kind, type Path } from './values.js';
 
 /** The path of the first difference, which may be in the order of keys. Null if the values are equal. */
 export function findDifference(one: unknown, other: unknown, path: Path): string | null {
@@ -7,16 +7,23 @@ export function findDifference(one: unknown, other: unknown, path: Path): string
   const kind = kindOf(one, path);
   if (kind !== kindOf(other, path)) return formatPath(path);
   if (kind === 'Date') return findDifference(Number(one), Number(other), path);
-  const entriesOf = (value: object): [unknown, unknown][] =>
-    kind === 'Object' ? Object.entries(value) : [...(value as Map<unknown, unknown>).entries()];
-  const entries = entriesOf(one);
-  const others = entriesOf(other);
-  if (entries.length !== others.length) return formatPath(path);
-  for (const [position, [key, value]] of entries.entries()) {
-    const [otherKey, otherValue] = others[position] ?? [];
-    if (findDifference(key, otherKey, path) !== null) return formatPath(path);
-    const found = findDifference(value, otherValue, childPath(path, one, key));
+  const [keys, values] = columnsOf(one, kind);
+  const [otherKeys, otherValues] = columnsOf(other, kind);
+  if (values.length !== otherValues.length) return formatPath(path);
+  for (let position = 0; position < values.length; position += 1) {
+    if (findDifference(keys?.[position], otherKeys?.[position], path) !== null) return formatPath(path);
+    if (Object.is(values[position], otherValues[position])) continue;
+    const place = childPath(path, one, keys === null ? position : keys[position]);
+    const found = findDifference(values[position], otherValues[position], place);
     if (found !== null) return found;
   }
   return null;
+}
+
+/** Two lists cost far less than a pair for each entry. The keys are null if they are the positions. */
+function columnsOf(value: object, kind: Kind): [keys: unknown[] | null, values: ArrayLike<unknown>] {
+  if (kind === 'Object') return [Object.keys(value), Object.values(value)];
+  if (kind !== 'Map' && kind !== 'Set') return [null, value as ArrayLike<unknown>];
+  const collection = value as Map<unknown, unknown>;
+  return [[...collection.keys()], [...collection.values()]];
 }

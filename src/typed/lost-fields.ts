@@ -15,8 +15,8 @@ export function copyToStore(value: unknown, path: Path, warn: Warn): unknown {
 
 /** Looks at one level of a value, which must not be a draft. */
 export function warnOfLostFields(value: unknown, path: Path, warn: Warn): void {
-  // Listing the keys of bytes would make a string for each byte.
-  if (isPrimitive(value) || isUint8Array(value)) return;
+  // Listing the keys of bytes or of an array would make a string for each element.
+  if (isPrimitive(value) || isUint8Array(value) || hasOnlyElements(value)) return;
   const names = Object.keys(value);
   if (Array.isArray(value)) {
     // An array lists its indexes first.
@@ -40,6 +40,16 @@ export function warnOfLostFields(value: unknown, path: Path, warn: Warn): void {
         `${formatPath(childPath(path, {}, getter))} is a getter, but only its present value is stored. ` +
           'Compute that value in a function instead.',
       );
+  }
+}
+
+/** Whether it is an array that certainly has no fields. A hole could make up for a field in the count. */
+function hasOnlyElements(value: unknown): boolean {
+  try {
+    return Array.isArray(value) && Object.values(value).length === value.length && !value.includes(undefined);
+  } catch {
+    // The getter of a field has thrown, which must not change the result of a command.
+    return false;
   }
 }
 

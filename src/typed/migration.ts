@@ -9,15 +9,19 @@ import type { AnyDefinition } from './definition.js';
 import { findDifference } from './difference.js';
 import { compositeOf, hasItems, itemsOf } from './items.js';
 import { copyToStore, warnOfLostFields } from './lost-fields.js';
-import { rootPath } from './values.js';
+import { copyValue, rootPath } from './values.js';
 import { adopt, initialState, requireVersion, versionOf, type DeclaredState, type Upgrade } from './versions.js';
 
 const STATE = rootPath('state');
 
+/** Only the first trial warns of what the result loses, and only the run of the logged upgrade needs a hash. */
+type Run = 'first trial' | 'second trial' | 'logged';
+
 export interface MigratedState extends DeclaredState {
   /**
    * Of all that `migrate` has returned. It leaves out the fields that `state()` has added, since a definition may gain
-   * some later. Null if no version has `migrate`. Processes on etcd store and compare it, so it must never change.
+   * some later. Null in a trial, or if no version has `migrate`. Processes on etcd store and compare it, so it must
+   * never change.
    */
   readonly hash: number | null;
 }
@@ -31,11 +35,11 @@ export interface MigrationOptions {
 
 /** Throws if a migration does, and warns if two runs give different states. */
 export function tryMigration(upgrade: Upgrade, options: MigrationOptions): void {
-  const first = migrate(upgrade, options, true);
-  if (first.hash === null) return;
+  const first = migrate(upgrade, options, 'first trial');
+  if (stepsOf(upgrade, options.definition).every((step) => step.migrate === undefined)) return;
   let difference: string;
   try {
-    const path = findDifference(first.state, migrate(upgrade, options, true).state, STATE);
+    const path = findDifference(first.state, migrate(upgrade, options, 'second trial').state, STATE);
     if (path === null) return;
     difference = `their results differ at ${path}`;
   } catch {
@@ -53,30 +57,36 @@ export function tryMigration(upgrade: Upgrade, options: MigrationOptions): void 
  * would run the following commands on another version.
  */
 export function migrate(
-  { from, through, to }: Upgrade,
+  upgrade: Upgrade,
   { definition, copyState, warn }: MigrationOptions,
-  isTrial: boolean,
+  run: Run = 'logged',
 ): MigratedState {
-  // The target comes first, so that an error names it.
-  const target = requireVersion(definition, to);
-  const steps = [...through.map((version) => requireVersion(target, version)), target];
+  const steps = stepsOf(upgrade, definition);
   let current: MigratedState = { ...copyState(), hash: null };
   for (const step of steps) {
     try {
-      current = migrateTo(step, current, isTrial, warn);
+      current = migrateTo(step, current, run, warn);
     } catch (cause) {
       const what = `${step.migrate === undefined ? 'The upgrade to' : 'migrate() of'} version ${versionOf(step)}`;
-      const effect = isTrial
-        ? `Version ${String(from)} stays in force.`
-        : 'The upgrade is in the log, and nothing is lost. Correct migrate(), and start again.';
+      const effect =
+        run !== 'logged'
+          ? `Version ${String(upgrade.from)} stays in force.`
+          : 'The upgrade is in the log, and nothing is lost. Correct migrate(), and start again.';
       throw new Error(`${what} of "${step.name}" failed: ${asSentence(messageOf(cause))} ${effect}`, { cause });
     }
   }
   return current;
 }
 
+function stepsOf({ through, to }: Upgrade, definition: AnyDefinition): AnyDefinition[] {
+  // The target comes first, so that an error names it.
+  const target = requireVersion(definition, to);
+  return [...through.map((version) => requireVersion(target, version)), target];
+}
+
 /** Turns a state of the previous version into one of this definition. */
-function migrateTo(definition: AnyDefinition, before: MigratedState, isTrial: boolean, warn: Warn): MigratedState {
+function migrateTo(definition: AnyDefinition, before: MigratedState, run: Run, warn: Warn): MigratedState {
+  const isTrial = run !== 'logged';
   const { migrate: convert } = definition;
   if (convert === undefined) {
     const adopted = adopt(definition, before);
@@ -92,8 +102,10 @@ function migrateTo(definition: AnyDefinition, before: MigratedState, isTrial: bo
   const lost = oldFields.find((name) => isTrial && Object.hasOwn(initial, name) && !Object.hasOwn(migrated, name));
   if (lost !== undefined)
     throw new TypeError(`Its result lacks state.${lost}, which both versions have. Return that field too`);
-  warnOfLostFields(migrated, STATE, warn);
-  const state = copyToStore({ ...initial, ...migrated }, STATE, warn) as Record<string, unknown>;
+  const merged = { ...initial, ...migrated };
+  if (run === 'first trial') warnOfLostFields(migrated, STATE, warn);
+  const state = (run === 'first trial' ? copyToStore(merged, STATE, warn) : copyValue(merged, STATE)) as typeof merged;
+  if (isTrial) return { declared, state, hash: null };
   const returned = Object.keys(migrated).map((name) => [name, hashValue(state[name])]);
   return { declared, state, hash: hashResult([before.hash, Object.fromEntries(returned)]) };
 }
