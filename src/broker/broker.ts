@@ -20,6 +20,7 @@ import type { Endpoint } from './endpoints.js';
 import { FetchSessions } from './fetch-sessions.js';
 import { ErrorHints } from './findings/error-hints.js';
 import { Findings } from './findings/findings.js';
+import { FirstEpochs } from './first-epochs.js';
 import { FormerTopics } from './shortcuts/former-topics.js';
 import { abortHanging } from './hanging-transactions.js';
 import { LogCleaner } from './log-cleaner.js';
@@ -96,6 +97,7 @@ export class Broker {
   readonly activityTracker: ActivityTracker;
   readonly fetchSessions: FetchSessions;
   readonly formerTopics = new FormerTopics();
+  readonly firstEpochs = new FirstEpochs();
   readonly cleared = new ClearedLogs(this);
   readonly #throttle: ReplicationThrottle;
   readonly firstJoins = new FirstJoins(this);
@@ -572,7 +574,9 @@ export class Broker {
       if (bucket === known) continue;
       for (const [name, record] of known ?? []) {
         const next = bucket.get(name);
-        if (next === undefined || topicIdOf(next.info) !== topicIdOf(record.info)) this.drop(record);
+        if (next !== undefined && topicIdOf(next.info) === topicIdOf(record.info)) continue;
+        this.firstEpochs.noteDeletion(name);
+        this.drop(record);
       }
       for (const [name, record] of bucket)
         if (known?.get(name) !== record) this.#applyTopic(record, known?.get(name), origin);
@@ -582,6 +586,7 @@ export class Broker {
   /** `before`: the previous record of the topic. */
   #applyTopic(record: TopicRecord, before: TopicRecord | undefined, origin: Origin): void {
     this.#topicNames.set(topicIdOf(record.info), record.info.name);
+    this.firstEpochs.noteTopic(record);
     const own = this.options.id;
     const now = this.shell.now();
     const topic = { ...record.info, config: this.#topicDefaults.apply(record.info.config) };

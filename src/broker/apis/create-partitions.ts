@@ -9,7 +9,7 @@ import { mapConcurrently } from './shared/map-concurrently.js';
 import { invalidRequest, outcomeOf, SUCCESS, type Outcome } from './shared/outcome.js';
 import { PartitionReservation } from './shared/partition-limits.js';
 import { splitRepeated } from './shared/repeated-entries.js';
-import { AS_IN_KAFKA, assignmentRefusal } from './shared/topics.js';
+import { assignmentRefusal } from './shared/topics.js';
 import { missingAssignments, noGrowth, standardError } from './shared/kafka-messages.js';
 
 type RequestedGrowth = RequestOf<typeof createPartitions>['topics'][number];
@@ -32,7 +32,13 @@ export const createPartitionsHandler = defineHandler({
       if (refusal !== null || validateOnly) done({ name, ...(refusal ?? SUCCESS) });
       else {
         const assignment = assignments?.map(({ brokerIds }) => brokerIds);
-        const data = { topic: name, total: count, ...AS_IN_KAFKA, ...(assignment === undefined ? {} : { assignment }) };
+        const firstLeaderEpoch = broker.firstEpochs.ofAddedPartitions(name);
+        const data = {
+          topic: name,
+          total: count,
+          firstLeaderEpoch,
+          ...(assignment === undefined ? {} : { assignment }),
+        };
         broker.shell.callStore('propose', [{ type: 'add_partitions', data }], (reply) => {
           reservation.noteOutcome(reply);
           done({ name, ...outcomeOf(reply) });

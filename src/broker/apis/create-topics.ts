@@ -21,7 +21,7 @@ import { invalidRequest, outcomeOf, type Outcome } from './shared/outcome.js';
 import { MAX_REQUEST_PARTITIONS, PartitionReservation, TOO_MANY_IN_REQUEST } from './shared/partition-limits.js';
 import { refuseSettings } from './shared/setting-checks.js';
 import { settingsOf } from './shared/topic-configs.js';
-import { AS_IN_KAFKA, assignmentRefusal, TOPIC_NAME } from './shared/topics.js';
+import { assignmentRefusal, TOPIC_NAME } from './shared/topics.js';
 import {
   collidingName,
   countedAssignment,
@@ -74,7 +74,8 @@ export function createTopicsFor(exchange: Exchange<typeof createTopics>): void {
     // A name error takes precedence over other errors. If it is the only one, the store reports it, since its metadata
     // may be newer.
     const refusal = problem && (nameRefusal(exchange, name) ?? problem);
-    if (refusal === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
+    if (refusal === null)
+      wanted.push({ ...newTopicOf(topic, broker), firstLeaderEpoch: broker.firstEpochs.ofNewTopic(name) });
     else results.set(name, refused(name, refusal));
   }
   const finish = (): void => {

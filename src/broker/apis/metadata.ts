@@ -18,7 +18,6 @@ import { defineHandler, type Exchange, type RequestContext } from './shared/hand
 import { PartitionReservation } from './shared/partition-limits.js';
 import { onceEach } from './shared/repeated-entries.js';
 import {
-  AS_IN_KAFKA,
   describePartition,
   errorOfName,
   findTopic,
@@ -119,7 +118,12 @@ function createTopics(broker: Broker, names: readonly string[], respond: () => v
   const reservation = new PartitionReservation(broker);
   // Topics beyond the limit are reported as unknown, so the client asks for them again.
   const admitted = names.slice(0, MAX_AUTO_CREATED_TOPICS).filter(() => reservation.take(partitions) === null);
-  const topics = admitted.map((name) => ({ name, partitions, replicationFactor, ...AS_IN_KAFKA }));
+  const topics = admitted.map((name) => ({
+    name,
+    partitions,
+    replicationFactor,
+    firstLeaderEpoch: broker.firstEpochs.ofNewTopic(name),
+  }));
   const done = (): void => {
     reservation.release();
     respond();

@@ -15,9 +15,6 @@ import type { Outcome } from './outcome.js';
 import { OFFSETS_TOPIC, OFFSETS_TOPIC_ID, OFFSETS_TOPIC_USE_KEY } from '../../../metadata/offsets-topic/state.js';
 import { invalidName, standardError, wrongReplicas } from './kafka-messages.js';
 
-/** Options that make new partitions begin with leader epoch 0, as in Kafka. */
-export const AS_IN_KAFKA = { firstLeaderEpoch: 0 } as const;
-
 export interface NamedTopic {
   readonly name: string;
   readonly topicId: string;
