@@ -80,7 +80,14 @@ func launch(wanted string) (*Cluster, error) {
 	}
 	cluster.BootstrapServers = strings.Split(launched.BootstrapServers, ",")
 	cluster.client = &client{cluster.URL, launched.Token}
-	cluster.keepSetUp = cluster.SetBaseline
+	// A new cluster keeps its whole state. The set-up is announced too, so that its faults get their note.
+	endSetUp := cluster.beginSetUp()
+	cluster.keepSetUp = func() error {
+		if err := endSetUp(); err != nil {
+			return err
+		}
+		return cluster.SetBaseline()
+	}
 	return cluster, nil
 }
 

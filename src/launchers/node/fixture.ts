@@ -42,7 +42,10 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   constructor(options: FixtureOptions, entry: () => unknown, name: FixtureName = 'testCluster') {
     const owner: ClusterOwner = {
       catchUp: () => this.catchUp(),
-      noteUse: () => this.onUse?.(),
+      noteUse: () => {
+        this.#managed.concurrentTests?.noteUse();
+        this.onUse?.();
+      },
       longestWaitMs: () => this.waitLimit.longestMs,
       noteStart: (keep) => this.#isolation.noteStart(keep),
       blame: blameCallerOf(entry),
@@ -91,7 +94,7 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
       const isConcurrent = [...this.#running.values()].some((other) => !name.startsWith(`${other.name} > `));
       this.waitLimit.beginTest(test, timeoutMs);
       await this.#isolation.beginTest(test, group);
-      if (isConcurrent) this.#managed.noteConcurrentTests?.();
+      if (isConcurrent) this.#managed.concurrentTests?.noteOverlap();
       if (this.#running.has(test)) await this.#managed.announceTest?.(test, name);
     };
     const begun = this.#running.get(test)?.begun ?? begin();
@@ -107,6 +110,12 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   async takeFailure(test: object): Promise<Error | undefined> {
     const isLast = this.#unchecked.delete(test) && this.#unchecked.size === 0;
     return isLast ? this.#managed.takeFailure?.() : undefined;
+  }
+
+  /** Runs the function of a concurrent test, so that its uses of the cluster count as its own. */
+  runConcurrent<Result>(test: object, body: () => Result): Result {
+    const { concurrentTests } = this.#managed;
+    return concurrentTests === undefined ? body() : concurrentTests.run(test, body);
   }
 
   /** Replaces `takeFailure` where no hook can fail a test. The test's own error comes first. */

@@ -36,7 +36,7 @@ export function encloseConcurrentTests(
     const timeoutMs = test.timeout ?? state.testTimeout;
     const result = fixture.beginTest(test, nameOf(test), test.parent, timeoutMs).then(() => {
       fixture.waitLimit.beginBody(test);
-      return fixture.runChecked(test, body);
+      return fixture.runChecked(test, () => fixture.runConcurrent(test, body));
     });
     const ended = endOf(result, timeoutMs).then(() => fixture.endTest(test));
     running.add(ended);

@@ -8,8 +8,10 @@ import { invalid, messageOf } from '../../errors/errors.js';
 import { warnWithFrames } from '../../errors/user-frames.js';
 import { warn } from '../../errors/warn.js';
 import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore, StartedCluster } from '../../index.js';
+import { NODE_EACH_TEST_HOOK, SetUpFaults } from '../../service/isolation/set-up-faults.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { createMethods, handlersOf, queriesOf } from '../../typed/methods.js';
+import { ConcurrentTests } from './concurrent-tests.js';
 import { DiscardedSetUp } from './discarded-set-up.js';
 import { createFollowingStore } from './following-store.js';
 import type { Hooks } from './isolation.js';
@@ -72,9 +74,11 @@ const ENDED_WITH_TEST = 'Each test gets a new cluster, and this call belongs to 
 
 interface Started extends CheckedCluster {
   readonly unseen: UnseenFailures;
+  readonly faults: SetUpFaults;
 }
 
 export class MachineCluster implements ManagedCluster {
+  readonly concurrentTests = new ConcurrentTests();
   readonly #options: MachineTestClusterOptions | TestStoreOptions;
   readonly #owner: ClusterOwner;
   readonly #name: FixtureName;
@@ -85,8 +89,7 @@ export class MachineCluster implements ManagedCluster {
   #started: Started | null = null;
   #wasUsed = false;
   readonly #setUp = new DiscardedSetUp();
-  /** Whether concurrent tests have run on the present cluster, and whether the warning of that is out. */
-  #sharing: 'none' | 'shared' | 'warned' = 'none';
+  #hasWarnedOfSharing = false;
   /** Whether a test has created a client of a definition. */
   #hasClient = false;
   readonly #keepAliveTimers = new Map<object, NodeJS.Timeout>();
@@ -116,29 +119,28 @@ export class MachineCluster implements ManagedCluster {
   }
 
   async empty(): Promise<void> {
-    if (this.#sharing === 'shared') this.#sharing = 'none';
+    this.concurrentTests.reset();
     if (!this.#mustBeReplaced()) return;
     this.#setUp.warn();
+    for (const note of await this.#current().faults.takeNotes(NODE_EACH_TEST_HOOK)) warn(note);
     errorAdvice.get(this.#current().cluster)?.set('Stopped', () => ENDED_WITH_TEST);
     await this.#replace();
   }
 
   /** There is no baseline, so this only notes what a set-up will lose. */
-  watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
-    const { cluster, countWrites } = this.#current();
+  async watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
+    const { cluster, countWrites, faults } = this.#current();
     const before = countWrites();
     const hadClients = cluster.hasHadClients();
     this.#setUp.isRunning = hooks === 'set-up';
-    return Promise.resolve(() => {
+    const mayLoseFaults = (): boolean => hooks === 'set-up' && this.#mustBeReplaced();
+    const faultsBefore = mayLoseFaults() ? await faults.list() : [];
+    return async () => {
       if (countWrites() > before) this.#setUp.note('write');
       if (!hadClients && cluster.hasHadClients()) this.#setUp.note('client');
       this.#setUp.isRunning = false;
-      return Promise.resolve();
-    });
-  }
-
-  noteConcurrentTests(): void {
-    if (this.#sharing === 'none') this.#sharing = 'shared';
+      if (mayLoseFaults()) await faults.noteSetUp(faultsBefore);
+    };
   }
 
   /** The cluster does not keep the process alive, but a test may wait for nothing but its events. */
@@ -152,8 +154,9 @@ export class MachineCluster implements ManagedCluster {
   announceEnd(test: object): void {
     clearTimeout(this.#keepAliveTimers.get(test));
     this.#keepAliveTimers.delete(test);
-    if (this.#sharing !== 'shared' || !this.#mustBeReplaced()) return;
-    this.#sharing = 'warned';
+    if (this.#hasWarnedOfSharing || !this.#mustBeReplaced()) return;
+    if (!this.concurrentTests.mayShare(this.#current().cluster.hasHadClients())) return;
+    this.#hasWarnedOfSharing = true;
     warn(
       `Concurrent tests share one cluster of ${this.#name}(), so each sees the writes and faults of the others. ` +
         "Run them one after another, or let each call startCluster(). To share it on purpose, pass betweenTests: 'keep'.",
@@ -229,7 +232,7 @@ export class MachineCluster implements ManagedCluster {
     this.#owner.noteUse();
     const value: unknown = Reflect.get(this.#current().cluster, name);
     if (name === 'events') return (...given: unknown[]) => this.#setUp.follow(this.#call(name, given) as object);
-    if (ADDRESSES.has(name) && (value as string | string[] | undefined)?.length) this.#setUp.note('client');
+    if (ADDRESSES.has(name) && (value as string | string[] | undefined)?.length) this.#setUp.note('address');
     return typeof value === 'function' ? (...given: unknown[]) => this.#call(name, given) : value;
   }
 
@@ -274,7 +277,11 @@ export class MachineCluster implements ManagedCluster {
     await this.#stopCurrent();
     const checked = await startCheckedCluster({ reuseThreads: true, ...options });
     checked.cluster.unref();
-    this.#started = { ...checked, unseen: new UnseenFailures(checked.listFailures) };
+    this.#started = {
+      ...checked,
+      unseen: new UnseenFailures(checked.listFailures),
+      faults: new SetUpFaults(checked.cluster),
+    };
     this.#wasUsed = false;
   }
 }

@@ -1,12 +1,13 @@
 /** What a fixture needs from its cluster, whether that runs Kafka or a user's state machine. */
 import { invalid } from '../../errors/errors.js';
+import type { ConcurrentTests } from './concurrent-tests.js';
 import type { Steps } from './isolation.js';
 
 export interface ManagedCluster extends Steps {
   /** Creates an object through which tests use the cluster. */
   createHandle(): object;
-  /** Called when a test begins beside another one, of which it is no subtest. */
-  noteConcurrentTests?(): void;
+  /** Present if the cluster warns of tests that share it. */
+  readonly concurrentTests?: ConcurrentTests;
   announceTest?(test: object, name: string): Promise<void> | void;
   announceEnd?(test: object): Promise<void> | void;
   /** Resolves with an error that must fail the test although the test has not seen it. It never rejects. */

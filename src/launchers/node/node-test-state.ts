@@ -11,6 +11,9 @@ export interface Group {
   readonly parent: Group | null;
   readonly subtests: readonly Group[];
   readonly reportedType?: string;
+  readonly concurrency?: number;
+  readonly signal?: AbortSignal;
+  fn?: Work;
   readonly startTime: bigint | null;
   readonly endTime: bigint | null;
   readonly hooks: Readonly<Record<Kind, readonly { readonly fn: unknown }[]>>;
@@ -74,6 +77,18 @@ export function delayLaterSetUps(group: Group, prepare: () => Promise<void> | nu
 function delayed(work: Work, ready: Promise<void>): Work {
   if (work.length < 2) return (context) => ready.then(() => work.call(context, context));
   return (context, done) => void ready.then(() => work.call(context, context, done)).catch(done);
+}
+
+/** Lets `enclose` call the function of the test with this signal, if its group runs tests concurrently. */
+export function encloseIfConcurrent(
+  { concurrency = 1, subtests }: Group,
+  signal: AbortSignal,
+  enclose: (body: () => unknown) => unknown,
+): void {
+  const test = concurrency > 1 ? subtests.find((each) => each.signal === signal) : undefined;
+  if (test?.fn === undefined) return;
+  // A proxy keeps the number of parameters, by which the runner recognizes a test with a callback.
+  test.fn = new Proxy(test.fn, { apply: (work, self, given) => enclose(() => Reflect.apply(work, self, given)) });
 }
 
 /** Lets the watcher run the hooks of all groups. Returns a function that undoes this. */

@@ -14,6 +14,7 @@ import type {
 import {
   check,
   delayLaterSetUps,
+  encloseIfConcurrent,
   groupOfRunningHook,
   hasBegunLastTest,
   isInside,
@@ -141,7 +142,9 @@ function encloseHooks(fixture: Fixture, own: Group, begin: Hook): WasMissed {
   delayLaterSetUps(own, () => fixture.catchUp());
   const unwatch = watchHooks(own, (group, kind, context, run) => {
     if (kind === 'beforeEach' && context !== undefined && group.hooks.beforeEach.some(({ fn }) => fn === begin)) {
-      watched.add(context as object);
+      const test = context as Test;
+      watched.add(test);
+      encloseIfConcurrent(group, test.signal, (body) => fixture.runConcurrent(test, body));
       return begin(context).then(run, run);
     }
     if (kind === 'after' && group === own) return tearDown(run).finally(stop);

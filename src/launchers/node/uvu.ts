@@ -38,6 +38,8 @@ export interface UvuSuite {
 const fixtures = new WeakMap<UvuContext, Fixture[]>();
 /** The fixtures that one of their suites is using, from its first hook to its last. */
 const inUse = new WeakSet<Fixture>();
+/** The fixtures for which `run()` of a suite has been called. */
+const queued = new WeakSet<Fixture>();
 
 /** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
 export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: UntypedOptions): UntypedCluster;
@@ -86,13 +88,22 @@ function attachFixture(
 
 /** uvu calls no hook for a suite that was not passed, so only its use of the cluster reveals it. */
 function warnOfOtherSuites(fixture: Fixture, name: FixtureName): void {
+  const message =
+    `The cluster is used outside the suites that were passed to ${name}(), where tests are not isolated. ` +
+    `Pass every suite that uses it, as in ${name}([test, otherSuite]).`;
+  let wasUsedEarly = false;
   fixture.onUse = () => {
     if (inUse.has(fixture) || !hasRunBegun()) return;
-    fixture.onUse = null;
-    warn(
-      `The cluster is used outside the suites that were passed to ${name}(), where tests are not isolated. ` +
-        `Pass every suite that uses it, as in ${name}([test, otherSuite]).`,
-    );
+    if (queued.has(fixture)) {
+      fixture.onUse = null;
+      warn(message);
+    } else if (!wasUsedEarly) {
+      // Under plain `node`, uvu runs earlier suites while the file awaits something. So this may be the file's set-up.
+      wasUsedEarly = true;
+      process.once('beforeExit', () => {
+        if (!queued.has(fixture)) warn(message);
+      });
+    }
   };
 }
 
@@ -133,6 +144,7 @@ function addHooks(suite: UvuSuite, fixture: Fixture, end: () => Promise<void>): 
   // Hooks run in the order of their declaration, so those that must be last are added just before the run.
   const run = suite.run.bind(suite);
   suite.run = () => {
+    queued.add(fixture);
     suite.before(async () => {
       await fixture.endHooks(suite);
       await fixture.expectTests(suite);

@@ -204,9 +204,12 @@ function timeBodies(runner: Runner): void {
     const limits = fixturesAround(test).map(({ waitLimit }) => waitLimit);
     for (const limit of limits) limit.beginBody(test);
     // As a callback of a promise, the test has no frame of this file in its stack.
-    return Promise.resolve()
-      .then(bodyOf(test))
-      .finally(() => limits.forEach((limit) => limit.endBody(test)));
+    let runBody = (): Promise<unknown> => Promise.resolve().then(bodyOf(test));
+    for (const fixture of test.concurrent === true ? fixturesAround(test) : []) {
+      const inner = runBody;
+      runBody = () => fixture.runConcurrent(test, inner);
+    }
+    return runBody().finally(() => limits.forEach((limit) => limit.endBody(test)));
   };
 }
 

@@ -2,12 +2,14 @@
  * How launchers change the baseline of a served cluster. A set-up adds its changes, and a scope around a class, a
  * module or a fixture reverts them when it ends.
  */
+import type { FaultInForce } from '../../cluster/faults/faults-in-force.js';
 import { baselineInForce, contentOf, makeBaseline } from '../../cluster/isolation/baseline.js';
 import { memberRestorers } from '../../cluster/isolation/members.js';
 import type { Baseline, Cluster, MetadataStore } from '../../index.js';
 import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
 import { invalid, Refusal } from '../requests/error-response.js';
 import { serviceLimits } from '../limits.js';
+import { SetUpFaults } from './set-up-faults.js';
 import { SetUpMessages, type MessageCounts } from './set-up-messages.js';
 
 /** This topic belongs to the registry, and to no scope. */
@@ -38,13 +40,14 @@ export function baselinesOf(cluster: Cluster): Baselines {
 
 class Baselines {
   readonly messages: SetUpMessages;
+  readonly faults: SetUpFaults;
   readonly #cluster: Cluster;
   /** Closed together with the cluster. */
   readonly #store: MetadataStore;
   /** The oldest is first. */
   #scopes: Scope[] = [];
   /** By the id of each open set-up: the state in which it began. */
-  readonly #setUps = new Map<number, State>();
+  readonly #setUps = new Map<number, State & { readonly faults: readonly FaultInForce[] }>();
   /** The baseline before the first set-up. */
   #original: Parts | null = null;
   /** The topics of scopes that have ended before later ones. */
@@ -58,6 +61,7 @@ class Baselines {
     this.#nodeIds = cluster.nodeIds;
     this.#store = cluster.store();
     this.messages = new SetUpMessages(cluster);
+    this.faults = new SetUpFaults(cluster);
   }
 
   get baseline(): Baseline | null {
@@ -80,6 +84,7 @@ class Baselines {
     this.#scopes = [];
     this.#setUps.clear();
     this.messages.forget();
+    this.faults.forget();
     this.#original = null;
     this.#endedTopics = [];
     await this.#cluster.setBaseline(baseline);
@@ -94,14 +99,14 @@ class Baselines {
   }
 
   async beginSetUp(): Promise<number> {
-    const state = await this.#state();
+    const [state, faults] = await Promise.all([this.#state(), this.faults.list()]);
     // Drops the oldest set-up instead of refusing: a launcher cannot end a set-up while the cluster is broken, so a
     // refusal would hit a later, innocent one.
     const [oldest = 0] = this.#setUps.keys();
     if (this.#setUps.size >= serviceLimits.setUps) this.#setUps.delete(oldest);
     this.#original ??= partsIn(this.baseline);
     this.#lastId += 1;
-    this.#setUps.set(this.#lastId, state);
+    this.#setUps.set(this.#lastId, { ...state, faults });
     return this.#lastId;
   }
 
@@ -110,6 +115,7 @@ class Baselines {
     const before = this.#setUps.get(id);
     if (before === undefined) throw new Refusal('NotFound', `Set-up ${id} is not open.`);
     this.#setUps.delete(id);
+    if (!isTeardown) await this.faults.noteSetUp(before.faults);
     const after = await this.#state();
     if (String(before.nodeIds) !== String(after.nodeIds)) this.#nodeIds = after.nodeIds;
     if (!isTeardown) this.messages.noteSetUp(before.messages, after.messages);

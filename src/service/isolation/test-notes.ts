@@ -1,6 +1,7 @@
 /** What a launcher tells its user about the step between two tests. Advice is given once for a cluster. */
 import type { ClientInfo, Cluster } from '../../index.js';
 import { printable } from '../../text/printable.js';
+import { NODE_EACH_TEST_HOOK } from './set-up-faults.js';
 
 interface BrokenClientKind {
   is(client: ClientInfo): boolean;
@@ -59,6 +60,15 @@ export class TestNotes {
       `${problem} ${advice} Name topics of heartbeats or metrics in the option ${kept}; ${quiet} sets the quiet time.`,
     ];
   }
+}
+
+/** Where the user prepares each test. The launcher shows in how it spells the option that selects a clear. */
+export function eachTestHook(clearOption: string): string {
+  if (clearOption.includes('between_tests')) return 'a fixture with the scope "function", which runs before each test';
+  if (clearOption.includes('BetweenTests')) return 'each test, after BeginTest';
+  return clearOption.includes('@ConclaveTest')
+    ? 'a @BeforeEach method, or a @BeforeMethod in TestNG'
+    : NODE_EACH_TEST_HOOK;
 }
 
 /** Spells the two option names in the same style as the launcher's option that selects a clear. */

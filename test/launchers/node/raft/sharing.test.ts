@@ -14,6 +14,7 @@ import { inRepository } from '../../programs.js';
 const test = suite('tests that share a cluster');
 const WATCH = /^A watch, view or event stream from before the tests has ended.*beforeEach[^\n]*$/;
 const CLIENT = /^A client from before the tests has lost its brokers[^\n]*$/;
+const ADDRESS = /^An address that was read before the tests is outdated[^\n]*$/;
 
 type SetUp = (cluster: MachineTestCluster) => unknown;
 
@@ -56,10 +57,16 @@ test("so does the watch of a user's query", async () => {
   assert.match((await warningsOf(run).finally(() => fixture.stop())).join('\n'), WATCH);
 });
 
-test('a Kafka client of a set-up gets one warning, whether or not it has connected', async () => {
+test('a Kafka client of a set-up gets one warning, and an address that it has only read gets another', async () => {
   const connect: SetUp = (cluster) => kafka.ask(cluster.broker(1).address, kafka.metadata, { topics: [] });
   assert.match(await warningsOfSetUp(connect, { brokers: 1 }), CLIENT);
-  assert.match(await warningsOfSetUp((cluster) => cluster.bootstrapServers, { brokers: 1 }), CLIENT);
+  assert.match(await warningsOfSetUp((cluster) => cluster.bootstrapServers, { brokers: 1 }), ADDRESS);
+  assert.match(
+    await warningsOfSetUp((cluster) => kafka.ask(cluster.bootstrapServers.join(), kafka.metadata, { topics: [] }), {
+      brokers: 1,
+    }),
+    CLIENT,
+  );
 });
 
 test('concurrent tests get one warning, unless they share on purpose or leave the cluster alone', async () => {
