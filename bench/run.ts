@@ -6,10 +6,13 @@
 import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { coloursFor, type Colours } from '../src/cli/output/screen.js';
 import { ClusterError, messageOf } from '../src/errors/errors.js';
 import { endWithReader } from '../src/platform/closed-output.js';
 import { oneLine } from '../src/text/printable.js';
+import { importLoads } from './harness/load-module.js';
+import { DefinitionWithoutLoad } from './harness/sample-load.js';
 import { isLoad, runLoadCommand } from './load-command.js';
 import { drawCharts } from './report/charts.js';
 import { compareAnswers, type Answer } from './report/compare.js';
@@ -70,7 +73,10 @@ process.once('beforeExit', () => {
 });
 
 async function main(words: readonly string[]): Promise<number> {
+  const options = { 'state-machine': { type: 'string' } } as const;
+  const stateMachine = parseArgs({ args: [...words], options, strict: false }).values['state-machine'];
   try {
+    if (stateMachine !== undefined) await refuseStateMachine(stateMachine);
     if (!isLoad(words[0])) return await runSuite(words);
     process.on('uncaughtException', endAfterUncaught);
     return await runLoadCommand(words[0] ?? '', words.slice(1), end);
@@ -79,9 +85,20 @@ async function main(words: readonly string[]): Promise<number> {
     const isOwn = isUsage || error instanceof ClusterError || signalExitCode !== undefined;
     // Any other error comes from a user's load, so its stack helps.
     console.error(isOwn ? `bench: ${oneLine(messageOf(error))}` : error);
-    if (isUsage) adviseOnOrder(words);
+    if (error instanceof DefinitionWithoutLoad) console.error(`\n${error.sample}`);
+    else if (isUsage && stateMachine === undefined) adviseOnOrder(words);
     return isUsage ? ExitCode.usage : ExitCode.worse;
   }
+}
+
+/** For a definition, the error has a load to copy. */
+async function refuseStateMachine(path: string | boolean): Promise<never> {
+  const refusal = typeof path === 'string' && (await importLoads(path).catch((error: unknown) => error));
+  if (refusal instanceof DefinitionWithoutLoad) throw refusal;
+  throw new UsageError(
+    '--state-machine belongs to conclave up. To measure a state machine, write a load that exports its URL as ' +
+      'stateMachine, and an operation() that calls it. Then run: conclave bench ./load.mjs',
+  );
 }
 
 function adviseOnOrder(words: readonly string[]): void {

@@ -3,13 +3,16 @@ import { existsSync, realpathSync } from 'node:fs';
 import Module, { createRequire, register } from 'node:module';
 import { basename, extname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { installAdviceFor } from '../../src/cli/install-advice.js';
 import { invalid } from '../../src/errors/errors.js';
 import { editDistance } from '../../src/input/known-names.js';
 import { exportsOf } from '../../src/input/module-exports.js';
 import { isObject } from '../../src/input/objects.js';
 import { importNatively } from '../../src/runtime/native-import.js';
+import { isDefinition } from '../../src/typed/methods.js';
 import { CHECKOUT_QUERY, initialize, resolveSync } from './module-instances.js';
 import { LOAD_FIELDS } from './options.js';
+import { DefinitionWithoutLoad } from './sample-load.js';
 import type { Load } from './types.js';
 
 /** The bundles that a load may import, by specifier. */
@@ -37,6 +40,7 @@ export async function importLoads(path: string, query = ''): Promise<Load[]> {
     console.error(`bench: warning: ${path} exports "operation", so "loads" is ignored. Move operation into each load.`);
   if ('operation' in exported) return [{ name: basename(path, extname(path)), ...shared } as Load];
   const list = exported['loads'] ?? exported['default'];
+  if (isDefinition(list)) throw new DefinitionWithoutLoad(path, list);
   if (!Array.isArray(list) || !list.every(isObject))
     throw invalid(`${path} must export a function named operation, or an array of loads named loads.`);
   const loads = list.map((load) => ({ ...shared, ...load }) as unknown as Load);
@@ -46,6 +50,8 @@ export async function importLoads(path: string, query = ''): Promise<Load[]> {
 }
 
 function importHint(error: unknown): string {
+  const advice = installAdviceFor(error);
+  if (advice !== null) return `. ${advice}`;
   if (error instanceof SyntaxError) return '. To see the line, run the file with node.';
   return /Unknown file extension "\.[cm]?ts"/.test(String(error))
     ? '. With --checkout, TypeScript needs Node 22.18 or later.'

@@ -31,6 +31,9 @@ const USAGE_HINTS: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     '--override -X': 'write --set KEY=VALUE',
     'server.properties': 'write --config server.properties',
   },
+  '^(run|drill)': {
+    '--state-machine': 'write conclave up --state-machine FILE, or testCluster({ stateMachine }) in a test',
+  },
   '^migrate': {
     '--bootstrap-server -b': 'write --bootstrap',
   },

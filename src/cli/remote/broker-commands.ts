@@ -1,15 +1,17 @@
 /**
  * `conclave broker`: shows and changes the brokers of a running cluster, and controls those that run in its process.
  */
-import { Argument, Option, type Command } from 'commander';
+import { Argument, InvalidArgumentError, Option, type Command } from 'commander';
 import type {
   AddedBroker,
   BalanceReport,
   BrokerBalance,
   BrokerInfo,
   BrokerLinkStatus,
+  HeartbeatAnswer,
   NewBroker,
 } from '../../index.js';
+import { NO_RESOURCES } from '../../metadata/model.js';
 import { counted } from '../../text/words.js';
 import { usageError } from '../errors.js';
 import { parseDuration, parseId } from '../options.js';
@@ -22,6 +24,7 @@ import {
   noun,
   parseWholeNumber,
   readingVerb,
+  repeatable,
   verb,
   type AskRemote,
   type ParsedRemoteOptions,
@@ -33,9 +36,22 @@ const EXAMPLES = [
   'broker restart 2 --wipe                  restart it without its messages',
   'broker cut 1 2                           they no longer replicate from each other',
   'broker register 7 127.0.0.1:9098 --rack rack-1',
+  'broker update 7 --resource cpuCores=8',
+  'broker heartbeat 7                       from now on, it is fenced if it falls silent',
   'broker drain 7                           move its leaderships to others',
   'broker unregister 7                      its replicas stay, offline',
 ];
+
+const RESOURCES = Object.keys(NO_RESOURCES);
+
+type Resource = readonly [name: string, amount: number];
+
+interface UpdateOptions extends ParsedRemoteOptions {
+  address?: string;
+  rack?: string;
+  status?: string;
+  resource?: Resource[];
+}
 
 /** Older services send no state. */
 type DescribedBroker = BrokerInfo & Partial<RunningState>;
@@ -124,7 +140,13 @@ export function brokerCommands(ask: AskRemote): Command {
         }),
     );
   }
-  for (const command of [updateVerb(ask), ...brokerLinkVerbs(ask), addVerb(ask), coordinateVerb(ask)])
+  for (const command of [
+    updateVerb(ask),
+    heartbeatVerb(ask),
+    ...brokerLinkVerbs(ask),
+    addVerb(ask),
+    coordinateVerb(ask),
+  ])
     broker.addCommand(command);
   return broker;
 }
@@ -135,13 +157,34 @@ function updateVerb(ask: AskRemote): Command {
     .option('--address <address>', 'host:port')
     .option('--rack <name>', 'the rack that it is in')
     .addOption(new Option('--status <status>', 'its status').choices(['alive', 'dead', 'draining', 'unreachable']))
-    .action((id: number, options: ParsedRemoteOptions & { address?: string; rack?: string; status?: string }) => {
-      const { address: addr, rack, status } = options;
-      if ((addr ?? rack ?? status) === undefined)
-        throw usageError('Nothing to update. Specify --address, --rack or --status.');
+    .option('--resource <name=amount>', `repeatable; one of ${RESOURCES.join(', ')}`, repeatable(parseResource))
+    .action((id: number, options: UpdateOptions) => {
+      const { address: addr, rack, status, resource } = options;
+      if ((addr ?? rack ?? status ?? resource) === undefined)
+        throw usageError('Nothing to update. Specify --address, --rack, --status or --resource.');
+      const change = { addr, rack, status, resources: resource && Object.fromEntries(resource) };
       ask(options, async (remote) =>
-        done(await remote.send('PATCH', `/brokers/${id}`, { addr, rack, status }), `broker ${id} updated`),
+        done(await remote.send('PATCH', `/brokers/${id}`, change), `broker ${id} updated`),
       );
+    });
+}
+
+function parseResource(text: string): Resource {
+  const [, name = '', amount] = /^(\w+)=(\d{1,16}(?:\.\d+)?)$/.exec(text) ?? [];
+  if (RESOURCES.includes(name)) return [name, Number(amount)];
+  throw new InvalidArgumentError(`It must be like cpuCores=8, with a plain number and one of ${RESOURCES.join(', ')}.`);
+}
+
+function heartbeatVerb(ask: AskRemote): Command {
+  return verb('heartbeat', 'send a heartbeat for a broker that is only registered')
+    .addArgument(new Argument('<id>', 'number of a broker').argParser(parseId))
+    .option('--epoch <epoch>', 'the epoch of its registration (default: the present one)', parseWholeNumber)
+    .action((id: number, options: ParsedRemoteOptions & { epoch?: number }) => {
+      ask(options, async (remote) => {
+        const body = { brokerEpoch: options.epoch };
+        const result = (await remote.send('POST', `/brokers/${id}/heartbeat`, body)) as HeartbeatAnswer;
+        return done(result, `broker ${id} sent a heartbeat${result.fenced ? ', and is still fenced' : ''}`);
+      });
     });
 }
 

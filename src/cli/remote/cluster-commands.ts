@@ -16,6 +16,11 @@ import { refusalIn, Unreachable, type Remote } from './remote.js';
 import { countsText, factLines, listing } from '../output/tables.js';
 import { readingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
+interface Fault {
+  text: string;
+  path: string;
+}
+
 interface Status {
   version: string;
   upMs: number;
@@ -27,7 +32,7 @@ interface Status {
   brokers?: BrokerMetrics[];
   groups?: ListedGroup[];
   /** The active faults. Absent if there are none. */
-  faults?: { text: string }[];
+  faults?: Fault[];
 }
 
 /** The leader is a node, or a process if etcd orders the entries. */
@@ -69,7 +74,7 @@ export function clusterCommands(ask: AskRemote): Command[] {
       ask(options, async (remote) => {
         const response = (await remote.get('/status')) as Status;
         remote.demandVersion(response.version);
-        return statusResponse(remote.url, response);
+        return statusResponse(remote.url, response, await groupFaults(remote, response));
       });
     },
   );
@@ -118,10 +123,24 @@ async function getOnceStarted(remote: Remote, path: string): Promise<unknown> {
   }
 }
 
-function statusResponse(url: string, response: Status): VerbResult {
-  const { version, upMs, readOnly, status, brokers = [], groups = [], faults = [] } = response;
+/** The faults with a network partition as one. An older service cannot group them. */
+async function groupFaults(remote: Remote, { faults = [] }: Status): Promise<Fault[]> {
+  if (!faults.some(({ path }) => path.startsWith('/v1/links/'))) return faults;
+  return (await remote.get('/faults?grouped=true').catch(() => faults)) as Fault[];
+}
+
+/** The links of a network partition are only counted, since the faults name it. */
+function problemsOf({ problems, reasons }: Status['status'], faults: readonly Fault[]): readonly string[] {
+  if (!faults.some(({ path }) => path === '/v1/partition')) return problems;
+  return reasons.map(({ reason, count, detail }) =>
+    reason === 'unconnectedLinks' && count > 1 ? `${count} links are not connected` : detail,
+  );
+}
+
+function statusResponse(url: string, response: Status, faults: readonly Fault[]): VerbResult {
+  const { version, upMs, readOnly, status, brokers = [], groups = [] } = response;
   const { metadata } = status;
-  const problems = [...status.problems, ...whyNoBrokerServes(status).map(({ detail }) => detail)];
+  const problems = [...problemsOf(status, faults), ...whyNoBrokerServes(status).map(({ detail }) => detail)];
   const brokerProblems = 'engine' in status ? [] : (status.brokerProblems ?? []);
   return {
     json: response,

@@ -14,9 +14,10 @@ import { counted } from '../../text/words.js';
 import { done, rowsOf, type VerbResult } from './verb-result.js';
 import { usageError } from '../errors.js';
 import { parseId } from '../options.js';
+import type { RunningState } from '../output/broker-table.js';
 import { isUnderReplicated, PARTITION_COLUMNS } from '../output/partition-table.js';
 import { listing } from '../output/tables.js';
-import { segment } from './remote.js';
+import { segment, type Remote } from './remote.js';
 import { readingVerb, noun, parseBrokerIds, parsePartition, parseWholeNumber, repeatable, verb } from './verbs.js';
 import type { AskRemote, ParsedRemoteOptions } from './verbs.js';
 
@@ -77,7 +78,10 @@ export function partitionCommands(ask: AskRemote): Command {
         const changes = movesOf(name, replicas, options);
         ask(options, async (remote) => {
           const partitions = (await remote.send('POST', '/reassignments', { changes })) as PartitionInfo[];
-          return changed(partitions, options.cancel === true ? 'back to where they were' : progressOf(partitions));
+          return changed(
+            partitions,
+            options.cancel === true ? 'back to where they were' : await progressOf(remote, partitions),
+          );
         });
       }),
   );
@@ -209,11 +213,24 @@ function readMoves(file: string): Move[] {
   }
 }
 
-function progressOf(partitions: readonly PartitionInfo[]): string {
-  const pending = partitions.filter(isReassigning).length;
-  if (pending === 0) return 'reassigned';
-  const state = pending === partitions.length ? 'pending' : `changed, ${pending} of them pending`;
-  return `${state} until the new replicas are in sync. To follow the move, run: conclave partition list --reassigning`;
+async function progressOf(remote: Remote, partitions: readonly PartitionInfo[]): Promise<string> {
+  const pending = partitions.filter(isReassigning);
+  const [first] = pending;
+  if (first === undefined) return 'reassigned';
+  const state = pending.length === partitions.length ? 'pending' : `changed, ${pending.length} of them pending`;
+  return `${state} until the new replicas are in sync. ${await nextStep(remote, first)}`;
+}
+
+async function nextStep(
+  remote: Remote,
+  { topic, partition, replicas, removingReplicas = [] }: PartitionInfo,
+): Promise<string> {
+  // The reassignment has begun, so advice must not fail the command.
+  const brokers = (await remote.get('/brokers').catch(() => null)) as Partial<RunningState>[] | null;
+  if (brokers === null || brokers.some(({ state }) => state !== 'record'))
+    return 'To follow the move, run: conclave partition list --reassigning';
+  const target = replicas.filter((id) => !removingReplicas.includes(id));
+  return `No broker runs here to report that. To complete a move, run: conclave partition set-isr ${partitionId(topic, partition)} ${target.join()}`;
 }
 
 function changed(partitions: PartitionInfo[], what: string): VerbResult {

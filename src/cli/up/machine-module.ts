@@ -8,12 +8,13 @@ import { firstUserFrame } from '../../errors/user-frames.js';
 import type { ServedMachine } from '../../service/served.js';
 import { isDefinition } from '../../typed/methods.js';
 import { usageError } from '../errors.js';
+import { installAdviceFor } from '../install-advice.js';
 
 /** `module`: its URL. Rejects with a usage `CommandError`, or with the error of the module. */
 export async function loadMachine(module: string): Promise<Omit<ServedMachine, 'runner'>> {
   const path = fileURLToPath(module);
   const { default: create, name } = await importMachine(module).catch((error: unknown) => {
-    throw existsSync(path) ? withLocation(error) : usageError(`The state machine ${path} does not exist.`);
+    throw existsSync(path) ? explained(error) : usageError(`The state machine ${path} does not exist.`);
   });
   if (isDefinition(create)) return { name: create.name, definition: create };
   if (typeof create !== 'function')
@@ -21,9 +22,11 @@ export async function loadMachine(module: string): Promise<Omit<ServedMachine, '
   return { name: typeof name === 'string' && name !== '' ? name : basename(path), definition: null };
 }
 
-/** The command prints no stack, so the message gets the line of a syntax error or a throw. */
-function withLocation(error: unknown): unknown {
+/** The command prints no stack, so the message gets a remedy, or the line of a syntax error or a throw. */
+function explained(error: unknown): unknown {
   if (!(error instanceof ClusterError)) return error;
+  const advice = installAdviceFor(error.cause);
+  if (advice !== null) return new ClusterError(error.code, `${error.message}. ${advice}`);
   const at = firstUserFrame(error.cause);
   return at === undefined ? error : new ClusterError(error.code, `${error.message} at ${at}`);
 }

@@ -3,30 +3,42 @@
  */
 import { ClusterError, invalid } from '../../errors/errors.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
+import type { Wait } from '../../store/options.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 
+/** `brokers` null: none were started, so the registered brokers that are alive can lead. */
 export async function moveLeader(
-  brokers: Pick<BrokerSet, 'servingIds' | 'waitForIndex'>,
+  brokers: Pick<BrokerSet, 'servingIds' | 'waitForIndex'> | null,
   store: MetadataStore,
   topicPartition: unknown,
   brokerId: number | undefined,
+  wait?: Wait,
 ): Promise<number> {
   const { topic, partition } = (topicPartition ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof topic !== 'string' || typeof partition !== 'number') {
     throw invalid("Specify a topic and a partition, such as { topic: 'orders', partition: 0 }.");
   }
   const name = `partition ${partition} of topic "${topic}"`;
-  const info = await store.getPartition(topic, partition);
+  const info = await store.getPartition(topic, partition, wait);
   if (info === undefined) throw new ClusterError('PartitionNotFound', `Unknown ${name}.`);
-  const inSync = brokers.servingIds.filter((id) => info.isr.includes(id));
+  const able = brokers === null ? 'live' : 'running';
+  const inSync = (brokers?.servingIds ?? (await liveIds(store, wait))).filter((id) => info.isr.includes(id));
   const others = inSync.filter((id) => id !== info.leader);
   const leader = brokerId ?? others.find((id) => id > info.leader) ?? others[0];
   if (leader === undefined) {
-    throw new ClusterError('NotEnoughBrokers', `No other running broker is an in-sync replica of ${name}.`);
+    throw new ClusterError('NotEnoughBrokers', `No other ${able} broker is an in-sync replica of ${name}.`);
   }
-  if (!inSync.includes(leader)) throw invalid(`Broker ${leader} is not a running in-sync replica of ${name}.`);
+  if (!inSync.includes(leader))
+    throw invalid(
+      `Broker ${leader} is not a ${able} in-sync replica of ${name}. Those are: ${inSync.join(', ') || 'none'}.`,
+    );
   if (leader === info.leader) return leader;
   const data = { topic, partition, leader, leaderEpoch: info.leaderEpoch + 1 };
-  await brokers.waitForIndex((await store.propose({ type: 'update_leader', data })).index);
+  const { index } = await store.propose({ type: 'update_leader', data }, wait);
+  await brokers?.waitForIndex(index);
   return leader;
+}
+
+async function liveIds(store: MetadataStore, wait?: Wait): Promise<number[]> {
+  return (await store.listBrokers(wait)).filter(({ status }) => status === 'alive').map(({ id }) => id);
 }

@@ -32,10 +32,15 @@ export const USAGE = `Usage: conclave simulate [options]
   --lines L       of a replay: how many of the last lines to print (200)
 `;
 
+const STATE_MACHINE_ADVICE =
+  "--state-machine belongs to conclave up, and this command simulates only Conclave's own code. " +
+  'To simulate your state machine, call simulate({ stateMachine, operations }) of conclave/testing in a test.';
+
 const LARGEST_SEED = 0xffff_ffff;
 const MAXIMUM_NODES = 7;
 
 export function readArguments(words: readonly string[]): Arguments | string {
+  if (words.some((word) => /^--state-machine(=|$)/.test(word))) return STATE_MACHINE_ADVICE;
   try {
     return interpret(words);
   } catch (error) {
