@@ -24,8 +24,9 @@ export type { CommandCounts, CommittedCall, Draw, StateMachine };
 export interface SimulateOptions<Machine extends StateMachine = StateMachine>
   extends UserOptions<Machine>, RunOptions {}
 
+/** The simulator passes one state. As a rest parameter it is never undefined, yet a user's own call may omit it. */
 export interface SimulateDefinitionOptions<State = object, Commands = object, Queries = object>
-  extends DefinitionWorkloadOptions<State, Commands, Queries>, RunOptions {}
+  extends DefinitionWorkloadOptions<State, Commands, Queries, Readonly<State>[]>, RunOptions {}
 
 /* oxlint-disable typescript/no-explicit-any -- a state machine of the type `any` can be of either kind */
 interface UntypedSimulateOptions extends RunOptions, Pick<SimulateOptions, 'compareSnapshots'> {
@@ -91,6 +92,7 @@ const NAMES = Object.keys({
   only: true,
   log: true,
   maxClockStepMs: true,
+  clockTickMs: true,
 } satisfies Record<keyof SimulateOptions | keyof SimulateDefinitionOptions, true>);
 const MAXIMUM_NODES = 7;
 /** Ten years. Even thousands of such steps leave a valid date. */
@@ -109,7 +111,7 @@ const DEFINITION_HINT =
 
 export function simulate(options: UntypedSimulateOptions): SimulateReport;
 export function simulate<State, Commands, Queries>(
-  options: SimulateDefinitionOptions<State, Commands, Queries>,
+  options: DefinitionWorkloadOptions<State, Commands, Queries> & RunOptions,
 ): SimulateReport;
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
 export function simulate(given: object): SimulateReport {
@@ -154,7 +156,8 @@ function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): voi
   if (seeds !== undefined) checkNumber('seeds', seeds, 1);
   if (from !== undefined) checkNumber('from', from, 0);
   if (nodes !== undefined) checkNumber('nodes', nodes, 1, MAXIMUM_NODES);
-  if ('maxClockStepMs' in options) checkClockStep(options);
+  if ('maxClockStepMs' in options) checkClockOption(options, 'maxClockStepMs', 0);
+  if ('clockTickMs' in options) checkClockOption(options, 'clockTickMs', 1);
   if ('postconditions' in options) checkPostconditions(options);
   if (typeof compareSnapshots !== 'boolean')
     throw new ClusterError(
@@ -163,10 +166,15 @@ function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): voi
     );
 }
 
-function checkClockStep({ stateMachine, maxClockStepMs }: SimulateDefinitionOptions): void {
-  if (maxClockStepMs === undefined) return;
-  if (!isDefinition(stateMachine)) throw invalid('maxClockStepMs needs a stateMachine from defineStateMachine().');
-  checkNumber('maxClockStepMs', maxClockStepMs, 0, MAX_CLOCK_STEP_MS);
+function checkClockOption(
+  options: SimulateDefinitionOptions,
+  name: 'maxClockStepMs' | 'clockTickMs',
+  minimum: number,
+): void {
+  const value = options[name];
+  if (value === undefined) return;
+  if (!isDefinition(options.stateMachine)) throw invalid(`${name} needs a stateMachine from defineStateMachine().`);
+  checkNumber(name, value, minimum, MAX_CLOCK_STEP_MS);
 }
 
 function checkPostconditions({ stateMachine, postconditions }: SimulateDefinitionOptions): void {

@@ -69,13 +69,22 @@ test('all nodes agree on every lease under simulated faults', () => {
     operations(random, { acquire, release }) {
       const lock = random.pick(names);
       const owner = random.pick(['alice', 'bob']);
-      return random.chance(0.7) ? acquire(lock, owner, random.integer(1, 5_000)) : release(lock, owner);
+      return random.chance(0.7) ? acquire(lock, owner, 1_000 * random.integer(1, 6)) : release(lock, owner);
     },
     queries: (random, { leaseOf }) => leaseOf(random.pick(names)),
     invariants: {
       'tokens are unique': ({ leases }) => new Set([...leases.values()].map(({ token }) => token)).size === leases.size,
     },
+    postconditions: {
+      'a lock is free from its deadline on': ({ before, command, args: [lock, owner], result, now }) => {
+        const lease = before.leases.get(lock);
+        const isHeld = lease !== undefined && now < lease.since + lease.leaseMs;
+        return command !== 'acquire' || result.owner === (isHeld ? lease.owner : owner);
+      },
+    },
     maxClockStepMs: 10_000,
+    // Leases last whole seconds too, so some calls arrive exactly at a deadline.
+    clockTickMs: 1_000,
     seeds: 5,
   });
   assert.is(failure?.message, undefined);

@@ -130,6 +130,29 @@ test('calls can use a recent, read-only state, and each committed command is cou
   assert.match(failure?.message ?? '', /frozen|21/);
 });
 
+test('with clockTickMs, a call lands exactly on a deadline', () => {
+  const options: typeof ofTickets = {
+    ...ofTickets,
+    seeds: 3,
+    maxClockStepMs: 120_000,
+    postconditions: { 'not after a minute': ({ before, now }) => ![...before.open.values()].includes(now - 60_000) },
+  };
+  assert.is(simulate(options).failure, undefined);
+  assert.is(simulate({ ...options, clockTickMs: 10_000 }).failure?.check, 'postcondition: not after a minute');
+  assert.throws(() => simulate({ ...options, clockTickMs: 0 }), /clockTickMs must be an integer from 1/);
+});
+
+test('this.now is a multiple of any tick, and advances although each step is smaller', () => {
+  const times = new Set<number>();
+  simulate({
+    ...ofTickets,
+    maxClockStepMs: 900,
+    clockTickMs: 1_009,
+    postconditions: { noted: ({ now }) => times.add(now).size > 0 },
+  });
+  assert.ok(times.size > 2 && [...times].every((now) => now % 1_009 === 0), [...times].join());
+});
+
 test('leases expire with maxClockStepMs, and without it a warning says how much time was covered', async () => {
   const options = { ...ofTickets, invariants: { 'none expires': ({ expired }: { expired: number }) => expired === 0 } };
   const warnings = await warningsOf(() => assert.is(simulate(options).failure, undefined));

@@ -8,22 +8,26 @@ const SMALL_STEP_MS = 1_000;
 const LARGE_STEP_RATES = [0.02, 0.1, 0.3];
 
 export class CallerClock {
-  now = FIRST_UNIX_MS;
+  elapsedMs = 0;
+  readonly #tickMs: number;
   readonly #maxStepMs: number | undefined;
   readonly #largeStepRate: number;
 
   /** `variant`: any integer that depends only on the run's seed. */
-  constructor(maxStepMs: number | undefined, variant: number) {
+  constructor(maxStepMs: number | undefined, tickMs: number, variant: number) {
+    this.#tickMs = tickMs;
     this.#maxStepMs = maxStepMs;
     this.#largeStepRate = LARGE_STEP_RATES.at(variant % LARGE_STEP_RATES.length) ?? 0;
   }
 
-  get elapsedMs(): number {
-    return this.now - FIRST_UNIX_MS;
+  /** Only the reading is rounded, so steps below a tick add up, and the tick changes no random draw. */
+  get now(): number {
+    const exactMs = FIRST_UNIX_MS + this.elapsedMs;
+    return exactMs - (exactMs % this.#tickMs);
   }
 
   advance(random: Draw): void {
-    this.now += this.#drawStep(random);
+    this.elapsedMs += this.#drawStep(random);
   }
 
   #drawStep(random: Draw): number {

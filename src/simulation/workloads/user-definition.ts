@@ -38,25 +38,30 @@ import type { Workload, WorkloadMachine } from './workload.js';
 /** Each method describes a call, which the simulator makes later. */
 type Calls<All> = { readonly [Name in keyof All]: (...args: ArgumentsOf<All[Name]>) => Uint8Array };
 
-/** The simulator passes one state. As a rest parameter it is never undefined, yet a user's own call may omit it. */
-type RecentState<State> = Readonly<State>[];
-
-export interface DefinitionWorkloadOptions<State, Commands, Queries> {
+/** `Recent`: the parameters that take the state. */
+export interface DefinitionWorkloadOptions<
+  State,
+  Commands,
+  Queries,
+  Recent extends unknown[] = [state: Readonly<State>],
+> {
   /** The result of `defineStateMachine()`. */
   readonly stateMachine: StateMachineDefinition<State, Commands, Queries>;
   /**
    * Returns a client's next command, as in `(random, bank) => bank.deposit('ann', random.integer(1, 9))`. `state` is
    * recent and read-only, so that the command can name a valid id or token.
    */
-  readonly operations: (random: Draw, commands: Calls<Commands>, ...state: RecentState<State>) => Uint8Array;
+  readonly operations: (random: Draw, commands: Calls<Commands>, ...state: Recent) => Uint8Array;
   /** Returns the next query, which must have the same result on all nodes and after a restore. */
-  readonly queries?: (random: Draw, queries: Calls<Queries>, ...state: RecentState<State>) => Uint8Array;
+  readonly queries?: (random: Draw, queries: Calls<Queries>, ...state: Recent) => Uint8Array;
   /** Conditions that must always hold, by name. Checked after each command and after a snapshot is restored. */
   readonly invariants?: Readonly<Record<string, (state: State) => boolean>>;
   /** Conditions that must hold for each committed call of a command, by name. */
   readonly postconditions?: Readonly<Record<string, (call: CommittedCall<State, Commands>) => boolean>>;
   /** The largest step of `this.now` between two commands. Set it above your longest lease. Default: under a second. */
   readonly maxClockStepMs?: number;
+  /** `this.now` is a multiple of this. With a divisor of your leases, calls land exactly on deadlines. Default: 1. */
+  readonly clockTickMs?: number;
 }
 
 type Options = DefinitionWorkloadOptions<object, object, object>;
@@ -108,7 +113,8 @@ export class DefinitionWorkload implements Workload {
   createMachine(plan: Plan): WorkloadMachine {
     // Each run starts at the same time, so that a seed can be replayed alone.
     if (plan !== this.#run?.plan) {
-      const clock = new CallerClock(this.#options.maxClockStepMs, digestValue(plan));
+      const { maxClockStepMs, clockTickMs = 1 } = this.#options;
+      const clock = new CallerClock(maxClockStepMs, clockTickMs, digestValue(plan));
       this.#run = {
         plan,
         clock,
