@@ -71,6 +71,7 @@ const asked: readonly (readonly [words: string, ...sent: unknown[]])[] = [
     'partition reassign orders:0 4,1,3',
     'POST /reassignments',
     { changes: [{ topic: 'orders', partition: 0, replicas: [4, 1, 3] }] },
+    'GET /brokers',
   ],
   [
     'partition reassign orders:0 --cancel',
@@ -194,6 +195,8 @@ test('a verb with a missing or wrong argument names it', () => {
     ['partition reassign --file /nowhere/moves.json', /Cannot read \S+moves\.json/],
     ['partition elect --unclean', /the partitions must be named/],
     ['broker register x y', /number/],
+    ['broker update 1 --resource cores=8', /like cpuCores=8/],
+    ['run --state-machine bank.js -- node app.js', /write conclave up --state-machine FILE/],
     ['node kill', /Missing required argument 'id'/],
     ['node kill two', /number of a node, or: leader|It must be/],
     ['link cut 1', /Missing required argument 'b'/],
