@@ -5,6 +5,7 @@
 import { readCallArguments, unreadable, type Wait } from './options.js';
 import { MAX_DELAY_MS } from './start-options.js';
 import { Allowance } from '../time/allowance.js';
+import { ADVICE } from '../errors/advice.js';
 import { ClusterError, type ErrorCode } from '../errors/errors.js';
 import { throwAtCaller } from '../errors/user-frames.js';
 import { REAL_CLOCK, type Clock } from '../time/clock.js';
@@ -46,7 +47,7 @@ export class StartDeadline implements Deadline {
   readonly signal: AbortSignal | null;
   what: string;
   limit: string;
-  readonly advice = 'Set a larger startTimeoutMs to allow more time.';
+  readonly advice = ADVICE.startTimeout;
   /** Null: there is a fixed limit. */
   readonly #stepMs: number | null;
   readonly #allowance: Allowance;

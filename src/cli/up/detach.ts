@@ -86,6 +86,7 @@ async function startInBackground(up: DetachRequest['up'], terminal: Terminal): P
     env: {
       ...environment,
       CONCLAVE_TOKEN: undefined,
+      CONCLAVE_CALL_TOKEN: undefined,
       // Under `node --watch`, the child would report each import on its IPC channel, and die once that has closed.
       WATCH_REPORT_DEPENDENCIES: undefined,
       [MARKS_VARIABLE]: undefined,
