@@ -17,7 +17,7 @@ export async function importMachine(module: string): Promise<Readonly<Record<str
   const loaded = await importNatively(module)
     .catch(locateSyntaxError)
     .catch((cause: unknown) => {
-      const message = `Cannot load the stateMachine module ${module}: ${String(cause)}`;
+      const message = `Cannot load the state machine's module ${module}: ${String(cause)}`;
       throw new ClusterError('InvalidArgument', message, {}, { cause });
     });
   return exportsOf(loaded);
@@ -29,5 +29,5 @@ export async function readMachine(module: string, when: string): Promise<NamedMa
   if (isDefinition(create)) return { name: storedNameOf(create), definition: create };
   if (typeof name === 'string' && name !== '') return { name, definition: null };
   const advice = create === undefined ? ' It has no default export either. Export the definition as the default.' : '';
-  throw invalid(`The stateMachine module ${module} must export its name ${when}.${advice}`);
+  throw invalid(`The state machine's module ${module} must export its name ${when}.${advice}`);
 }

@@ -71,7 +71,7 @@ export class MachineClients {
       const mayBeRetry = options.requestId !== undefined && (definition.version ?? 1) < running.version;
       const isHarmless = mayBeRetry && running.recorded?.includes(name) === false;
       if (running.commands.includes(name) || isHarmless) return await this.#command(client, name, bytes);
-      throw invalid(describeUnknownCommand(running, name));
+      throw invalid(describeUnknownCommand(running, name), { reason: 'notInVersion' });
     };
     const methods = createMethods(handlers, (name, args) => {
       const caller = new Caller(this.#callSites.capture(performance.now()));

@@ -1,4 +1,5 @@
 /** Builds the objects that have one method for each command or query of a definition. */
+import { ADVICE } from '../errors/advice.js';
 import { invalid } from '../errors/errors.js';
 import type { StateMachineDefinition } from './definition.js';
 import type { Description, Format } from './format.js';
@@ -45,10 +46,7 @@ export function notInVersion(
 ): string {
   const inForce = `Version ${version} of the state machine "${name}" is in force`;
   if (limitedBy === 'missingPrevious')
-    return `${inForce}, and this process lacks it, so it cannot run the ${kind} "${method}". Call upgrade(), or pass version ${version} as previous.`;
-  const remedy =
-    kind === 'query'
-      ? 'Call upgrade(), or add the query to previous too.'
-      : 'A new command needs a higher version, and on etcd a call of upgrade().';
+    return `${inForce}, and this process lacks it, so it cannot run the ${kind} "${method}". ${ADVICE.upgrade}, or pass version ${version} as previous.`;
+  const remedy = kind === 'query' ? `${ADVICE.upgrade}, or add the query to previous too.` : ADVICE.upgradeForCommand;
   return `${inForce}, and has no ${kind} "${method}". ${remedy}`;
 }

@@ -8,6 +8,8 @@ import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../src/index.js';
 import bank from '../support/bank-machine.js';
 import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/browser.js';
+import { withCluster } from '../support/clusters.js';
+import { hotel, HOTEL_MODULE } from '../support/hotel-machine.js';
 import { withService } from '../support/service.js';
 
 const test = suite('page: a state machine');
@@ -99,5 +101,29 @@ inBrowser('a date in the tree stays on one line', async () => {
     assert.equal(lines, [1, 1, 1]);
   });
 });
+
+inBrowser('declared arguments have fields, and blanks and empty lines are kept', () =>
+  withCluster('hotel', { nodes: 1, stateMachine: HOTEL_MODULE }, (runner) =>
+    withService({ name: 'hotel', definition: hotel, runner }, {}, ({ url }) =>
+      withPage(browser(), { url, hash: '#/topics', expected: /status of 400/ }, async (page) => {
+        const book = async (room: string, nights: string): Promise<void> => {
+          await page.getByLabel('room: string').fill(room);
+          await page.getByLabel('nights: number').fill(nights);
+          await press(page, 'Call');
+        };
+        const result = page.getByRole('status', { name: 'Result' });
+        await book('1.10', '2');
+        await result.getByText('[ "1.10", 2 ]').waitFor();
+        await book('a', 'two');
+        await page.getByText('nights is invalid').waitFor();
+        await book('a   b', '1');
+        for (const name of ['State', 'Log'])
+          assert.match(await page.getByRole('region', { name }).getByText("'a b'").last().innerText(), "'a   b'");
+        await call(page, 'echo', 'a', '', 'b', '');
+        await result.getByText('[ "a", "", "b" ]').waitFor();
+      }),
+    ),
+  ),
+);
 
 test.run();

@@ -1,7 +1,16 @@
 /** `conclave call`: runs a command or a query of the user's state machine, or lists them. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import type { CallList } from '../../service/routes/machine-routes.js';
-import { findBrokenJson, findUnsafeNumber, readArgument } from '../../text/call-arguments.js';
+import {
+  declaredFor,
+  findBrokenJson,
+  findUnsafeNumber,
+  labelOf,
+  listRespelledNumbers,
+  readArguments,
+  type DeclaredArgument,
+} from '../../text/call-arguments.js';
 import { printableJson } from '../../text/printable.js';
 import { asSentence } from '../../text/words.js';
 import { CommandError, remark, usageError } from '../errors.js';
@@ -16,12 +25,22 @@ Examples:
   $ conclave call deposit ann 5           a string and a number
   $ conclave call deposit '"42"' 5        a string that looks like a number
   $ conclave call open '{"owner":"ann"}'  an object
+  $ conclave call -- deposit -ann 5       a string that begins with a dash
   $ conclave call deposit ann 5 --request-id payment-17
 
-Each argument is read as JSON, or else as a string, and the result is printed as JSON. If your
-code throws, its message goes to stderr, and the exit code is 1.`;
+Each argument is read as JSON, or else as a string. One that the definition's args declare as a
+string stays text. The result is printed as JSON. If your code throws, its message goes to stderr,
+and the exit code is 1.`;
 
-const COLUMNS: readonly Column<readonly [name: string, kind: string]>[] = [
+type Row = readonly [name: string, kind: string];
+
+interface CallRequest {
+  readonly name: string;
+  readonly words: readonly string[];
+  readonly requestId: string | undefined;
+}
+
+const COLUMNS: readonly Column<Row>[] = [
   { heading: 'NAME', text: ([name]) => name },
   { heading: 'KIND', text: ([, kind]) => kind },
 ];
@@ -31,14 +50,10 @@ export function callCommand(ask: AskRemote): Command {
     .option('--request-id <id>', 'a repeat with this id has no second effect, and gets the first result')
     .addHelpText('after', HELP)
     .action((name: string | undefined, words: string[], options: ParsedRemoteOptions & { requestId?: string }) => {
-      const args = words.map(readArgument);
-      const problem = findUnsafeNumber(args);
-      if (problem !== null) throw usageError(problem);
-      const body = { args, requestId: options.requestId };
-      const broken = findBrokenJson(words);
       ask(options, (remote, _print, takeOver) => {
-        if (broken !== null) remark(takeOver().stderr, `${broken}, so it is sent as a string.`);
-        return name === undefined ? listCalls(remote) : call(remote, name, body);
+        if (name === undefined) return listCalls(remote);
+        const warn = (text: string): void => remark(takeOver().stderr, text);
+        return call(remote, { name, words, requestId: options.requestId }, warn).catch(withDetails);
       });
     });
 }
@@ -49,22 +64,54 @@ async function listCalls(remote: Remote): Promise<VerbResult> {
     ...list.commands.map((name) => [name, 'command'] as const),
     ...list.queries.map((name) => [name, 'query'] as const),
   ];
-  return { json: list, text: (style) => listing(COLUMNS, rows, style) };
+  const text = ([name]: Row): string => declaredFor(name, list.args)?.map(labelOf).join(', ') ?? '…';
+  const columns = list.args === undefined ? COLUMNS : [...COLUMNS, { heading: 'ARGUMENTS', text }];
+  return { json: list, text: (style) => listing(columns, rows, style) };
 }
 
-async function call(remote: Remote, name: string, body: object): Promise<VerbResult> {
-  const { result } = (await remote.send('POST', `/calls/${segment(name)}`, body).catch(withDetails)) as {
-    result: unknown;
-  };
+/** The declared types cost a further read, so it asks for them only if a word is doubtful, or a schema refuses one. */
+async function call(remote: Remote, request: CallRequest, warn: (text: string) => void): Promise<VerbResult> {
+  const { name, words } = request;
+  const isDoubtful = warningsOf(words).length > 0 || findUnsafeNumber(readArguments(words)) !== null;
+  const declared = isDoubtful ? await readDeclared(remote, name) : undefined;
+  const args = readArguments(words, declared);
+  const problem = findUnsafeNumber(args);
+  if (problem !== null) throw usageError(problem);
+  for (const warning of warningsOf(words, declared)) warn(warning);
+  return send(remote, request, args).catch(async (error: unknown) => {
+    if (!(error instanceof ServiceError) || error.details['reason'] !== 'refusedArguments') throw error;
+    // A refused call has not reached the log.
+    const typed = readArguments(words, declared ?? (await readDeclared(remote, name)));
+    if (isDeepStrictEqual(typed, args)) throw error;
+    return send(remote, request, typed);
+  });
+}
+
+function warningsOf(words: readonly string[], declared?: readonly DeclaredArgument[]): string[] {
+  const broken = findBrokenJson(words, declared);
+  return [
+    ...(broken === null ? [] : [`${broken}, so it is sent as a string.`]),
+    ...listRespelledNumbers(words, declared),
+  ];
+}
+
+/** Undefined also if the cluster does not respond, which the call itself reports. */
+async function readDeclared(remote: Remote, name: string): Promise<readonly DeclaredArgument[] | undefined> {
+  const list = (await remote.get('/calls').catch(() => undefined)) as CallList | undefined;
+  return declaredFor(name, list?.args);
+}
+
+async function send(remote: Remote, { name, requestId }: CallRequest, args: unknown[]): Promise<VerbResult> {
+  const { result } = (await remote.send('POST', `/calls/${segment(name)}`, { args, requestId })) as { result: unknown };
   return { json: result, text: () => printableJson(result) };
 }
 
 function withDetails(error: unknown): never {
   if (!(error instanceof ServiceError)) throw error;
-  const { at, requestId } = error.details;
+  const { at, requestId, reason } = error.details;
   if (error.code === 'CallFailed' && typeof at === 'string')
     throw new CommandError(`${asSentence(error.message)} Thrown at ${at}`, error.exitCode);
-  if (error.code === 'OutcomeUnknown' && typeof requestId === 'string')
+  if (error.code === 'OutcomeUnknown' && typeof requestId === 'string' && reason !== 'unknownGeneratedId')
     throw new CommandError(
       `${asSentence(error.message)} To repeat it safely, add --request-id ${requestId}`,
       error.exitCode,

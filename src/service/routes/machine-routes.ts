@@ -2,7 +2,7 @@
 import { firstUserFrame } from '../../errors/user-frames.js';
 import { ClusterError } from '../../index.js';
 import { unknownName } from '../../input/known-names.js';
-import { findUnsafeNumber, readArgument } from '../../text/call-arguments.js';
+import { findUnsafeNumber, readArgument, type DeclaredArguments } from '../../text/call-arguments.js';
 import type { AnyDefinition, StateMachineDefinition } from '../../typed/definition.js';
 import type { Description } from '../../typed/format.js';
 import { formatOf } from '../../typed/methods.js';
@@ -11,6 +11,7 @@ import type { CommonParts } from '../parts.js';
 import { readInteger, readOf, waitOf } from '../requests/body.js';
 import { invalid, Refusal } from '../requests/error-response.js';
 import type { Context, RouteTable } from '../requests/route-table.js';
+import { describeArguments } from '../results/declared-arguments.js';
 import { toJsonValue } from '../results/json-value.js';
 import type { ServedMachine } from '../served.js';
 import { DEFAULT_ROWS, MAX_ROWS } from './browse-routes.js';
@@ -21,6 +22,8 @@ export interface CallList {
   readonly version: number;
   readonly commands: readonly string[];
   readonly queries: readonly string[];
+  /** Absent if the definition has no `args`. */
+  readonly args?: DeclaredArguments;
 }
 
 interface DefinedMachine extends ServedMachine {
@@ -62,7 +65,7 @@ async function listCalls({ definition, runner }: DefinedMachine, context: Contex
   const request = format.encodeCall(format.BuiltInQuery.describe, []);
   const { name, version, commands } = (await runner.query(request, readOf(context))) as Description;
   const inForce = versionsOf(definition).find((each) => (each.version ?? 1) === version);
-  return { name, version, commands, queries: Object.keys(inForce?.queries ?? {}) };
+  return { name, version, commands, queries: Object.keys(inForce?.queries ?? {}), ...describeArguments(inForce) };
 }
 
 /** The client refuses a command that the version in force lacks, so no unknown name reaches the log. */

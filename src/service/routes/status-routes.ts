@@ -50,6 +50,6 @@ export function addStatusRoutes(app: RouteTable, { served, options, startedAtMs 
   });
   app.get('/v1/openapi.json', async (context) => {
     const { openApiDocument } = await import('../api/openapi.js');
-    return context.json(openApiDocument(options.version));
+    return context.json(openApiDocument(options.version, served.machine?.definition));
   });
 }

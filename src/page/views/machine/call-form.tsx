@@ -2,13 +2,14 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { CallList } from '../../../service/routes/machine-routes.js';
-import { findBrokenJson, findUnsafeNumber, readArgument } from '../../../text/call-arguments.js';
+import { declaredFor } from '../../../text/call-arguments.js';
 import { useAbilities } from '../../abilities.js';
-import { ApiFailure, pathOf, read } from '../../api.js';
+import { pathOf, read } from '../../api.js';
 import { useAction } from '../../components/action.js';
 import { SelectField, TextField } from '../../components/fields.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
+import { ArgumentFields, argumentsIn, type ArgumentTexts } from './argument-fields.js';
 
 /** A longer text would freeze the page. */
 const MAX_RESULT_LENGTH = 100_000;
@@ -18,18 +19,19 @@ export function CallForm(): JSX.Element {
   const { mayChange } = useAbilities();
   const { value: list, failure } = usePolled<CallList>('/v1/calls?consistency=local');
   const [chosen, setChosen] = useState('');
-  const [text, setText] = useState('');
+  const [texts, setTexts] = useState<ArgumentTexts>(new Map());
   const [requestId, setRequestId] = useState('');
   const [result, setResult] = useState<string | null>(null);
-  const { commands = [], queries = [] } = list ?? {};
+  const { commands = [], queries = [], args } = list ?? {};
   const choices = [
     ...(mayChange ? commands : []).map((each) => [each, `${each} (command)`] as const),
     ...queries.map((each) => [each, `${each} (query)`] as const),
   ];
   const [name] = choices.find(([each]) => each === chosen) ?? choices[0] ?? [];
+  const declared = declaredFor(name ?? '', args);
   const call = async (): Promise<void> => {
     setResult(null);
-    const body = { args: argumentsIn(text), ...(requestId !== '' && { requestId }) };
+    const body = { args: argumentsIn(texts, declared), ...(requestId !== '' && { requestId }) };
     const response = await read<{ result: unknown }>(pathOf('calls', name ?? ''), { body });
     const json = JSON.stringify(response.result, null, 2);
     setResult(json.length > MAX_RESULT_LENGTH ? `${json.slice(0, MAX_RESULT_LENGTH)}…` : json);
@@ -47,7 +49,11 @@ export function CallForm(): JSX.Element {
           <SelectField name="Command or query" value={name ?? ''} choices={choices} onValue={setChosen} />
           {mayChange && <TextField name="Request id" example="optional" value={requestId} onValue={setRequestId} />}
         </div>
-        <TextField name="Arguments, one on each line" kind="lines" value={text} onValue={setText} />
+        <ArgumentFields
+          declared={declared}
+          texts={texts}
+          onText={(key, text) => setTexts((before) => new Map(before).set(key, text))}
+        />
         <div class="actions">
           <button type="submit" class="primary" disabled={name === undefined} aria-busy={action.busy !== null}>
             Call
@@ -61,18 +67,4 @@ export function CallForm(): JSX.Element {
       </div>
     </Panel>
   );
-}
-
-function argumentsIn(text: string): unknown[] {
-  const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const broken = findBrokenJson(lines);
-  if (broken !== null)
-    throw new ApiFailure(
-      'InvalidArgument',
-      `${broken}. Write an object or an array on one line, and such a string in double quotes.`,
-    );
-  const args = lines.map(readArgument);
-  const problem = findUnsafeNumber(args);
-  if (problem !== null) throw new ApiFailure('InvalidArgument', problem);
-  return args;
 }

@@ -1,0 +1,68 @@
+/** The fields for a call's arguments: one for each that the definition declares, or else one with a line for each. */
+import type { JSX } from 'preact';
+import {
+  findBrokenJson,
+  findUnsafeNumber,
+  labelOf,
+  readArguments,
+  type DeclaredArgument,
+} from '../../../text/call-arguments.js';
+import { ApiFailure } from '../../api.js';
+import { TextField } from '../../components/fields.js';
+
+/** What was typed, by the argument's name. Null is the field with lines. */
+export type ArgumentTexts = ReadonlyMap<string | null, string>;
+
+interface ArgumentFieldsProps {
+  readonly declared: readonly DeclaredArgument[] | undefined;
+  readonly texts: ArgumentTexts;
+  readonly onText: (name: string | null, text: string) => void;
+}
+
+export function ArgumentFields({ declared, texts, onText }: ArgumentFieldsProps): JSX.Element {
+  const field = (name: string | null, label: string, kind: 'line' | 'lines'): JSX.Element => (
+    <TextField
+      key={name}
+      name={label}
+      kind={kind}
+      value={texts.get(name) ?? ''}
+      onValue={(text) => onText(name, text)}
+    />
+  );
+  if (declared === undefined) return field(null, 'Arguments, one on each line', 'lines');
+  return (
+    <>
+      {declared.map((each) =>
+        field(each.name, labelOf(each), each.types?.includes('object') === true ? 'lines' : 'line'),
+      )}
+    </>
+  );
+}
+
+/** Throws an `ApiFailure` for text that would not arrive as it was meant. */
+export function argumentsIn(texts: ArgumentTexts, declared: readonly DeclaredArgument[] | undefined): unknown[] {
+  const words = declared === undefined ? linesOf(texts.get(null) ?? '') : fieldsOf(texts, declared);
+  const broken = findBrokenJson(words, declared);
+  if (broken !== null) {
+    const advice =
+      declared === undefined
+        ? 'Write an object or an array on one line, and such a string in double quotes.'
+        : 'Write such a string in double quotes.';
+    throw new ApiFailure('InvalidArgument', `${broken}. ${advice}`);
+  }
+  const args = readArguments(words, declared);
+  const problem = findUnsafeNumber(args);
+  if (problem !== null) throw new ApiFailure('InvalidArgument', problem);
+  return args;
+}
+
+/** An empty line is an empty string. The last line break begins no further line. */
+function linesOf(text: string): string[] {
+  return text === '' ? [] : text.replace(/\n$/, '').split('\n');
+}
+
+/** Leaves out the optional arguments at the end whose fields are empty. */
+function fieldsOf(texts: ArgumentTexts, declared: readonly DeclaredArgument[]): string[] {
+  const words = declared.map(({ name }) => texts.get(name) ?? '');
+  return words.slice(0, declared.findLastIndex(({ optional }, position) => !optional || words[position] !== '') + 1);
+}

@@ -1,0 +1,70 @@
+/**
+ * A definition's `args` over HTTP, in the OpenAPI document and in `conclave call`.
+ * @long It runs the command.
+ */
+import { Validator } from '@cfworker/json-schema';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { startCluster, type Cluster } from '../../../src/index.js';
+import { startService, type Service } from '../../../src/service/service.js';
+import { printed, runCommand } from '../../support/cli/command.js';
+import { hotel, HOTEL_MODULE } from '../../support/hotel-machine.js';
+import { ask, servableOf } from '../../support/service.js';
+
+const test = suite('calls with declared arguments');
+
+let cluster: Cluster;
+let service: Service;
+
+test.before(async () => {
+  cluster = await startCluster({ nodes: 1, stateMachine: HOTEL_MODULE, proposalTimeoutMs: 60_000 });
+  const options = { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: (await printed('-V')).trim() };
+  service = await startService(servableOf({ name: 'hotel', definition: hotel, runner: cluster }), options);
+});
+test.after(async () => {
+  await service.close();
+  await cluster.stop();
+});
+
+const call = (...words: string[]): string[] => ['call', '--url', service.url, ...words];
+
+test('the service refuses with 400 what its OpenAPI document excludes', async () => {
+  const document = (await ask(service, 'GET /v1/openapi.json')).body as object;
+  const $ref = '#/paths/~1v1~1calls~1book/post/requestBody/content/application~1json/schema';
+  const validator = new Validator({ ...document, $ref }, '2020-12');
+  const family = (name: unknown): object => ({ name: 'ann', children: [{ name, children: [] }] });
+  const rows: [args: unknown[], refusal: string | null][] = [
+    [['a', 1], null],
+    [['a', 1, family('bob')], null],
+    [['a', '1'], 'nights is invalid'],
+    [['a'], 'nights is missing'],
+    [['a', 1, family(7)], 'guest.children[0].name is invalid'],
+    [['a', 1, family('bob'), 1], 'takes 3 arguments'],
+  ];
+  for (const [args, refusal] of rows) {
+    const { status, body } = await ask(service, 'POST /v1/calls/book', { body: { args } });
+    assert.equal([status, validator.validate({ args }).valid], refusal === null ? [200, true] : [400, false]);
+    assert.match(JSON.stringify(body), refusal ?? 'result');
+  }
+  assert.is(await cluster.client(hotel).nights('a'), 2);
+  assert.match(JSON.stringify(document), '"title":"day"');
+});
+
+test('the command lists names and types, and a declared string stays text', async () => {
+  assert.match(await printed(...call()), /^book +command +room: string, nights: number, guest\?: object$/m);
+  for (const room of ['1.10', '42', '[x', '9007199254740993'])
+    assert.equal(JSON.parse(await printed(...call('book', room, '2'))), [room, 2]);
+  assert.equal(JSON.parse(await printed(...call('book', '"42"', '1.50'))), ['42', 3.5]);
+  assert.match((await runCommand(call('book', '42', 'two'))).stderr, 'nights is invalid');
+});
+
+test('the command warns when it respells a number, and takes no argument for --version', async () => {
+  const { stdout, stderr } = await runCommand(call('echo', '1.10', '-5', '{"1.0":12e4}', '"1.0"'));
+  assert.equal(JSON.parse(stdout), [1.1, -5, { '1.0': 120_000 }, '1.0']);
+  assert.equal(stderr.match(/Argument \d has [^,]+/g), ['Argument 1 has 1.10', 'Argument 3 has 12e4']);
+  const refused = await runCommand(call('echo', '-Vq81x'));
+  assert.equal([refused.exitCode, refused.stderr.includes('put -- before it')], [2, true]);
+  assert.equal(JSON.parse(await printed(...call('--request-id', '-Vx', 'echo', '--', '-Vq81x'))), ['-Vq81x']);
+});
+
+test.run();
