@@ -105,6 +105,8 @@ const parts = {
     may: [
       'cluster/faults/faults-in-force',
       'cluster/machine-name',
+      'consensus/state-machine/state-difference',
+      'offline/receive-snapshot',
       'cluster/stalled-machine',
       'cluster/own-cluster-note',
       'cluster/isolation/baseline',

@@ -56,7 +56,6 @@ export type { HelperCall } from './cluster/report/call-log.js';
 export type { DisturbedRegistry, RegistryFault } from './cluster/faults/registry-disturbances.js';
 export type { RegistryCall } from './registry/faults.js';
 export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/faults/disturbed-requests.js';
-export type { StartedCluster } from './cluster/cluster.js';
 export type { SkippedNode, VerifyReport } from './cluster/replicas/verify-report.js';
 export type { StateDifference } from './consensus/state-machine/state-difference.js';
 export type { StateWarning } from './errors/state-warning.js';

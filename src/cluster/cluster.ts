@@ -97,9 +97,7 @@ export interface KafkaHelpers {
   waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void>;
 }
 
-/** A `Cluster` from Conclave, which has all of the members that a fake may leave out. */
-export type StartedCluster = Required<Cluster>;
-
+/** A cluster from Conclave has all members. The newer ones are optional, so that your own fakes need not have them. */
 export interface Cluster extends KafkaHelpers, EngineHandle<ClusterStatus> {
   /** The ids of the current members. Changes with the membership. */
   readonly nodeIds: readonly number[];

@@ -1,7 +1,7 @@
 /** Saves the state of a running cluster's leader in a snapshot file, while writes continue. */
-import { open } from 'node:fs/promises';
 import { createSnapshotEncoder, type SnapshotHeader } from '../consensus/storage/snapshot-files.js';
 import { ClusterError } from '../errors/errors.js';
+import { writePrivateFile } from '../offline/receive-snapshot.js';
 import { replaceFile } from '../offline/replace-file.js';
 import type { SaveReport } from '../offline/save-snapshot.js';
 import { checkDeadline, type Deadline } from '../store/waiting.js';
@@ -10,8 +10,6 @@ import { withCode } from './handles.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import { NodeCapture } from './replicas/node-capture.js';
 
-/** The metadata holds SCRAM keys. */
-const OWNER_ONLY = 0o600;
 /** How long a store may be silent. A state machine with bytes makes its whole snapshot in one step. */
 const STEP_MS = 60_000;
 
@@ -40,7 +38,7 @@ async function attempt(host: ClusterHost, path: string, deadline: Deadline): Pro
   try {
     const description = await capture.call((captures, id) => captures.captureSnapshot(id)).catch(withCode);
     if (description.index < index) return null;
-    await writeFile(path, { identity, description }, capture.slices('bytes'));
+    await writePrivateFile(path, encode({ identity, description }, capture.slices('bytes')));
     return { node: node.id, index: description.index };
   } catch (error) {
     checkDeadline(deadline);
@@ -53,20 +51,13 @@ async function attempt(host: ClusterHost, path: string, deadline: Deadline): Pro
   }
 }
 
-/** Asynchronous, since this thread also passes on the calls of the clients. */
-async function writeFile(path: string, header: SnapshotHeader, slices: AsyncIterable<Uint8Array>): Promise<void> {
-  const file = await open(path, 'w', OWNER_ONLY);
-  try {
-    const blocks: Uint8Array[] = [];
-    const encoder = createSnapshotEncoder(header, (bytes) => blocks.push(bytes.slice()));
-    for await (const slice of slices) {
-      encoder.write(slice);
-      await file.writeFile(Buffer.concat(blocks.splice(0)));
-    }
-    encoder.finish();
-    await file.writeFile(Buffer.concat(blocks));
-    await file.sync();
-  } finally {
-    await file.close();
+async function* encode(header: SnapshotHeader, slices: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const blocks: Uint8Array[] = [];
+  const encoder = createSnapshotEncoder(header, (bytes) => blocks.push(bytes.slice()));
+  for await (const slice of slices) {
+    encoder.write(slice);
+    yield Buffer.concat(blocks.splice(0));
   }
+  encoder.finish();
+  yield* blocks;
 }

@@ -16,7 +16,7 @@ import { ClusterHost } from './hosts/cluster-host.js';
 import { readMachine } from './machine-name.js';
 import { ClusterMemory } from './hosts/cluster-memory.js';
 import type { ClusterStorage } from './hosts/cluster-storage.js';
-import type { Cluster, StartedCluster } from './cluster.js';
+import type { Cluster } from './cluster.js';
 import type { NodeHost } from './hosts/node-host.js';
 import { DEFAULT_NODES, resolveOptions, type ClusterOptions, type ResolvedOptions } from './options/options.js';
 import { noteStart } from './own-cluster-note.js';
@@ -31,10 +31,7 @@ import { proposeUpgrade } from './upgrade-definition.js';
 const LAST_LINKS = 'all nodes to connect';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */
-export function startCluster(options?: ClusterOptions): Promise<StartedCluster>;
-/** `ReturnType` and the mocks of test runners take the last signature, so they accept any `Cluster`. */
-export function startCluster(options?: ClusterOptions): Promise<Cluster>;
-export async function startCluster(options?: ClusterOptions): Promise<StartedCluster> {
+export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
   noteStart();
   const host = await startHost(options);
   host.replicas?.failures.warnOfCrashes();

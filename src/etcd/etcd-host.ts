@@ -53,6 +53,7 @@ import { describeStall, withStall } from '../cluster/stalled-machine.js';
 import { STATUS_TIMEOUT_MS } from '../cluster/metrics/gather.js';
 import type { GrpcTls } from './grpc-connection.js';
 import type { EtcdActors } from './etcd-actors.js';
+import { stateWarningsOf } from '../cluster/status.js';
 
 /** The router numbers its nodes. Here there is only this one. */
 const ONLY_NODE = 1;
@@ -270,7 +271,16 @@ export class EtcdHost {
     const record = this.#stall?.record;
     const appliedIndex = Math.max(this.#storeReport.appliedIndex, record?.finishedIndex ?? 0);
     const blockedIn = this.#monitor.blocked().get(ONLY_NODE);
-    return { endpoints, prefix, ...log, ...this.#storeReport, appliedIndex, answers, blockedIn };
+    return {
+      endpoints,
+      prefix,
+      ...log,
+      ...this.#storeReport,
+      ...stateWarningsOf(this.#system),
+      appliedIndex,
+      answers,
+      blockedIn,
+    };
   }
 
   get #isBlocked(): boolean {

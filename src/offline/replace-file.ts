@@ -1,7 +1,7 @@
 /** Replaces a backup file atomically, so that a failure leaves any earlier one intact. */
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ClusterError, invalid } from '../errors/errors.js';
+import { ClusterError, invalid, isError } from '../errors/errors.js';
 import { causeOf, codeOf } from '../errors/system-errors.js';
 import { removeAll, renamePath, syncFolder } from '../platform/files.js';
 import { absolutePath } from './absolute-path.js';
@@ -31,7 +31,8 @@ export async function replaceFile<Report>(
     syncFolder(dirname(target));
     return report;
   } catch (error) {
-    if (error instanceof ClusterError) throw error;
+    // Only the errors of the file system have this field.
+    if (!isError(error) || !('syscall' in error)) throw error;
     const cause = codeOf(error) ?? String(error);
     throw new ClusterError('StorageFailed', `Could not write ${target}: ${causeOf(error)}.`, { file: target, cause });
   } finally {

@@ -266,7 +266,7 @@ test('the commands for the folder of a stopped cluster, and for files of other t
     ['log dump d --node 2', { command: 'log dump', folder: 'd', node: 2 }],
     ['snapshot inspect f', { command: 'snapshot inspect', file: 'f', output: 'table' }],
     ['snapshot inspect f -o json', { command: 'snapshot inspect', file: 'f', output: 'json' }],
-    ['snapshot save f --data d', { command: 'snapshot save', file: 'f', data: 'd' }],
+    ['snapshot save f --data d', { command: 'snapshot save', file: 'f', data: 'd', output: 'table' }],
     ['snapshot restore f --data d', { command: 'snapshot restore', file: 'f', data: 'd', nodes: null }],
     ['snapshot restore f --data d --nodes 5', { command: 'snapshot restore', file: 'f', data: 'd', nodes: 5 }],
     ['recover --data d --from-node 2 --accept-data-loss', { command: 'recover', data: 'd', fromNode: 2 }],

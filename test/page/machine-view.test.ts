@@ -11,6 +11,7 @@ import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../su
 import { withCluster } from '../support/clusters.js';
 import { hotel, HOTEL_MODULE } from '../support/hotel-machine.js';
 import { withService } from '../support/service.js';
+import ledger, { ledgerAt } from '../support/ledger-machine.js';
 
 const test = suite('page: a state machine');
 
@@ -121,6 +122,19 @@ inBrowser('declared arguments have fields, and blanks and empty lines are kept',
           assert.match(await page.getByRole('region', { name }).getByText("'a b'").last().innerText(), "'a   b'");
         await call(page, 'echo', 'a', '', 'b', '');
         await result.getByText('[ "a", "", "b" ]').waitFor();
+      }),
+    ),
+  ),
+);
+
+inBrowser('a warning about the state is shown', () =>
+  withCluster('warned', { nodes: 1, stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 }, (runner) =>
+    withService({ name: 'ledger', definition: ledger, runner }, {}, ({ url }) =>
+      withPage(browser(), { url }, async (page) => {
+        await runner.client(ledger).explain('constructor', 'text');
+        await page.getByRole('list', { name: 'Warnings' }).getByText('state.words.constructor').waitFor();
+        await page.getByText('healthy, with warnings').waitFor();
+        await page.screenshot({ path: '/tmp/warn.png' });
       }),
     ),
   ),

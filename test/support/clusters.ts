@@ -1,13 +1,6 @@
 /** Helpers for tests with real threads: clusters that are always stopped, and small metadata to write to. */
 import { inspect } from 'node:util';
-import {
-  startCluster,
-  ClusterError,
-  type Cluster,
-  type ClusterOptions,
-  type MetadataStore,
-  type StartedCluster,
-} from '../../src/index.js';
+import { startCluster, ClusterError, type Cluster, type ClusterOptions, type MetadataStore } from '../../src/index.js';
 import { must } from '../../src/errors/assert.js';
 import { eventually, withDeadline } from './deadline.js';
 
@@ -20,7 +13,7 @@ const DEADLINE_MS = 240_000;
 export async function withCluster<T>(
   name: string,
   options: ClusterOptions,
-  body: (cluster: StartedCluster) => Promise<T>,
+  body: (cluster: Required<Cluster>) => Promise<T>,
   deadlineMs = DEADLINE_MS,
 ): Promise<T> {
   const cluster = await withDeadline(
@@ -29,7 +22,7 @@ export async function withCluster<T>(
     startCluster({ reuseThreads: true, ...options }),
   ).catch(rethrowPrintable);
   try {
-    return await withDeadline(name, deadlineMs, body(cluster)).catch(rethrowPrintable);
+    return await withDeadline(name, deadlineMs, body(cluster as Required<Cluster>)).catch(rethrowPrintable);
   } finally {
     await withDeadline(`${name}: stop`, deadlineMs, cluster.stop());
   }

@@ -15,13 +15,16 @@ import {
   dataOption,
   offsetOption,
   outputOption,
+  parseDuration,
   parseId,
   stateMachineOption,
   timeoutOption,
   type OutputFormat,
 } from '../options.js';
 import { locationFor, type ParsedLocation } from './location-options.js';
-import { tokenOption, urlOption } from '../remote/verbs.js';
+import { saveRunning } from '../remote/save-snapshot.js';
+import { verifyRunning } from '../remote/verify.js';
+import { remoteRequest, tokenOption, urlOption, type RemoteRequest, type Work } from '../remote/verbs.js';
 import type { FileFormat, KafkaTopicOptions } from '../../index.js';
 
 /** A command for a data folder whose cluster is not running. */
@@ -42,7 +45,7 @@ export type OfflineRequest =
 export interface SaveFolderRequest extends ParsedSnapshotOptions {
   command: 'snapshot save';
   file: string;
-  output?: OutputFormat;
+  output: OutputFormat;
 }
 
 export interface VerifyFolderRequest {
@@ -72,6 +75,8 @@ export interface ExportRequest {
   resources: KafkaTopicOptions;
 }
 
+type Ask = (request: OfflineRequest | RemoteRequest) => void;
+
 const IMPORT_HELP = `
 Examples:
   $ conclave import topics.yaml                          Strimzi KafkaTopic resources, to the cluster at --url
@@ -86,7 +91,7 @@ each problem is listed and nothing is changed. Broker ids start at 1 in Conclave
 Kafka cluster with a broker 0 needs --broker-offset 1.`;
 
 /** The commands that inspect, save, restore and repair a folder. */
-export function folderCommands(ask: (request: OfflineRequest) => void): Command[] {
+export function folderCommands(ask: Ask): Command[] {
   const log = new Command('log').description('inspect the log of a data folder');
   log
     .command('dump <folder>')
@@ -100,13 +105,7 @@ export function folderCommands(ask: (request: OfflineRequest) => void): Command[
     .description('show what a snapshot contains (read-only)')
     .addOption(outputOption())
     .action((file: string, { output }: { output: OutputFormat }) => ask({ command: 'snapshot inspect', file, output }));
-  snapshot
-    .command('save <file>')
-    .description('write the state of a data folder to a file, without changing the folder')
-    .addOption(dataOption())
-    .addOption(stateMachineOption())
-    .addOption(outputOption().default(undefined))
-    .action((file: string, options: ParsedSnapshotOptions) => ask({ command: 'snapshot save', file, ...options }));
+  snapshot.addCommand(saveCommand(ask));
   snapshot
     .command('restore <file>')
     .description('create a new cluster, with a new id, from a snapshot')
@@ -118,7 +117,9 @@ export function folderCommands(ask: (request: OfflineRequest) => void): Command[
     });
 
   const recover = new Command('recover')
-    .description('create a new cluster from the log of one node, after a majority of the disks is lost')
+    .description(
+      'create a new cluster from the log of one node, after a divergence or the loss of a majority of the disks',
+    )
     .addOption(dataOption())
     .addOption(new Option('--from-node <id>', 'the node whose log is kept').argParser(parseId).makeOptionMandatory())
     .addOption(
@@ -142,12 +143,44 @@ export function folderCommands(ask: (request: OfflineRequest) => void): Command[
   return [log, snapshot, verifyCommand(ask), recover, repair];
 }
 
-function verifyCommand(ask: (request: OfflineRequest) => void): Command {
-  return new Command('verify')
-    .description("check the logs and snapshots of a data folder's Raft nodes (read-only)")
-    .addOption(dataOption())
+function saveCommand(ask: Ask): Command {
+  return addSourceOptions(new Command('save').argument('<file>'))
+    .description('write the state of a running cluster, or of a data folder, to a file (read-only)')
+    .addOption(stateMachineOption())
+    .action((file: string, options: ParsedSource & { stateMachine?: URL }, command: Command) => {
+      const { output, stateMachine } = options;
+      const source = locationFor(options.data, options, command);
+      if ('data' in source)
+        ask({ command: 'snapshot save', file, ...source, output, ...(stateMachine && { stateMachine }) });
+      else ask(onRunningCluster(options, saveRunning(file)));
+    });
+}
+
+function verifyCommand(ask: Ask): Command {
+  return addSourceOptions(new Command('verify'))
+    .description("compare the states of a running cluster's nodes, or check the files of a data folder (read-only)")
+    .action((options: ParsedSource, command: Command) => {
+      const source = locationFor(options.data, options, command);
+      if ('data' in source) ask({ command: 'verify', ...source, output: options.output });
+      else ask(onRunningCluster(options, verifyRunning));
+    });
+}
+
+function addSourceOptions(command: Command): Command {
+  const timeout = new Option(
+    '--timeout <duration>',
+    'for a running cluster: seconds, or 500ms, 30s, 2m (default: none)',
+  );
+  return command
+    .option('--data <folder>', 'folder of a stopped cluster (default: the cluster at --url)')
+    .addOption(urlOption())
+    .addOption(tokenOption())
     .addOption(outputOption())
-    .action((options: Omit<VerifyFolderRequest, 'command'>) => ask({ command: 'verify', ...options }));
+    .addOption(timeout.argParser(parseDuration).conflicts('data'));
+}
+
+function onRunningCluster(options: ParsedSource, work: Work): RemoteRequest {
+  return remoteRequest({ ...options, output: options.output === 'json' ? 'json' : 'table', headers: true }, work);
 }
 
 /** The commands that import and export other tools' files. */
@@ -205,6 +238,12 @@ export function fileCommands(ask: (request: OfflineRequest) => void): Command[] 
 interface ParsedSnapshotOptions {
   data: string;
   stateMachine?: URL;
+}
+
+interface ParsedSource extends ParsedLocation {
+  data?: string;
+  output: OutputFormat;
+  timeout?: number;
 }
 
 interface ParsedImportOptions extends ParsedLocation, Pick<ImportRequest, 'brokerOffset' | 'output'> {

@@ -36,7 +36,7 @@ interface Status {
 }
 
 /** The leader is a node, or a process if etcd orders the entries. */
-type Health = Pick<ClusterStatus, 'healthy' | 'metadata' | 'brokerProblems'> &
+type Health = Pick<ClusterStatus, 'healthy' | 'metadata' | 'brokerProblems' | 'stateWarnings'> &
   Pick<Status, 'faults'> & { reasons: readonly HealthProblem[] } & (
     | Pick<ClusterStatus, 'leader'>
     | (Pick<EtcdStatus, 'engine' | 'controller' | 'writer'> & ReportedRefusals)
@@ -150,6 +150,7 @@ function statusResponse(url: string, response: Status, faults: readonly Fault[])
           ['cluster', `${url}, conclave ${version}, up ${upText(upMs)}${readOnly ? ', read-only' : ''}`],
           ['health', status.healthy && problems.length === 0 ? 'healthy' : `unhealthy: ${problems.join('; ')}`],
           ...faults.map(({ text }, index) => [index === 0 ? 'faults' : '', text] as const),
+          ...(status.stateWarnings ?? []).map(({ message }) => ['warning', message] as const),
           ...leadFacts(status),
           contentFact(response),
           ...(metadata?.problems ?? []).map(({ detail }) => ['', detail] as const),
@@ -180,7 +181,7 @@ function leaderName(response: Health): string | null {
 }
 
 function healthResponse(response: Health): VerbResult {
-  const { healthy, reasons, metadata, brokerProblems = [], faults = [] } = response;
+  const { healthy, reasons, metadata, brokerProblems = [], stateWarnings = [], faults = [] } = response;
   const refused = ('engine' in response && response.refused) || [];
   const details = new Set([...reasons, ...refused, ...(metadata?.problems ?? [])].map(({ detail }) => detail));
   return {
@@ -191,9 +192,12 @@ function healthResponse(response: Health): VerbResult {
       const by = leader === null ? 'no leader' : `${leader} leads`;
       return [
         `${colour(healthy ? 'healthy' : 'unhealthy')}, ${by}`,
-        ...[...details, ...brokerProblems, ...faults.map(({ text }) => `fault: ${text}`)].map((line) =>
-          printable(`! ${line}`),
-        ),
+        ...[
+          ...details,
+          ...brokerProblems,
+          ...stateWarnings.map(({ message }) => message),
+          ...faults.map(({ text }) => `fault: ${text}`),
+        ].map((line) => printable(`! ${line}`)),
       ].join('\n');
     },
     exitCode: healthy ? ExitCode.ok : ExitCode.unhealthy,

@@ -17,6 +17,10 @@ export interface Remote {
   readonly url: string;
   /** `onHeaders` is called only if the request has succeeded. */
   get(path: string, onHeaders?: (headers: IncomingHttpHeaders) => void): Promise<unknown>;
+  /** Like `get`, for work that grows with the state. Only the user's own timeout applies. */
+  getSlow(path: string): Promise<unknown>;
+  /** Yields the pieces of the file with which a POST responds. Only the user's own timeout applies. */
+  download(path: string): AsyncIterable<Uint8Array>;
   /** Resolves with the response body, or undefined if there is none. */
   send(method: 'POST' | 'PATCH' | 'DELETE', path: string, body?: unknown): Promise<unknown>;
   /** Yields the pieces of a stream until the server or the time limit ends it. */
@@ -106,11 +110,23 @@ class Client implements Remote {
     return this.#valueOf(await this.#request({ method, path, body }));
   }
 
-  async *stream(path: string): AsyncGenerator<Uint8Array, void, void> {
-    const { response, explained } = await this.#request({ method: 'GET', path, endless: true });
-    if (!isOk(response) || response.headers['content-type']?.startsWith('text/event-stream') !== true) {
+  async getSlow(path: string): Promise<unknown> {
+    return this.#valueOf(await this.#request({ method: 'GET', path, endless: true }));
+  }
+
+  download(path: string): AsyncIterable<Uint8Array> {
+    return this.#readPieces({ method: 'POST', path, accept: 'application/octet-stream' }, 'file');
+  }
+
+  stream(path: string): AsyncIterable<Uint8Array> {
+    return this.#readPieces({ method: 'GET', path, accept: 'text/event-stream' }, 'event stream');
+  }
+
+  async *#readPieces(call: Call & { accept: string }, what: string): AsyncGenerator<Uint8Array, void, void> {
+    const { response, explained } = await this.#request({ ...call, endless: true });
+    if (!isOk(response) || response.headers['content-type']?.startsWith(call.accept) !== true) {
       await this.#valueOf({ response, explained });
-      throw new NotConclave(this.url, 'It sent no event stream.');
+      throw new NotConclave(this.url, `It sent no ${what}.`);
     }
     const pieces: AsyncIterator<Uint8Array> = response[Symbol.asyncIterator]();
     response.setTimeout(SILENCE_MS, () => response.destroy());
@@ -126,20 +142,26 @@ class Client implements Remote {
   }
 
   /** Resolves once the headers have arrived. Wrap reads of the body in `explained`. */
-  async #request({ method, path, body, endless = false }: Call): Promise<ReceivedResponse> {
+  async #request({
+    method,
+    path,
+    body,
+    accept = 'application/json',
+    endless = false,
+  }: Call): Promise<ReceivedResponse> {
     const { url, token, interrupt, timeoutMs } = this.#target;
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
     const explained = async <T>(promise: Promise<T>): Promise<T> => {
       try {
         return await promise;
       } catch (error) {
-        if (limit?.aborted !== true) throw unreachable(url, method, error, this.#hasResponded);
+        if (limit?.aborted !== true) throw unreachable(url, method === 'GET' || endless, error, this.#hasResponded);
         throw timedOut(timeoutMs, `waiting for a response to ${method} ${path}.`);
       }
     };
     const text = body === undefined ? undefined : JSON.stringify(body);
     const headers = {
-      accept: endless ? 'text/event-stream' : 'application/json',
+      accept,
       ...(text === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) }),
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       ...(endless ? {} : this.#timeoutHeader()),
@@ -199,7 +221,8 @@ interface Call {
   method: string;
   path: string;
   body?: unknown;
-  /** Marks a stream, to which only the user's own timeout applies. */
+  accept?: string;
+  /** Marks a stream or a long read, to which only the user's own timeout applies. */
   endless?: boolean;
 }
 
@@ -268,7 +291,7 @@ const CONNECT_ERRORS = new Set([
 ]);
 
 /** `isKnown` says whether a cluster has responded at this address before. */
-function unreachable(url: string, method: string, cause: unknown, isKnown: boolean): CommandError {
+function unreachable(url: string, onlyReads: boolean, cause: unknown, isKnown: boolean): CommandError {
   const code = codeOf(cause);
   const advice = '--url takes the HTTP address that conclave up prints, not the address of a Kafka broker.';
   if (code?.startsWith('HPE_') === true) {
@@ -277,7 +300,7 @@ function unreachable(url: string, method: string, cause: unknown, isKnown: boole
   if (code === undefined || CONNECT_ERRORS.has(code)) {
     return new Unreachable(`No cluster is running at ${url}. Start one with: conclave up`);
   }
-  const outcome = method === 'GET' ? '' : ' The change may have taken effect.';
+  const outcome = onlyReads ? '' : ' The change may have taken effect.';
   // Both a Kafka broker that receives HTTP and a cluster that is shutting down close the connection.
   return new Unreachable(`${url} did not respond: ${causeOf(cause)}.${outcome}${isKnown ? '' : ` ${advice}`}`);
 }

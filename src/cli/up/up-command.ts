@@ -101,6 +101,7 @@ export interface UpMachineRequest extends NodesRequest {
   output: OutputFormat;
   /** The URL of the module, as a string, since `--detach` serializes the request. */
   module: string;
+  compareResults: boolean;
   /** Null: Raft nodes order the entries. */
   etcd: EtcdTarget | null;
 }
@@ -166,6 +167,7 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
   );
   addClusterOptions(command, UP_DEFAULTS)
     .addOption(stateMachineOption())
+    .option('--no-compare-results', 'with --state-machine: turn off the automatic checks of results and state')
     .addOption(outputOption())
     .addOption(
       new Option(
@@ -185,6 +187,7 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
     .addHelpText('after', UP_HELP)
     .action((options: ParsedUpOptions) => {
       if (options.stateMachine !== undefined) ask(machineRequest(options, options.stateMachine));
+      else if (options.compareResults === false) throw usageError('--no-compare-results needs --state-machine.');
       else ask(options.engine === 'etcd' ? etcdRequest(options) : embeddedRequest(options));
     });
 }
@@ -321,7 +324,14 @@ function machineRequest(options: ParsedUpOptions, { href: module }: URL): UpMach
   if (options.engine === 'etcd') refuseNodeFlags(options);
   else refuseEtcdFlags(options);
   const etcd = options.engine === 'etcd' ? etcdTarget(options) : null;
-  return { ...clusterRequest(options), command: 'up machine', output: options.output, module, etcd };
+  return {
+    ...clusterRequest(options),
+    command: 'up machine',
+    output: options.output,
+    module,
+    etcd,
+    compareResults: options.compareResults !== false,
+  };
 }
 
 function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
@@ -381,6 +391,7 @@ function workOf(options: ParsedClusterOptions): UpWork {
 interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
   engine: 'embedded' | 'etcd';
   stateMachine?: URL;
+  compareResults?: boolean;
   output: OutputFormat;
   check?: boolean;
 }

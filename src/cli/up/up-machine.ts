@@ -36,7 +36,11 @@ async function startNodes(run: Run): Promise<Cluster> {
   const { options, terminal, progress, wait } = run;
   const log = logWriter(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   progress.begin(startingText(options));
-  const cluster = await startCluster({ ...clusterOptions(options, log, wait), stateMachine: new URL(options.module) });
+  const cluster = await startCluster({
+    ...clusterOptions(options, log, wait),
+    stateMachine: new URL(options.module),
+    compareResults: options.compareResults,
+  });
   run.defer(() => cluster.stop());
   await wipeAndReportNodes({ ...run, isCheck: false }, cluster);
   await settledStatus(cluster, wait);
@@ -46,7 +50,7 @@ async function startNodes(run: Run): Promise<Cluster> {
 async function startReplica(run: Run, etcd: EtcdTarget): Promise<ConnectedStateMachine> {
   const stateMachine = new URL(run.options.module);
   const replica = await joinEtcd(run, await readLocation(etcd), (options) =>
-    connectStateMachine({ ...options, stateMachine }),
+    connectStateMachine({ ...options, stateMachine, compareResults: run.options.compareResults }),
   );
   run.defer(() => replica.close());
   return replica;

@@ -205,10 +205,11 @@ export function openSnapshotFile(disk: Disk, path: string): SnapshotFile {
 }
 
 /** Reads every block. Throws `CorruptLog`. */
-export function verifySnapshot(disk: Disk, path: string): void {
+export function verifySnapshot(disk: Disk, path: string): SnapshotHeader {
   const file = openSnapshotFile(disk, path);
   try {
     for (let offset = 0; offset < file.contentBytes; offset += CONTENT_BYTES) file.read(offset, CONTENT_BYTES);
+    return file.header;
   } finally {
     file.close();
   }

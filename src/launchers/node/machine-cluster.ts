@@ -7,7 +7,7 @@ import type { CheckedCluster } from '../../cluster/start-cluster.js';
 import { invalid, messageOf } from '../../errors/errors.js';
 import { warnWithFrames } from '../../errors/user-frames.js';
 import { warn } from '../../errors/warn.js';
-import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore, StartedCluster } from '../../index.js';
+import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore } from '../../index.js';
 import { NODE_EACH_TEST_HOOK, SetUpFaults } from '../../service/isolation/set-up-faults.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { createMethods, handlersOf, queriesOf } from '../../typed/methods.js';
@@ -42,7 +42,7 @@ export interface TestStoreOptions extends Omit<
 export type FixtureName = 'testCluster' | 'testStore';
 
 /** The cluster of whichever test is running. Its nodes, links and event streams last for one test. */
-export interface MachineTestCluster extends StartedCluster {
+export interface MachineTestCluster extends Cluster {
   /** The same cluster, as in a test cluster with brokers. */
   readonly inProcess: Cluster;
 }

@@ -10,6 +10,7 @@ import type { Connection, PageState } from '../state/page-state.js';
 import { reasonText } from '../state/reason-text.js';
 import { hashOf, type View } from '../state/route.js';
 import { shownViews, viewFor } from '../state/shown-views.js';
+import { printable } from '../../text/printable.js';
 
 const VIEWS: Readonly<Record<View, string>> = {
   overview: 'Overview',
@@ -75,8 +76,9 @@ function FirstProblem({ dashboard }: { readonly dashboard: DashboardState }): JS
 }
 
 /** The health indicator. Missing brokers count too: they matter more to a Kafka client than the nodes do. */
-function Health({ healthy, metadata, faults }: DashboardState): JSX.Element | null {
+function Health({ healthy, metadata, faults, stateWarnings }: DashboardState): JSX.Element | null {
   if (!healthy) return <span class="bad">! not healthy</span>;
+  if (stateWarnings !== undefined) return <span class="warn">! healthy, with warnings</span>;
   if (metadata?.problems.length) return <span class="warn">! degraded</span>;
   return faults.total === 0 ? <span class="good">✓ healthy</span> : null;
 }
@@ -131,6 +133,16 @@ export function Banner({ state: { dashboard, connection } }: { readonly state: P
               <li key={problem.reason} class="name">
                 {reasonText(problem)}
               </li>
+            ))}
+          </ul>
+        </div>
+      )}
+      {dashboard?.stateWarnings !== undefined && (
+        <div class="banner titled">
+          <strong>Warnings</strong>
+          <ul aria-label="Warnings">
+            {dashboard.stateWarnings.map(({ message }) => (
+              <li key={message}>{printable(message)}</li>
             ))}
           </ul>
         </div>

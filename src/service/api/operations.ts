@@ -781,6 +781,12 @@ const ofNodes: Record<string, Operation> = {
   },
   'POST /v1/nodes/:id/transfer': { does: 'makes the node the leader', gives: object, calls: ['transferLeadership'] },
   ...actionsOf('node'),
+  'GET /v1/verify': { does: "compares the nodes' states at one log index", waits: true, gives: object },
+  'POST /v1/snapshot': {
+    does: 'returns a snapshot file with every write that was acknowledged before',
+    waits: true,
+    gives: 'application/octet-stream',
+  },
   'GET /v1/log': {
     does: "returns the end of each node's log",
     query: {

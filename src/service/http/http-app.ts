@@ -15,6 +15,7 @@ import { DashboardBuilder } from '../live/dashboard-builder.js';
 import type { Route } from '../requests/route-table.js';
 import { addStreamRoutes } from './stream-routes.js';
 import type { App, Context } from './web.js';
+import { addSnapshotRoute } from './snapshot-route.js';
 
 export interface HttpApp {
   readonly app: App;
@@ -34,6 +35,7 @@ export function createHttpApp(parts: CommonParts, routes: readonly Route[]): Htt
   );
   addParameters(app, parts);
   addTable(app, routes, new LongResponses(limits));
+  addSnapshotRoute(app, parts);
   addStreamRoutes(app, parts, streams);
   const answer = getRequestListener((request, bindings) => app.fetch(request, bindings), {
     // The service must not replace global types of the whole process.

@@ -49,7 +49,7 @@ export class DashboardBuilder {
     const { served, options, limits, startedAtMs } = this.#sources;
     const metrics = await served.handle.metrics({ metadata: false });
     const status = await this.#judgement(metrics);
-    const { healthy, reasons, metadata } = status;
+    const { healthy, reasons, metadata, stateWarnings } = status;
     const faults = faultsInForce(served, status, metrics);
     const summarize = (all: readonly { readonly text: string }[]): DashboardState['faults'] => ({
       total: all.length,
@@ -63,6 +63,7 @@ export class DashboardBuilder {
       schemaRegistryUrl: served.cluster?.schemaRegistryUrl ?? null,
       upMs: Math.round(performance.now() - startedAtMs),
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
+      ...(stateWarnings && { stateWarnings }),
       stateMachine: served.machine && { name: served.machine.name, version: status.version ?? null },
       partition: partitionIn(metrics),
       healthy,

@@ -12,6 +12,7 @@ import type {
   LinkStatus,
   MetadataHealth,
   NodeStatus,
+  StateWarning,
 } from '../../index.js';
 
 export interface FaultSummary {
@@ -37,10 +38,11 @@ export interface DashboardState {
   readonly stateMachine: { readonly name: string; readonly version: number | null } | null;
   readonly leader: number | null;
   readonly term: number;
-  /** These three are updated less often than the rest. */
+  /** These four are updated less often than the rest. */
   readonly healthy: boolean;
   readonly reasons: readonly HealthProblem[];
   readonly metadata: MetadataHealth | null;
+  readonly stateWarnings?: readonly StateWarning[];
   readonly nodes: readonly DashboardNode[];
   readonly links: readonly DashboardLink[];
   /** The groups of nodes that cannot reach each other. Null if the network is not partitioned. */

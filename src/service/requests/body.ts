@@ -32,7 +32,7 @@ function parse(bytes: Buffer, keepsDigits: boolean): unknown {
 }
 
 /** The time that the client allows for the response. Without the header, a call has the cluster's default deadline. */
-export function waitOf(context: Context): { timeoutMs?: number } {
+export function waitOf(context: { readonly req: Pick<Context['req'], 'header'> }): { timeoutMs?: number } {
   const text = context.req.header('conclave-timeout-ms');
   return text === undefined ? {} : { timeoutMs: readInteger(text, 'Conclave-Timeout-Ms') };
 }

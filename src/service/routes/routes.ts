@@ -17,8 +17,8 @@ import { addMemberRoutes } from './member-routes.js';
 import { addMetricsRoutes, addStatusRoutes } from './status-routes.js';
 import { addMetadataRoutes, addPartitionRoutes, addTopicRoutes } from './topic-routes.js';
 
-/** `stream-routes.ts` has these. */
-const STREAMS = ['GET /v1/events', 'POST /v1/loans'];
+/** Only HTTP has these. */
+const STREAMS = ['GET /v1/events', 'POST /v1/loans', 'POST /v1/snapshot'];
 
 export function routesOf(parts: CommonParts): readonly Route[] {
   const { store, machine } = parts.served;

@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/cli/command.js';
+import { runCommand, startUp as up, type CommandResult } from '../../support/cli/command.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { repositoryRoot } from '../../support/repository.js';
 import { ask, codeIn } from '../../support/service.js';
@@ -48,16 +48,6 @@ const gauge = (name: string, spin = ''): string =>
       queries: { level: ({ level }) => level },
     });`,
   );
-
-async function up(...flags: string[]): Promise<RunningCommand & { url: string }> {
-  const command = startCommand(['up', '--listen=127.0.0.1:0', ...flags]);
-  let url = '';
-  await command.waitForOutput('its address', (stdout, stderr) => {
-    url = /^Serving (\S+)$/m.exec(stderr)?.[1] ?? '';
-    return url !== '' && stdout !== '';
-  });
-  return { ...command, url };
-}
 
 test('a detached definition in TypeScript may log, and down leaves its snapshot', async () => {
   const module = write(

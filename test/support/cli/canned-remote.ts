@@ -38,6 +38,8 @@ export async function runVerb(words: string): Promise<Done> {
     url: options.url,
     get: (path) => answer(`GET ${path}`),
     send: (method, path, body) => answer(`${method} ${path}`, body),
+    getSlow: (path) => answer(`GET ${path}`),
+    download: () => unasked('a file'),
     stream: () => unasked('a stream'),
     pause: () => unasked('a pause'),
     demandVersion: () => undefined,

@@ -74,3 +74,14 @@ export async function printed(...words: string[]): Promise<string> {
   assert.equal([exitCode, stderr], [0, ''], words.join(' '));
   return stdout;
 }
+
+/** Starts `conclave up` on a free port, and resolves once it serves. */
+export async function startUp(...flags: string[]): Promise<RunningCommand & { url: string }> {
+  const command = startCommand(['up', '--listen=127.0.0.1:0', ...flags]);
+  let url = '';
+  await command.waitForOutput('its address', (stdout, stderr) => {
+    url = /^Serving (\S+)$/m.exec(stderr)?.[1] ?? '';
+    return url !== '' && stdout !== '';
+  });
+  return { ...command, url };
+}

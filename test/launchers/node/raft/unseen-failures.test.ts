@@ -94,7 +94,7 @@ test('a difference of states that verify() has shown passes', async () => {
   const options = { ...OPTIONS, stateMachine: new URL('../../../support/stamping-machine.js', import.meta.url) };
   await asOneTest(options, async (cluster) => {
     await cluster.client(stamps).add('a', false);
-    assert.is((await cluster.verify()).equal, false);
+    assert.is((await cluster.verify?.())?.equal, false);
   });
 });
 

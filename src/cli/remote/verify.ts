@@ -1,0 +1,35 @@
+/** `conclave verify` without `--data`: compares the states of the running cluster's nodes. */
+import { describeStateDifference, RECOVER_FROM_NODE } from '../../consensus/state-machine/state-difference.js';
+import type { SkippedNode, VerifyReport } from '../../index.js';
+import { printable } from '../../text/printable.js';
+import { ExitCode } from '../errors.js';
+import type { Remote } from './remote.js';
+import type { VerbResult } from './verb-result.js';
+
+const REASONS: Readonly<Record<SkippedNode['reason'], string>> = {
+  stopped: 'it is stopped',
+  paused: 'it is paused',
+  unresponsive: 'its state machine does not respond',
+  lagging: 'it is behind the others',
+  notComparable: 'a state machine with bytes is not comparable, since its snapshots may differ between correct nodes',
+};
+
+export async function verifyRunning(remote: Remote): Promise<VerbResult> {
+  const report = (await remote.getSlow('/verify')) as VerifyReport;
+  const lines = [
+    verdictOf(report),
+    ...report.skipped.map(({ node, reason }) => `! node ${node} was not compared: ${REASONS[reason]}`),
+    ...(report.difference === null ? [] : [RECOVER_FROM_NODE]),
+  ];
+  return {
+    json: report,
+    text: () => lines.map((line) => printable(line)).join('\n'),
+    exitCode: report.equal === false ? ExitCode.failure : ExitCode.ok,
+  };
+}
+
+function verdictOf({ equal, index, compared, difference }: VerifyReport): string {
+  if (difference !== null) return `the nodes have diverged: ${describeStateDifference(difference)}`;
+  if (equal === null) return 'nothing was compared, which needs the states of two nodes';
+  return `nodes ${compared.slice(0, -1).join(', ')} and ${String(compared.at(-1))} have equal states at log index ${index}`;
+}

@@ -1,0 +1,21 @@
+/** Writes a snapshot file that arrives in pieces, from a running cluster in this process or in another. */
+import { writeFile } from 'node:fs/promises';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import { verifySnapshot } from '../consensus/storage/snapshot-files.js';
+import { replaceFile } from './replace-file.js';
+import type { SaveReport } from './save-snapshot.js';
+
+/** Only its owner may read the file, since the metadata holds SCRAM keys. */
+export function writePrivateFile(path: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
+  return writeFile(path, pieces, { mode: 0o600, flush: true });
+}
+
+/** Replaces `file` only if all blocks have arrived intact. */
+export function receiveSnapshot(file: string, pieces: AsyncIterable<Uint8Array>): Promise<SaveReport> {
+  return replaceFile(file, async (folder) => {
+    const path = `${folder}/snapshot`;
+    await writePrivateFile(path, pieces);
+    const { identity, description } = verifySnapshot(createNodeDisk(), path);
+    return { path, report: { node: identity.member.id, index: description.index } };
+  });
+}

@@ -1,0 +1,57 @@
+/**
+ * Sends a snapshot of the running cluster. It is saved in a temporary file first, since a change of the leader makes the
+ * cluster start over, and since a slow client must not keep a captured state in memory.
+ */
+import { createReadStream } from 'node:fs';
+import { mkdtemp, stat } from 'node:fs/promises';
+import type { ServerResponse } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
+import { ClusterError } from '../../errors/errors.js';
+import { causeOf } from '../../errors/system-errors.js';
+import { removeAll } from '../../platform/files.js';
+import type { CommonParts } from '../parts.js';
+import { waitOf } from '../requests/body.js';
+import { Refusal } from '../requests/error-response.js';
+import type { App } from './web.js';
+
+const ON_ETCD =
+  'This process keeps its log in etcd. To back that up while it runs, use conclave migrate --from etcd ' +
+  '--endpoints URL --prefix PREFIX --data FOLDER, and add --state-machine FILE for your own state machine.';
+
+export function addSnapshotRoute(app: App, { served: { cluster }, limits }: CommonParts): void {
+  let running = 0;
+  app.post('/v1/snapshot', async (context) => {
+    if (cluster?.saveSnapshot === undefined) throw new Refusal('OtherEngine', ON_ETCD);
+    if (running >= limits.longAnswers)
+      throw new ClusterError('Overloaded', `${running} snapshots are being sent already. Try again later.`);
+    const wait = { ...waitOf(context), signal: context.req.raw.signal };
+    let folder: string | undefined;
+    running += 1;
+    try {
+      folder = await mkdtemp(join(tmpdir(), 'conclave-snapshot-')).catch(refuseFolder);
+      const file = join(folder, 'snapshot');
+      await cluster.saveSnapshot(file, wait);
+      await send(file, context.env.outgoing, limits.idleMs);
+      return RESPONSE_ALREADY_SENT;
+    } finally {
+      running -= 1;
+      if (folder !== undefined) removeAll(folder);
+    }
+  });
+}
+
+function refuseFolder(error: unknown): never {
+  const remedy = 'Start it with a writable folder in TMPDIR.';
+  throw new ClusterError('StorageFailed', `The service cannot write to ${tmpdir()}: ${causeOf(error)}. ${remedy}`);
+}
+
+async function send(file: string, outgoing: ServerResponse, idleMs: number): Promise<void> {
+  const { size } = await stat(file);
+  outgoing.writeHead(200, { 'Content-Type': 'application/octet-stream', 'Content-Length': size });
+  outgoing.setTimeout(idleMs, () => outgoing.destroy());
+  // A failure closes the connection, and the client then misses the announced bytes.
+  await pipeline(createReadStream(file), outgoing).catch(() => undefined);
+}

@@ -1,0 +1,117 @@
+/**
+ * `conclave verify` and `conclave snapshot save` on a running cluster, and the remedies of the state warnings.
+ * @long Each step is a process of its own.
+ */
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { printed, runCommand, startUp } from '../../support/cli/command.js';
+import { fakeService } from '../../support/cli/fake-service.js';
+import { snapshotAll, withCluster } from '../../support/clusters.js';
+import { removeSnapshots, withDataDir } from '../../support/data-dirs.js';
+import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
+import ledger, { ledgerAt } from '../../support/ledger-machine.js';
+import { withService } from '../../support/service.js';
+
+const test = suite('commands for the state of a running cluster');
+const withEtcd = onEtcd(test, 'verify and snapshot save on etcd', { size: 1 });
+const OPTIONS = { stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 };
+
+function moduleIn(folder: string, parameters = ''): string {
+  fs.writeFileSync(join(folder, 'ledger.mjs'), `export { default } from '${ledgerAt(parameters).href}';`);
+  return `--state-machine=${join(folder, 'ledger.mjs')}`;
+}
+
+/** Passes the flags that reach the cluster to `body`, and resolves with what `up` has printed on stderr. */
+async function whileUp(flags: string[], body?: (...at: string[]) => Promise<unknown>): Promise<string> {
+  const { url, child, ended } = await startUp(...flags);
+  try {
+    await body?.(`--url=${url}`, '--timeout=60s');
+  } finally {
+    child.kill('SIGTERM');
+  }
+  return (await ended).stderr;
+}
+
+test('diverged nodes are shown, and recover gives all the state of the chosen one', () =>
+  withDataDir(async (folder) => {
+    const dataDir = join(folder, 'data');
+    const flags = [moduleIn(folder), `--data=${dataDir}`];
+    await withCluster('diverge', { ...OPTIONS, dataDir }, async (cluster) => {
+      await cluster.client(ledger).drift(2, 7);
+      await snapshotAll(cluster);
+    });
+    await whileUp(flags, async (...at) => {
+      const { exitCode, stdout } = await runCommand(['verify', ...at]);
+      assert.is(exitCode, 1);
+      assert.match(stdout, /state\.pages\.get\(7\) differs .* nodes 1 and 3 versus node 2\n.*recover --data/);
+      assert.match(await printed('status', ...at), /warning +The nodes' snapshots have diverged/);
+      assert.match(await printed('health', '--exit-when-healthy', ...at), "! The nodes' snapshots have diverged");
+    });
+    await printed('recover', `--data=${dataDir}`, '--from-node=2', '--accept-data-loss');
+    const stderr = await whileUp(flags, async (...at) => {
+      assert.match(await printed('verify', ...at), /^nodes 1, 2 and 3 have equal states/);
+      assert.match(await printed('call', 'page', '7', ...at), 'secret');
+    });
+    assert.not.match(stderr, 'Warning');
+  }));
+
+test('after a replay that differs, a start with the old code has the acknowledged state', () =>
+  withDataDir(async (folder) => {
+    const dataDir = join(folder, 'data');
+    const flags = [moduleIn(folder, 'refused=5'), `--data=${dataDir}`];
+    await withCluster('write', { ...OPTIONS, dataDir, nodes: 1 }, (cluster) => cluster.client(ledger).add(5));
+    removeSnapshots(dataDir);
+    assert.match(await whileUp(flags), /"add" at log index \d+ differs.*--no-compare-results/);
+    assert.not.match(await whileUp([...flags, '--no-compare-results']), 'differs');
+    moduleIn(folder);
+    await whileUp(flags, async (...at) => assert.match(await printed('call', 'amounts', ...at), '5'));
+  }));
+
+test('snapshot save downloads a private file, unless the service is read-only or the transfer breaks', () =>
+  withDataDir(async (folder) => {
+    const file = join(folder, 'backup');
+    const save = (url: string) => runCommand(['snapshot', 'save', file, `--url=${url}`]);
+    await withCluster('source', { nodes: 1, proposalTimeoutMs: 60_000 }, async (cluster) => {
+      await cluster.store().registerBroker({ id: 7, addr: 'broker:9092' });
+      await withService(cluster, {}, async ({ url }) => assert.match((await save(url)).stdout, 'holds the state'));
+      await withService(cluster, { readOnly: true }, async ({ url }) =>
+        assert.match((await save(url)).stderr, 'read-only'),
+      );
+    });
+    const whole = fs.readFileSync(file);
+    assert.ok(whole.includes('broker:9092'));
+    assert.is(fs.statSync(file).mode & 0o777, 0o600);
+    for (const isCut of [true, false]) {
+      await using broken = await fakeService({}, (_, response) => {
+        response.writeHead(200, { 'content-type': 'application/octet-stream' });
+        response.write(whole.subarray(0, -1), () => (isCut ? response.destroy() : response.end()));
+        return true;
+      });
+      const { exitCode, stderr } = await save(broken.url);
+      assert.match(stderr, isCut ? /did not respond[^.]*\.\n$/ : 'arrived damaged');
+      assert.equal([exitCode, fs.readdirSync(folder), whole.equals(fs.readFileSync(file))], [1, ['backup'], true]);
+    }
+  }));
+
+withEtcd('on etcd, the status has the warnings, and both commands name what exists there', (etcd) =>
+  withDataDir(async (folder) => {
+    const flags = [moduleIn(folder), '--engine=etcd', `--endpoints=${optionsAt(etcd, 0, {}).endpoints.join()}`];
+    await whileUp([...flags, '--prefix=/warned'], async (...at) => {
+      await printed('call', 'explain', 'constructor', 'text', ...at);
+      assert.match(await printed('status', ...at), /warning +In the command explain/);
+      assert.match(
+        (await runCommand(['snapshot', 'save', join(folder, 'backup'), ...at])).stderr,
+        'conclave migrate --from etcd',
+      );
+      assert.match((await runCommand(['verify', ...at])).stderr, 'conclave status');
+    });
+    const stderr = await whileUp([...flags, '--prefix=/silent', '--no-compare-results'], (...at) =>
+      printed('call', 'explain', 'constructor', 'text', ...at),
+    );
+    assert.not.match(stderr, 'Warning');
+  }),
+);
+
+test.run();
