@@ -52,6 +52,8 @@ export const serviceLimits = {
   silenceMs: 1_000,
   /** The deadline for membership changes, which wait for a new node to catch up. */
   membershipMs: 30_000,
+  /** The deadline for a forced snapshot, which first waits for a sign of other processes. */
+  forceMs: 50_000,
   /** How long the responses in progress may take when the service closes. */
   closeMs: 500,
 };

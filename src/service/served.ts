@@ -45,6 +45,8 @@ export interface Served {
   readonly machine: ServedMachine | null;
   /** Null: etcd orders the entries. */
   readonly cluster: Cluster | null;
+  /** Null unless a user's state machine runs on etcd. */
+  readonly replica: ConnectedStateMachine | null;
   consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]>;
   /** Faults and recordings that clients of the service have started, and that end with the service. */
   readonly begun: Begun;
@@ -99,6 +101,7 @@ export function servedOf(given: Servable): Served {
     ...content,
     handle: handleOf(given),
     cluster,
+    replica: given.engine === 'etcd' && given.machine !== undefined ? given.handle : null,
     begun,
     async close() {
       for (const { requests } of [...begun.disturbances.values(), ...begun.registryDisturbances.values()])

@@ -134,7 +134,6 @@ inBrowser('a warning about the state is shown', () =>
         await runner.client(ledger).explain('constructor', 'text');
         await page.getByRole('list', { name: 'Warnings' }).getByText('state.words.constructor').waitFor();
         await page.getByText('healthy, with warnings').waitFor();
-        await page.screenshot({ path: '/tmp/warn.png' });
       }),
     ),
   ),

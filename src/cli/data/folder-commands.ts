@@ -24,8 +24,17 @@ import {
 import { locationFor, type ParsedLocation } from './location-options.js';
 import { saveRunning } from '../remote/save-snapshot.js';
 import { verifyRunning } from '../remote/verify.js';
-import { remoteRequest, tokenOption, urlOption, type RemoteRequest, type Work } from '../remote/verbs.js';
+import {
+  remoteRequest,
+  tokenOption,
+  urlOption,
+  verb,
+  type ParsedRemoteOptions,
+  type RemoteRequest,
+  type Work,
+} from '../remote/verbs.js';
 import type { FileFormat, KafkaTopicOptions } from '../../index.js';
+import { done } from '../remote/verb-result.js';
 
 /** A command for a data folder whose cluster is not running. */
 export type OfflineRequest =
@@ -115,6 +124,7 @@ export function folderCommands(ask: Ask): Command[] {
     .action((file: string, options: ParsedSnapshotOptions & { nodes?: number }) => {
       ask({ command: 'snapshot restore', file, nodes: null, ...options });
     });
+  snapshot.addCommand(forceCommand(ask));
 
   const recover = new Command('recover')
     .description(
@@ -154,6 +164,19 @@ function saveCommand(ask: Ask): Command {
         ask({ command: 'snapshot save', file, ...source, output, ...(stateMachine && { stateMachine }) });
       else ask(onRunningCluster(options, saveRunning(file)));
     });
+}
+
+function forceCommand(ask: Ask): Command {
+  const work: Work = async (remote) => {
+    const report = (await remote.send('POST', '/snapshot/force')) as { index: number };
+    return done(report, `the prefix now has the state of ${remote.url} at entry ${report.index}`);
+  };
+  return verb('force', 'on etcd, after a divergence: make the state of the only running process that of its prefix')
+    .requiredOption(
+      '--accept-data-loss',
+      'accept that the results which other processes have acknowledged no longer count',
+    )
+    .action((options: ParsedRemoteOptions) => ask(remoteRequest(options, work)));
 }
 
 function verifyCommand(ask: Ask): Command {

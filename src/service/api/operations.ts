@@ -787,6 +787,11 @@ const ofNodes: Record<string, Operation> = {
     waits: true,
     gives: 'application/octet-stream',
   },
+  'POST /v1/snapshot/force': {
+    does: "makes this process's state that of its prefix in etcd",
+    waits: true,
+    gives: object,
+  },
   'GET /v1/log': {
     does: "returns the end of each node's log",
     query: {

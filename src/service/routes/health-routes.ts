@@ -2,15 +2,12 @@
 import { findBrokerProblems, whyNoBrokerServes } from '../../cluster/broker-health.js';
 import { longWaitOf } from '../requests/body.js';
 import { ownCluster } from '../results/brokers.js';
-import { invalid, Refusal } from '../requests/error-response.js';
+import { invalid } from '../requests/error-response.js';
 import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
 import type { CommonParts } from '../parts.js';
 import { isEtcd, type ServedStatus } from '../served.js';
 import type { RouteTable } from '../requests/route-table.js';
 import { whyNotReady } from '../readiness.js';
-
-const NO_VERIFY_ON_ETCD =
-  'Processes on etcd compare their results, but not their states. Run conclave status for each process to see a divergence.';
 
 /** The two probes respond with plain text, and need no token. */
 export function addHealthRoutes(app: RouteTable, { served }: CommonParts): void {
@@ -22,11 +19,6 @@ export function addHealthRoutes(app: RouteTable, { served }: CommonParts): void 
   app.post('/v1/health/wait', async (context) => {
     await ownCluster(served.cluster).waitForHealthy({ ...context.var.body, ...longWaitOf(context) });
     return context.noContent();
-  });
-  app.get('/v1/verify', (context) => {
-    const verify = served.cluster?.verify?.bind(served.cluster);
-    if (verify === undefined) throw new Refusal('OtherEngine', NO_VERIFY_ON_ETCD);
-    return context.longJson(() => verify(longWaitOf(context)));
   });
   app.get('/v1/health', async (context) => {
     const brokers = context.req.query('brokers') ?? 'false';

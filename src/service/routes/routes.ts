@@ -16,6 +16,7 @@ import { addGroupRoutes } from './group-routes.js';
 import { addMemberRoutes } from './member-routes.js';
 import { addMetricsRoutes, addStatusRoutes } from './status-routes.js';
 import { addMetadataRoutes, addPartitionRoutes, addTopicRoutes } from './topic-routes.js';
+import { addDivergenceRoutes } from './divergence-routes.js';
 
 /** Only HTTP has these. */
 const STREAMS = ['GET /v1/events', 'POST /v1/loans', 'POST /v1/snapshot'];
@@ -28,6 +29,7 @@ export function routesOf(parts: CommonParts): readonly Route[] {
   addStatusRoutes(app, parts);
   addMachineRoutes(app, parts);
   addMemberRoutes(app, parts);
+  addDivergenceRoutes(app, parts);
   addPageRoutes(app);
   if (store !== null) addKafkaRoutes(app, { ...parts, store });
   return machine === null ? app.routes : [...app.routes, ...refusalsBeside(app.routes, machine.name)];

@@ -13,6 +13,8 @@ import { removeSnapshots, withDataDir } from '../../support/data-dirs.js';
 import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
 import ledger, { ledgerAt } from '../../support/ledger-machine.js';
 import { withService } from '../../support/service.js';
+import { connectStateMachine } from '../../../src/index.js';
+import { eventually } from '../../support/deadline.js';
 
 const test = suite('commands for the state of a running cluster');
 const withEtcd = onEtcd(test, 'verify and snapshot save on etcd', { size: 1 });
@@ -111,6 +113,24 @@ withEtcd('on etcd, the status has the warnings, and both commands name what exis
       printed('call', 'explain', 'constructor', 'text', ...at),
     );
     assert.not.match(stderr, 'Warning');
+  }),
+);
+
+withEtcd('on etcd, a diverged process recovers by a restart with the right code, or by forcing its state', (etcd) =>
+  withDataDir(async (folder) => {
+    const options = { ...optionsAt(etcd, 0, { prefix: '/diverged' }), ...OPTIONS };
+    const flags = ['--engine=etcd', `--endpoints=${options.endpoints.join()}`, '--prefix=/diverged'];
+    for (const amount of [5, 6]) {
+      await whileUp([...flags, moduleIn(folder, `refused=${amount}`)], async (...at) => {
+        const writer = await connectStateMachine(options);
+        await writer.client(ledger).add(amount);
+        await writer.close();
+        await eventually(async () => (await printed('status', ...at)).includes('have diverged'), 'the divergence');
+        if (amount === 6) await printed('snapshot', 'force', '--accept-data-loss', ...at);
+      });
+    }
+    await using restarted = await connectStateMachine(options);
+    assert.equal([await restarted.client(ledger).amounts(), (await restarted.status()).divergence], [[5], undefined]);
   }),
 );
 
