@@ -52,6 +52,7 @@ const REMOTE: Readonly<Record<string, string>> = {
   'partition update': 'orders:0 --leader 2',
   'partition set-replicas': 'orders:0 1,2',
   'partition set-isr': 'orders:0 1,2',
+  'broker heartbeat': '1',
   'broker update': '1 --rack west',
   'broker list': '',
   'broker describe': '1',

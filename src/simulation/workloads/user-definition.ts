@@ -30,6 +30,7 @@ import {
 } from './user-breaking-calls.js';
 import { CallOutcomes } from './call-outcomes.js';
 import { CallerClock } from './caller-clock.js';
+import { isRefused, unlessRefused } from './refused-calls.js';
 import { listInvariants, readInvariants, type Draw, type UserOptions } from './user-options.js';
 import { Postconditions, type CommittedCall } from './user-postconditions.js';
 import { UserWorkload } from './user-workload.js';
@@ -205,6 +206,8 @@ export class DefinitionWorkload implements Workload {
     const encode = (name: string, args: unknown[]): Uint8Array => encodeCall(name, args, this.#currentRun().clock.now);
     const commandCalls = createMethods(stateMachine.commands, encode);
     const queryCalls = createMethods(stateMachine.queries, encode);
+    const toSend = (option: string, call: unknown): Uint8Array =>
+      unlessRefused(checkCall(option, call), stateMachine, this.outcomes);
     const invariants = listInvariants<object>(options.invariants ?? {}).map(
       ([name, holds]) => [name, (replica: Replica<object>) => this.#check(name, holds, replica)] as const,
     );
@@ -215,12 +218,12 @@ export class DefinitionWorkload implements Workload {
         const { clock } = this.#currentRun();
         clock.advance(random);
         this.#longestRunMs = Math.max(this.#longestRunMs, clock.elapsedMs);
-        return checkCall('operations', operations(random, commandCalls, this.#recentState()));
+        return toSend('operations', operations(random, commandCalls, this.#recentState()));
       },
       queries: (random) =>
         queries === undefined
           ? encodeCall(BuiltInQuery.describe, [])
-          : checkCall('queries', queries(random, queryCalls, this.#recentState())),
+          : toSend('queries', queries(random, queryCalls, this.#recentState())),
       ...(invariants.length > 0 && { invariants: Object.fromEntries(invariants) }),
     };
   }
@@ -261,6 +264,7 @@ export class DefinitionWorkload implements Workload {
     const watched: Replica<object> & { readonly [DEFINED]: unknown } = {
       [DEFINED]: Reflect.get(replica, DEFINED),
       apply: (entry, context) => {
+        if (isRefused(entry)) return null;
         const { index } = context;
         this.#lastCalls.set(watched, entry);
         const isFirst = index > (run.committed.at(-1)?.index ?? 0);
@@ -279,6 +283,7 @@ export class DefinitionWorkload implements Workload {
         return withoutErrorFields(outcome);
       },
       query: (request) => {
+        if (isRefused(request)) return null;
         const outcome = replica.query(request) as Outcome;
         const [name] = decodeRecord(request).values;
         if (typeof name === 'string')
