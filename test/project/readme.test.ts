@@ -15,7 +15,7 @@ import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { readCodeBlocks, readPages } from '../support/pages.js';
+import { readBank, readCodeBlocks, readPages } from '../support/pages.js';
 import { readProjectFile, repositoryRoot } from '../support/repository.js';
 import { withMarkedResults, wrongResults } from '../support/stated-results.js';
 
@@ -37,6 +37,7 @@ const DECLARES_TEST = /^test\(/m;
 /** Runs a program, and returns the results in its comments that are wrong. */
 async function runExample(cwd: string, name: string, code: string): Promise<string[]> {
   mkdirSync(cwd, { recursive: true });
+  writeFileSync(join(cwd, 'bank.js'), readBank());
   writeFileSync(join(cwd, name), withMarkedResults(code));
   const { stdout } = await run(process.execPath, [name], { ...deadline, cwd });
   return wrongResults(code, stdout);

@@ -53,3 +53,9 @@ export function readAnchors(markdown: string): string[] {
     return before === 0 ? anchor : `${anchor}-${before}`;
   });
 }
+
+/** The manual's only `bank.js`, on which several pages build. */
+export function readBank(): string {
+  const blocks = readCodeBlocks(readProjectFile('src/docs/guides/state-machine.md') ?? '');
+  return blocks.find(({ code }) => code.startsWith('// bank.js\n'))?.code ?? '';
+}

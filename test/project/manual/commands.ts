@@ -14,8 +14,9 @@ const NOTES = / \(((?:default|choices|env):[^)]*)\)/g;
 
 export function describeCommands(): string {
   const shared = clusterFlags();
+  const firstUses = new Map<string, string>();
   return allVerbs()
-    .map((verb) => describeCommand(verb, sharedFlagsOf(verb, shared)))
+    .map((verb) => describeCommand(verb, sharedFlagsOf(verb, shared), firstUses))
     .join('\n\n');
 }
 
@@ -34,13 +35,24 @@ function sharedFlagsOf({ name, flags }: Verb, ofClusters: readonly string[]): re
   return REMOTE_FLAGS.every((flag) => flags.includes(flag)) ? [...REMOTE_FLAGS, WATCH] : [];
 }
 
-function describeCommand({ name, flags }: Verb, shared: readonly string[]): string {
+/** `firstUses`: for each row so far, the command that has it. A later command with the same row refers to that one. */
+function describeCommand({ name, flags }: Verb, shared: readonly string[], firstUses: Map<string, string>): string {
   const help = helpOf(name.split(' '));
   const [usage = '', meaning = ''] = help.split('\n\n');
   if (usage === '') return `**\`${name}\`**: ${meaningInOverview(name)}.`;
   const words = usage.replace('Usage: conclave ', '').replace(' [options]', '');
-  const own = flags.filter((flag) => flag !== '--help' && !shared.includes(flag));
-  const line = `**\`${words}\`**: ${escaped(meaning)}.${flags.includes(WATCH) ? ` Takes \`${WATCH}\`.` : ''}`;
+  const byFirstUse = new Map<string, string[]>();
+  for (const flag of flags.filter((each) => each !== '--help' && !shared.includes(each))) {
+    const row = rowOf(help, flag).join().replace('with --engine etcd', 'etcd');
+    const first = firstUses.get(row) ?? name;
+    firstUses.set(row, first);
+    byFirstUse.set(first, [...(byFirstUse.get(first) ?? []), flag]);
+  }
+  const own = byFirstUse.get(name) ?? [];
+  byFirstUse.delete(name);
+  const repeated = Array.from(byFirstUse, ([first, same]) => `\`${same.join('`, `')}\` as \`${first}\` does`);
+  const taken = [...(flags.includes(WATCH) ? [`\`${WATCH}\``] : []), ...repeated].join('; ');
+  const line = `**\`${words}\`**: ${escaped(meaning)}.${taken === '' ? '' : ` Takes ${taken}.`}`;
   return own.length === 0 ? line : `${line}\n\n${flagTable(help, own)}`;
 }
 

@@ -105,7 +105,7 @@ else
         await runProgram(home, 'unshare', words, PAGE_MS).catch((error: unknown) => failures.push(String(error)));
       });
     await runSideBySide(
-      casesOf(manual, 'README.md', 'src/docs/guides/run-a-cluster.md').map(
+      casesOf(manual, 'README.md', 'src/docs/guides/serve.md', 'src/docs/guides/operate.md').map(
         ([path]) =>
           () =>
             follow(path),

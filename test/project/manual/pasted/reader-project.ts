@@ -7,6 +7,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { mainFile } from '../../../support/cli/command.js';
 import { repositoryRoot } from '../../../support/repository.js';
+import { readBank } from '../../../support/pages.js';
 
 const root = fileURLToPath(repositoryRoot);
 const script = (...lines: string[]): string => ['#!/bin/sh -e', ...lines, ''].join('\n');
@@ -28,6 +29,7 @@ const FILES: Readonly<Record<string, string>> = {
   'node_modules/.bin/make': OTHER_RUNNER,
   'node_modules/.bin/mvn': OTHER_RUNNER,
   'node_modules/.bin/python': SERVICE,
+  'bank.js': readBank(),
   'kcat.conf': '',
   relay: SERVICE,
   serve: script('python3 -m http.server --bind 127.0.0.1 "$2" &', 'exec ./relay'),
