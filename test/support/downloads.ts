@@ -21,6 +21,8 @@ const SOURCES = {
 };
 /** The latest version of each supported line except the oldest, on which everything else runs. */
 export const NODE_VERSIONS: Readonly<Record<string, string>> = { 22: '22.23.3', 24: '24.21.0' };
+/** The newest line, on which only `nodes/tools.test.ts` runs. */
+export const NEWEST_NODE = '26.15.1';
 
 /**
  * Returns the folder `name` of the cache. If it is missing, `fill` gets an empty folder, which then takes that name.
