@@ -116,7 +116,11 @@ class Baselines {
     if (before === undefined) throw new Refusal('NotFound', `Set-up ${id} is not open.`);
     this.#setUps.delete(id);
     if (!isTeardown) await this.faults.noteSetUp(before.faults);
-    const after = await this.#state();
+    const after = await this.#state().catch(async (error: unknown) => {
+      // The set-up may have taken Raft's majority, without which its changes cannot be read.
+      if (await this.faults.restoreNodes()) return this.#state();
+      throw error;
+    });
     if (String(before.nodeIds) !== String(after.nodeIds)) this.#nodeIds = after.nodeIds;
     if (!isTeardown) this.messages.noteSetUp(before.messages, after.messages);
     const baseline = partsIn(this.baseline);

@@ -12,6 +12,8 @@ export class SetUpFaults {
   readonly #cluster: Cluster;
   /** The paths of the faults that began during a set-up. */
   #paths = new Set<string>();
+  /** The descriptions of those that were in force at `restoreNodes()`. */
+  #endedEarly: string[] = [];
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -37,12 +39,22 @@ export class SetUpFaults {
     this.#paths = new Set(paths.filter((path) => this.#paths.has(path) || !inherited.has(path)));
   }
 
+  /** Ends the faults of the Raft nodes and their links now. Resolves with false if set-ups have left no fault. */
+  async restoreNodes(): Promise<boolean> {
+    if (this.#paths.size === 0) return false;
+    this.#endedEarly = await this.#take();
+    const cluster = this.#cluster;
+    await cluster.heal();
+    for (const { id, role, paused } of (await cluster.status()).nodes) {
+      if (role === 'stopped') await cluster.node(id).restart();
+      else if (paused) await cluster.node(id).resume();
+    }
+    return true;
+  }
+
   /** Call it before the faults are ended. `hook`: where the user's runner prepares each test. */
   async takeNotes(hook: string): Promise<string[]> {
-    const paths = this.#paths;
-    if (paths.size === 0) return [];
-    this.forget();
-    const texts = (await this.list()).filter(({ path }) => paths.has(path)).map(({ text }) => text);
+    const texts = await this.#take();
     if (texts.length === 0) return [];
     const more = texts.length > MAX_NAMED ? `; and ${texts.length - MAX_NAMED} more` : '';
     const faults = printable(texts.slice(0, MAX_NAMED).join('; ')) + more;
@@ -53,5 +65,13 @@ export class SetUpFaults {
 
   forget(): void {
     this.#paths = new Set();
+    this.#endedEarly = [];
+  }
+
+  async #take(): Promise<string[]> {
+    const inForce = this.#paths.size === 0 ? [] : (await this.list()).filter(({ path }) => this.#paths.has(path));
+    const texts = new Set([...this.#endedEarly, ...inForce.map(({ text }) => text)]);
+    this.forget();
+    return [...texts];
   }
 }
