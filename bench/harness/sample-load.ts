@@ -5,6 +5,9 @@ import { ClusterError } from '../../src/errors/errors.js';
 import { printableJson } from '../../src/text/printable.js';
 import type { StateMachineDefinition } from '../../src/typed/definition.js';
 
+/** In parts, since the build replaces this expression even in strings. */
+const MODULE_URL = ['import', 'meta', 'url'].join('.');
+
 export class DefinitionWithoutLoad extends ClusterError {
   /** The source of a module in the working directory. */
   readonly sample: string;
@@ -34,7 +37,7 @@ function sampleLoad(specifier: string, { commands, queries }: StateMachineDefini
   return [
     `import definition from ${specifier};`,
     '',
-    `export const stateMachine = new URL(${specifier}, import.meta.url);`,
+    `export const stateMachine = new URL(${specifier}, ${MODULE_URL});`,
     'export const setup = ({ cluster }) => cluster.client(definition);',
     `// Call ${handlers.map(([each]) => printableJson(each)).join(' or ')} with your own arguments. sequence counts the calls.`,
     `export const operation = ({ state: client }, sequence) => client${method}(${args.join(', ')});`,
