@@ -6,7 +6,7 @@
 import type { Disk } from '../consensus/storage/disk.js';
 import type { ErrorValue } from '../errors/errors.js';
 import { ErrorCode } from '../kafka/protocol/error-codes.js';
-import { changedPartitionsOf, listPartitionsOf, type TopicRecord } from '../metadata/image.js';
+import { changedPartitionsOf, findPartition, listPartitionsOf, type TopicRecord } from '../metadata/image.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { topicIdOf } from '../metadata/topic-id.js';
 import type { TransactionPartition } from '../metadata/transactions/transaction.js';
@@ -585,8 +585,9 @@ export class Broker {
 
   /** `before`: the previous record of the topic. */
   #applyTopic(record: TopicRecord, before: TopicRecord | undefined, origin: Origin): void {
-    this.#topicNames.set(topicIdOf(record.info), record.info.name);
-    this.firstEpochs.noteTopic(record);
+    const id = topicIdOf(record.info);
+    this.#topicNames.set(id, record.info.name);
+    this.firstEpochs.noteTopic(record.info.name, id, findPartition(record, 0)?.leaderEpoch);
     const own = this.options.id;
     const now = this.shell.now();
     const topic = { ...record.info, config: this.#topicDefaults.apply(record.info.config) };

@@ -3,8 +3,6 @@
  * and librdkafka stalls if the epoch of a partition falls. So a topic that replaces one of those begins at 1 too.
  */
 import { setNewest } from '../collections/recent-map.js';
-import { findPartition, type TopicRecord } from '../metadata/image.js';
-import { topicIdOf } from '../metadata/topic-id.js';
 
 /** The names of deleted topics. With 249 characters each, they take about 3 MB. */
 export const MAX_REMEMBERED_TOPICS = 10_000;
@@ -15,10 +13,9 @@ export class FirstEpochs {
   /** The names of the latest deleted topics that began above 0. */
   readonly #deleted = new Map<string, 1>();
 
-  noteTopic(record: TopicRecord): void {
-    const id = topicIdOf(record.info);
-    if (this.#existing.get(record.info.name)?.id === id) return;
-    this.#existing.set(record.info.name, { id, epoch: findPartition(record, 0)?.leaderEpoch === 0 ? 0 : 1 });
+  /** `leaderEpoch`: that of its first partition. Only the store creates topics without one. */
+  noteTopic(name: string, id: string, leaderEpoch: number | undefined): void {
+    if (this.#existing.get(name)?.id !== id) this.#existing.set(name, { id, epoch: leaderEpoch === 0 ? 0 : 1 });
   }
 
   noteDeletion(name: string): void {

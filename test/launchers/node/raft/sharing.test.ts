@@ -50,7 +50,18 @@ test('one that the set-up has ended gets none', async () => {
   assert.is(warnings, '');
 });
 
-test("so does the watch of a user's query", async () => {
+test('a spy can replace a method of such a view', async () => {
+  const warnings = await warningsOfSetUp(async (cluster) => {
+    const view = await cluster.store().view();
+    const spy = view.close.bind(view);
+    view.close = spy;
+    assert.is(Reflect.get(view, 'close'), spy);
+    view.close();
+  });
+  assert.is(warnings, '');
+});
+
+test("an open watch of a user's query gets the warning too", async () => {
   const stateMachine = pathToFileURL(inRepository('dist/test/support/bank-machine.js'));
   const fixture: StoreFixture = new Fixture({ stateMachine, nodes: 1, proposalTimeoutMs: 60_000 }, () => undefined);
   const run = () => runSetUps(fixture, (cluster) => cluster.watch(bank).balance('ann'));
@@ -89,24 +100,39 @@ test('concurrent tests get one warning, unless they share on purpose or leave th
   assert.is(await warningsOfPair(['a', 'b'], () => undefined), '');
 });
 
+function countUvuWarnings(body: string): number {
+  const script = `
+    import { testStore } from 'conclave/uvu';
+    import { suite, test } from 'uvu';
+    const other = suite('other');
+    const options = { nodes: 1, proposalTimeoutMs: 60_000 };
+    ${body}`;
+  const options = { cwd: inRepository('.'), encoding: 'utf8', timeout: 120_000 } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script], options);
+  assert.is(status, 0, stdout + stderr);
+  return stderr.split('outside the suites that were passed to testStore()').length - 1;
+}
+
 test('a suite of uvu that was not passed gets one warning', () => {
-  const countWarnings = (passed: string): number => {
-    const script = `
-      import { testStore } from 'conclave/uvu';
-      import { suite, test } from 'uvu';
-      const other = suite('other');
-      const cluster = testStore(${passed}, { nodes: 1, proposalTimeoutMs: 60_000 });
+  const countWarnings = (passed: string): number =>
+    countUvuWarnings(`
+      const cluster = testStore(${passed}, options);
       const use = () => cluster.store().listBrokers();
       for (const each of [other, test]) each.before(use), each.after(use), each('one', use), each('two', use);
       await use();
       other.run();
-      test.run();`;
-    const options = { cwd: inRepository('.'), encoding: 'utf8', timeout: 120_000 } as const;
-    const { status, stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script], options);
-    assert.is(status, 0, stdout + stderr);
-    return stderr.split('outside the suites that were passed to testStore()').length - 1;
-  };
-  assert.equal([countWarnings('test'), countWarnings('[other, test]')], [1, 0]);
+      test.run();`);
+  assert.equal(['test', "suite('never run')", '[other, test]'].map(countWarnings), [1, 1, 0]);
+});
+
+test('a second awaited fixture gets none, although uvu has begun its run', () => {
+  const script = `
+    for (const each of [other, test]) {
+      const store = (await testStore(each, options)).store();
+      each('one', () => store.listBrokers());
+      each.run();
+    }`;
+  assert.is(countUvuWarnings(script), 0);
 });
 
 test.run();

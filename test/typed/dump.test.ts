@@ -1,0 +1,22 @@
+/** The dump of a definition, whose state may hold more than JSON can. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import bank from '../support/bank-machine.js';
+import { withCluster } from '../support/clusters.js';
+
+const test = suite('the dump of a definition');
+const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+
+test('a copy keeps a state with a bigint, and JSON leaves it out', () =>
+  withCluster('bigint', { stateMachine, nodes: 1 }, async (cluster) => {
+    await cluster.client(bank).note({ amount: 1n });
+    const copy = { ...(await cluster.node(1).dump()) };
+    assert.equal(Object.keys(JSON.parse(JSON.stringify(copy)) as object), ['appliedIndex', 'stateHash', 'state']);
+    assert.equal(structuredClone(copy).value, { balances: new Map(), notes: [{ amount: 1n }] });
+    assert.match(
+      JSON.stringify(copy.value, (_, value: unknown) => (value === 1n ? 'one' : value)),
+      '"amount":"one"',
+    );
+  }));
+
+test.run();
