@@ -6,6 +6,8 @@ import { describeError, ExitCode, exitCodeOf, remark } from './errors.js';
 import { createInterrupts, endBy, type Interrupts } from './interrupts.js';
 import { screenOf } from './output/screen.js';
 import type { Terminal } from './output/terminal.js';
+import { warningInCommandTerms } from './rewording.js';
+import { rewordWarningsWith } from '../errors/warn.js';
 
 const LAST_WORK_MS = 500;
 
@@ -25,6 +27,8 @@ export async function main(): Promise<number> {
       columns: process.stdout.columns,
     });
     if (!request) return ExitCode.ok;
+    // The user of a launcher has its methods.
+    if (request.command !== 'launch') rewordWarningsWith(warningInCommandTerms);
     const { env } = process;
     const stdout = screenOf(process.stdout, env);
     const stderr = screenOf(process.stderr, env);

@@ -45,8 +45,8 @@ export function exitCodeOf(error: unknown): number {
 
 /** Returns one line for any thrown value. */
 export function describeError(error: unknown): string {
-  if (error instanceof CommandError) return oneLine(inCommandTerms(error.message));
-  if (error instanceof ClusterError) return oneLine(`${error.code}: ${inCommandTerms(error.message)}`);
+  if (error instanceof CommandError) return oneLine(error.message);
+  if (error instanceof ClusterError) return oneLine(`${error.code}: ${inCommandTerms(error)}`);
   const { syscall, path } = Object(error) as NodeJS.ErrnoException;
   if (syscall !== undefined) return oneLine(`Cannot use ${path ?? 'a file or connection'}: ${causeOf(error)}.`);
   return oneLine(`This is a bug in Conclave: ${messageOf(error)}`);

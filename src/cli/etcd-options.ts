@@ -11,6 +11,7 @@ import { CommandError, ExitCode, usageError } from './errors.js';
 import { readBytes, readTextFile } from './input/text-file.js';
 import { withScheme } from './options.js';
 import { asSentence } from '../text/words.js';
+import { inCommandTerms } from './rewording.js';
 
 /** The options as Commander returns them. An option that was not given is undefined. */
 export interface ParsedEtcdOptions {
@@ -56,9 +57,9 @@ export function addEtcdOptions(command: Command, whose: string): Command {
 /** Adds to the error which endpoints did not respond, and what to check. */
 export function withAdvice(error: unknown, { endpoints }: EtcdPlace): unknown {
   if (!(error instanceof ClusterError) || error.code !== 'NoLeader') return error;
-  const advice = /certificate/.test(error.message) ? ' See --cacert, --cert and --key.' : '';
+  const advice = error.details['reason'] === 'tls' ? ' See --cacert, --cert and --key.' : '';
   return new CommandError(
-    `${error.code}: ${asSentence(error.message)} Tried ${endpoints.join(', ')}.${advice}`,
+    `${error.code}: ${asSentence(inCommandTerms(error))} Tried ${endpoints.join(', ')}.${advice}`,
     ExitCode.failure,
   );
 }

@@ -1,19 +1,63 @@
-/** Replaces the library's methods and options in an error message with the commands and flags that do the same. */
+/** Exchanges the library's advice for the commands and flags that do the same. An error's `details` say which. */
+import { ADVICE, adviseOnMajority, type MajorityFault } from '../errors/advice.js';
+import type { ClusterError } from '../errors/errors.js';
+
+type AdviceName = keyof typeof ADVICE;
 
 const UPGRADE = 'conclave upgrade --state-machine FILE';
 
-const REWORDINGS: readonly (readonly [RegExp, string])[] = [
-  [/Call upgrade\(\), or /, `Run ${UPGRADE}, or `],
-  [/(?<=of the draft, or )call upgrade\(\)/, `run ${UPGRADE}`],
-  [/(?<=on etcd )a call of upgrade\(\)/, UPGRADE],
-  [/(?<=Bring it back with .*)(restart|resume)\(\)/g, 'conclave node $1 ID'],
-  [/(?<=Bring it back with .*)heal\(\)/, 'conclave link heal'],
+const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
+  compareResults: 'If the results differ on purpose, start conclave up with --no-compare-results.',
+  forceSnapshot: 'If corrected code still differs from the results in the log, see the pages on etcd in the manual.',
+  proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
+  startTimeout: 'Check that etcd runs and has a majority.',
   // Only `conclave call` has a flag for the request id, and it adds that advice itself.
-  [/Retry it with the same request id\. The error has it as details\.requestId\./, 'It may still take effect.'],
-  [/stateMachine is the metadata state machine(?=, but the data folder)/, '--state-machine is missing'],
-  [/stateMachine(?= is .*, but the data folder| module )/, '--state-machine'],
-];
+  requestId: 'It may still take effect.',
+  tlsFiles: 'check the certificates',
+  restartBroker: 'Use conclave broker restart ID.',
+  upgrade: `Run ${UPGRADE}`,
+  upgradeForDrafts: `Inherit from a copy() of the draft, or run ${UPGRADE}.`,
+  upgradeForCommand: `A new command needs a higher version, and on etcd ${UPGRADE}.`,
+};
 
-export function inCommandTerms(message: string): string {
-  return REWORDINGS.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), message);
+const MAJORITY_REMEDIES = {
+  stopped: 'conclave node restart ID',
+  paused: 'conclave node resume ID',
+  cut: 'conclave link heal',
+};
+
+const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
+  ['diverged', ['compareResults', 'forceSnapshot']],
+  ['notInVersion', ['upgrade', 'upgradeForCommand']],
+  ['startTimeout', ['startTimeout']],
+  ['tls', ['tlsFiles']],
+]);
+
+/** The message of an error of the library, or of one in a response. What a user's code has thrown stays as it is. */
+export function inCommandTerms({
+  code,
+  message,
+  details,
+}: Pick<ClusterError, 'message' | 'details'> & { code: string }): string {
+  const { reason, faults, wanted, stored } = details;
+  if (reason === 'otherStateMachine' && stored !== undefined)
+    return describeFolder(wanted as string | null, stored as string | null);
+  const text = exchange(message, code === 'OutcomeUnknown' ? ['requestId'] : (ADVICE_BY_REASON.get(reason) ?? []));
+  if (reason !== 'lostMajority' || !Array.isArray(faults)) return text;
+  const known = faults as MajorityFault[];
+  return text.replace(adviseOnMajority(known), adviseOnMajority(known, MAJORITY_REMEDIES));
+}
+
+/** A warning has no details, so any advice in it is exchanged. */
+export function warningInCommandTerms(message: string): string {
+  return exchange(message, Object.keys(ADVICE) as AdviceName[]);
+}
+
+function exchange(message: string, names: readonly AdviceName[]): string {
+  return names.reduce((text, name) => text.replace(ADVICE[name], COMMAND_ADVICE[name]), message);
+}
+
+/** Null stands for the metadata. */
+function describeFolder(wanted: string | null, stored: string | null): string {
+  return `--state-machine is ${wanted ?? 'missing'}, but the data folder holds ${stored ?? 'the metadata state machine'}.`;
 }

@@ -590,10 +590,13 @@ export class RunningCluster implements Cluster {
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
       const crash = this.#host.machineError();
-      const reason = crash?.message ?? this.#host.describeLostMajority();
+      const lostMajority = crash === null ? this.#host.describeLostMajority() : null;
+      const reason = crash ?? lostMajority;
       if (reason === null) throw error;
       const withCause = crash === null ? undefined : { cause: crash.cause };
-      return throwAtCaller(new ClusterError('Timeout', `${error.message} ${reason}`, {}, withCause));
+      return throwAtCaller(
+        new ClusterError('Timeout', `${error.message} ${reason.message}`, lostMajority?.details, withCause),
+      );
     }
   }
 

@@ -10,6 +10,8 @@ export interface NodeStatus {
   voter: boolean;
   paused: boolean;
   stopReason?: 'killed' | 'stopped' | ErrorCode;
+  /** The message of the error that has stopped the node, if one has. */
+  stopMessage?: string;
   term: number;
   leader: number | null;
   commitIndex: number;

@@ -7,6 +7,7 @@ import { timeoutMessage, callerDeadline, deadlineIn, remainingMs, type Deadline 
 import type { ClusterHost } from './hosts/cluster-host.js';
 import { describeDivergence } from '../consensus/state-machine/result-comparison.js';
 import { mayBeTransient, type ClusterReason, type ClusterStatus } from './status.js';
+import { ADVICE } from '../errors/advice.js';
 
 /** The default timeout once all nodes run and are connected, and only have to catch up. */
 const CATCH_UP_TIMEOUT_MS = 60_000;
@@ -74,8 +75,8 @@ function checkNotDiverged(host: ClusterHost): void {
   const divergence = host.replicas?.compare() ?? null;
   if (divergence === null) return;
   throw invalid(
-    `The cluster cannot become healthy, since its ${describeDivergence(divergence)}. Fix the state machine, and start a new cluster. If the results differ on purpose, set compareResults: false.`,
-    { permanent: true, index: divergence.index },
+    `The cluster cannot become healthy, since its ${describeDivergence(divergence)}. Fix the state machine, and start a new cluster. ${ADVICE.compareResults}`,
+    { permanent: true, reason: 'diverged', index: divergence.index },
   );
 }
 

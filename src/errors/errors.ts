@@ -116,6 +116,9 @@ function noLines(): string[] {
   return [];
 }
 
+/** Launchers of every release recognise an unknown route by this exact text, so it must not change. */
+export const NO_ROUTE = 'this path does not exist';
+
 export function invalid(message: string, details?: ErrorValue['details']): ClusterError {
   return new ClusterError('InvalidArgument', message, details);
 }

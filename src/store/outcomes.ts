@@ -4,13 +4,14 @@ import { ClusterError, invalid, toClusterError, type ErrorValue } from '../error
 import { asSentence } from '../text/words.js';
 import type { Interruption, TimedCall } from './call.js';
 import type { Write } from './write.js';
+import { ADVICE, type MajorityFault } from '../errors/advice.js';
 
 /** The write was sent, and may take effect now or later. Only a retry with the same request id reveals which. */
 export function outcomeUnknown(write: Write, cause: Interruption): ClusterError {
   const requestId = write.options.requestId ?? write.session.requestId(write.sequence);
   return new ClusterError(
     'OutcomeUnknown',
-    `The write was sent, but no response arrived (${cause}). Retry it with the same request id. The error has it as details.requestId.`,
+    `The write was sent, but no response arrived (${cause}). ${ADVICE.requestId}`,
     {
       requestId,
       cause,
@@ -71,11 +72,17 @@ export function queryCrashed(method: string | undefined, replica: string, cause:
   return new ClusterError('InvalidArgument', message, { reason: 'queryCrashed' }, { cause });
 }
 
+/** What a timeout's error gains if faults keep the Raft nodes from their majority. */
+export interface LostMajority {
+  readonly message: string;
+  readonly details: { readonly reason: 'lostMajority'; readonly faults: readonly MajorityFault[] };
+}
+
 interface TimeoutCauses {
   readonly call: TimedCall | undefined;
   /** What holds up the user's state machine. */
   readonly stall: string | null | undefined;
-  readonly lostMajority: string | null | undefined;
+  readonly lostMajority: LostMajority | null | undefined;
 }
 
 /** Adds sentences to the error of a call that has timed out. Its code and details stay. */
@@ -85,9 +92,12 @@ export function withTimeoutCauses(error: ClusterError, { call, stall, lostMajori
     asSentence(error.message),
     call && `The timeout was ${Math.round(call.deadline - call.calledAtMs)} ms.`,
     call?.method !== undefined && `The call was ${call.method.replace(/\(.*/, '')}().`,
-    lostMajority,
+    lostMajority?.message,
   ];
-  return new ClusterError(error.code, sentences.filter(Boolean).join(' '), error.details);
+  return new ClusterError(error.code, sentences.filter(Boolean).join(' '), {
+    ...error.details,
+    ...lostMajority?.details,
+  });
 }
 
 export function overloaded(what: string): ClusterError {

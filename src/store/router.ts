@@ -24,7 +24,15 @@ import {
 } from './call.js';
 import { Caller, type CallSites, type OnSuccess } from './call-sites.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
-import { leaderLostForGood, machineFailed, neverSent, queryCrashed, stopped, withTimeoutCauses } from './outcomes.js';
+import {
+  leaderLostForGood,
+  machineFailed,
+  neverSent,
+  queryCrashed,
+  stopped,
+  withTimeoutCauses,
+  type LostMajority,
+} from './outcomes.js';
 import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
 import type { CallArguments } from './options.js';
 import { Proposals, type Explain, type Trace } from './proposals.js';
@@ -42,7 +50,7 @@ export interface RouterOptions extends Encoding {
   /** Names a method of the user's state machine that has not returned, if there is one. */
   readonly describeStall?: () => string | null;
   /** Names the faults that leave the Raft nodes without a majority, if there are any. */
-  readonly describeLostMajority?: () => string | null;
+  readonly describeLostMajority?: () => LostMajority | null;
   /** The failure of the user's state machine that has ended this node, if any. */
   readonly crashOf?: (nodeId: number) => StateMachineError | null;
   /** Absent in a broker, whose errors no user sees. */

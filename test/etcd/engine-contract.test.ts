@@ -100,6 +100,12 @@ async function checkCommand(up: RunningUp, outcome: Outcome): Promise<void> {
   await eventually(isReported, 'the probes', PATIENCE_MS);
   assert.is((await ask(up, 'GET /livez')).status, 200);
   assert.is((await runCommand(['health', '--url', up.url])).exitCode, reason === null ? 0 : 10);
+  if (reason === 'diverged' || reason === 'divergedNodes') {
+    await up.waitForOutput('its advice', (_, stderr) => {
+      assert.not.match(stderr, /compareResults|takeSnapshot/);
+      return stderr.includes('--no-compare-results');
+    });
+  }
   if (reason !== null) await up.waitForOutput('its health', (_, stderr) => /health +(not |un)healthy/.test(stderr));
 }
 

@@ -12,6 +12,8 @@ import { causeOf, codeOf } from '../../errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import { formatDuration } from '../output/tables.js';
 import { asSentence } from '../../text/words.js';
+import { inCommandTerms } from '../rewording.js';
+import { NO_ROUTE } from '../../errors/errors.js';
 
 export interface Remote {
   readonly url: string;
@@ -253,27 +255,27 @@ function parsed(text: string): unknown {
   }
 }
 
-/** Advice to append to an error. The first pattern that matches "code: message" wins. */
-const ADVICE: readonly (readonly [RegExp, string | null])[] = [
-  [/^Unauthorized:/, 'Pass the token with --token or CONCLAVE_TOKEN.'],
-  [/^NotFound: .*no schema registry/, null],
-  [/^NotFound: Subject .* not found/, 'To see the subjects, run: conclave schema list'],
-  [/^NotFound: Version /, 'To see the versions, run: conclave schema show SUBJECT'],
-  [/^NotFound: Subject .* soft deleted/, 'Here, that is --permanent.'],
-  [/^NotFound:/, 'The cluster may run another version of Conclave.'],
-  [/^BrokerNotFound: This cluster has no brokers\.($| Those)/, 'Start one with: conclave broker add'],
-  [
-    /^NotEnoughBrokers: .*, which is 0\.$/,
-    'Start a broker with conclave broker add, or only register one with conclave broker register.',
-  ],
-];
+/** Advice to append to an error, by its `details.reason`, or else by its code. */
+const ADVICE = new Map<unknown, string>([
+  ['noSubject', 'To see the subjects, run: conclave schema list'],
+  ['noVersion', 'To see the versions, run: conclave schema show SUBJECT'],
+  ['softDeleted', 'Here, that is --permanent.'],
+  ['noBrokers', 'Start one with: conclave broker add'],
+  ['Unauthorized', 'Pass the token with --token or CONCLAVE_TOKEN.'],
+  ['NotEnoughBrokers', 'Start a broker with conclave broker add, or only register one with conclave broker register.'],
+]);
 
 /** Returns the error that a response body contains, if any. */
 export function refusalIn(value: unknown): CommandError | undefined {
-  const { code, message, details } = fieldsOf(fieldsOf(value)['error']);
+  const { code, message, details: given } = fieldsOf(fieldsOf(value)['error']);
   if (typeof code !== 'string' || typeof message !== 'string') return undefined;
-  const advice = ADVICE.find(([pattern]) => pattern.test(`${code}: ${message}`))?.[1] ?? null;
-  return new ServiceError(code, advice === null ? message : `${asSentence(message)} ${advice}`, fieldsOf(details));
+  const details = fieldsOf(given);
+  const text = inCommandTerms({ code, message, details });
+  const advice =
+    code === 'NotFound' && message === NO_ROUTE
+      ? 'The cluster may run another version of Conclave.'
+      : (ADVICE.get(details['reason']) ?? ADVICE.get(code));
+  return new ServiceError(code, advice === undefined ? text : `${asSentence(text)} ${advice}`, details);
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {

@@ -18,6 +18,7 @@ import type { UpFilling } from './up-filling.js';
 import { readClusterInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
 import { fillCluster, portsOf, type FilledCluster, type KafkaRun } from './fill-cluster.js';
+import { inCommandTerms } from '../rewording.js';
 
 /** Starts and fills the cluster and calls `finish`, all within the time limit. If it rejects, nothing runs any more. */
 export async function startKafka<Result>(
@@ -97,14 +98,15 @@ function toCommandError(error: unknown, isFolderFromSettings: boolean): unknown 
     return new CommandError(`${asSentence(error.message)} ${advice}`, ExitCode.failure);
   }
   if (error.code !== 'InvalidArgument') return error;
-  if (error.message.startsWith('stateMachine is the metadata'))
+  const { reason, setting } = error.details;
+  if (reason === 'otherStateMachine')
     return new CommandError(
-      `${error.message} To run it, pass its module to conclave up --state-machine.`,
+      `${inCommandTerms(error)} To run it, pass its module to conclave up --state-machine.`,
       ExitCode.failure,
     );
-  if ('setting' in error.details) return usageError(error.message);
-  // Only a failure to listen on a port has a `reason`.
-  return 'reason' in error.details ? new CommandError(error.message, ExitCode.failure) : error;
+  if (setting !== undefined) return usageError(error.message);
+  // Any other `reason` is the system's, for a port.
+  return reason === undefined ? error : new CommandError(error.message, ExitCode.failure);
 }
 
 function brokerOptions(

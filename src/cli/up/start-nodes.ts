@@ -1,6 +1,6 @@
 /** The steps of `up` that concern only the Raft nodes, whatever they replicate. */
 import type { Cluster, ClusterOptions, ClusterStatus, LogSink, Wait } from '../../index.js';
-import { asSentence, capitalized, counted } from '../../text/words.js';
+import { asSentence, counted } from '../../text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { Progress } from '../output/progress.js';
 import type { Terminal } from '../output/terminal.js';
@@ -41,8 +41,9 @@ export function clusterOptions(
 
 /** Returns the likely cause of a timeout. All problems together would be too long for a line. */
 export async function problemOf(cluster: Cluster | undefined): Promise<string[]> {
-  const problems = (await cluster?.status().catch(() => undefined))?.problems ?? [];
-  return problems.filter((problem) => problem.startsWith('node ')).slice(0, 1);
+  const reasons = (await cluster?.status().catch(() => undefined))?.reasons ?? [];
+  const ofNodes = reasons.find(({ reason }) => reason !== 'noLeader' && reason !== 'unconnectedLinks');
+  return ofNodes === undefined ? [] : [ofNodes.detail];
 }
 
 /** An intact node may be wiped only if the remaining voters can fill it again. */
@@ -69,11 +70,10 @@ export async function wipeAndReportNodes(
     await cluster.node(id).restart({ ...wait, wipe: true });
     progress.end(`Node ${id} was wiped and is copying the state from the leader`);
   }
-  const { nodes, problems } = await cluster.status();
-  for (const { id, role, stopReason } of nodes) {
+  const { nodes } = await cluster.status();
+  for (const { id, role, stopReason, stopMessage } of nodes) {
     if (role !== 'stopped') continue;
-    const problem = problems.find((line) => line.startsWith(`node ${id} `)) ?? `node ${id} is stopped`;
-    const sentence = asSentence(capitalized(problem));
+    const sentence = asSentence(`Node ${id} is stopped: ${stopMessage ?? `it was ${stopReason}`}`);
     const advice =
       stopReason === 'CorruptLog' ? `${sentence} Use --wipe ${id} to restore it from the other nodes.` : sentence;
     if (isCheck) throw new CommandError(advice, ExitCode.failure);

@@ -262,7 +262,8 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
   /** Sends a Kafka request to a broker. If `id` is null, any serving broker is used. */
   async exchange(id: number | null, request: Uint8Array): Promise<Uint8Array> {
     const host = id === null ? this.each((each) => each).find(({ isServing }) => isServing) : this.hosts.get(id);
-    if (host === undefined) throw new ClusterError('BrokerNotFound', 'This cluster has no brokers.');
+    if (host === undefined)
+      throw new ClusterError('BrokerNotFound', 'This cluster has no brokers.', { reason: 'noBrokers' });
     return host.exchange(request);
   }
 

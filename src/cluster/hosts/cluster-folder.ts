@@ -90,19 +90,14 @@ export async function openClusterFolder(
 }
 
 function checkWanted(stored: ClusterFile, wanted: WantedCluster): void {
-  const differs = (what: string, here: unknown, given: unknown, remedy = ''): ClusterError =>
-    invalid(`${what} is ${String(given)}, but the data folder holds ${String(here)}.${remedy}`);
   if (wanted.nodes !== null && wanted.nodes !== stored.nodes.length) {
-    const remedy = ' Leave out nodes (--nodes) to start the stored ones, and add or remove nodes while they run.';
-    throw differs('nodes', stored.nodes.length, wanted.nodes, remedy);
+    const remedy = 'Leave out nodes (--nodes) to start the stored ones, and add or remove nodes while they run.';
+    throw invalid(`nodes is ${wanted.nodes}, but the data folder holds ${stored.nodes.length}. ${remedy}`);
   }
-  if (wanted.stateMachine !== stored.stateMachine) {
-    throw differs(
-      'stateMachine',
-      stored.stateMachine ?? 'the metadata state machine',
-      wanted.stateMachine ?? 'the metadata state machine',
-    );
-  }
+  if (wanted.stateMachine === stored.stateMachine) return;
+  const [given, here] = [wanted, stored].map(({ stateMachine }) => stateMachine ?? 'the metadata state machine');
+  const details = { reason: 'otherStateMachine', wanted: wanted.stateMachine, stored: stored.stateMachine };
+  throw invalid(`stateMachine is ${given}, but the data folder holds ${here}.`, details);
 }
 
 interface FolderParts extends FileOptions {

@@ -34,6 +34,7 @@ import { Changes } from '../../store/waiting.js';
 import { OffsetVersions } from '../../metadata/groups/offset-versions.js';
 import type { ClusterActors } from './cluster-actors.js';
 import { ModuleCheck } from '../replicas/module-check.js';
+import type { LostMajority } from '../../store/outcomes.js';
 
 export class ClusterHost {
   readonly clusterId: string;
@@ -296,7 +297,7 @@ export class ClusterHost {
     return [...this.nodes.values()].find(({ machineError }) => machineError !== null)?.machineError ?? null;
   }
 
-  describeLostMajority(): string | null {
+  describeLostMajority(): LostMajority | null {
     const voters = this.membership.configuration.voters.map(({ id }) => id);
     return describeLostMajority(voters, this.nodes, this.links);
   }

@@ -322,7 +322,8 @@ export class NodeHost {
     const instance = this.#instance;
     if (instance !== null && !this.#paused) await this.#refresh(instance, timeoutMs);
     if (this.#instance === null) {
-      return { id: this.id, ...this.#lastKnown, role: 'stopped', leader: null, stopReason: this.#stopReason };
+      const cause = { stopReason: this.#stopReason, ...(this.#crash !== null && { stopMessage: this.#crash }) };
+      return { id: this.id, ...this.#lastKnown, role: 'stopped', leader: null, ...cause };
     }
     return { id: this.id, ...this.#lastKnown, paused: this.#paused };
   }

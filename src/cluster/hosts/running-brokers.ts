@@ -31,6 +31,7 @@ import type { BrokerSetting } from '../../broker/apis/shared/broker-configs.js';
 import { BrokerSet } from './broker-set.js';
 import { addInitialId } from '../options/initial-ids.js';
 import type { ClusterActors } from './cluster-actors.js';
+import { ADVICE } from '../../errors/advice.js';
 
 /** The limit for the messages that one broker keeps in memory. */
 const MAX_BYTES_IN_MEMORY = 1024 ** 3;
@@ -215,7 +216,8 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
       settings: () => this.#settingsOf(host),
       pause: () => fault(host.pause()),
       resume() {
-        if (!host.isRunning) warn(`resume() has no effect, because broker ${id} is not running. Use restart().`);
+        if (!host.isRunning)
+          warn(`resume() has no effect, because broker ${id} is not running. ${ADVICE.restartBroker}`);
         host.resume();
         return Promise.resolve();
       },

@@ -10,6 +10,7 @@ import { StallDetector, type Stall } from '../../consensus/state-machine/stall-d
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { BLOCKED_AFTER_MS } from '../status.js';
 import { MachineFailures } from './machine-failures.js';
+import { ADVICE } from '../../errors/advice.js';
 
 const INTERVAL_MS = 250;
 /** How long a stop waits for a command or a query to return. */
@@ -125,6 +126,6 @@ function explain(divergence: Divergence): string {
   return (
     `The state machine's ${describeDivergence(divergence)}. Make apply() deterministic, or the commands of a definition: ` +
     'no clocks, timers, random numbers or variables of the module. With bytes, check that snapshot() and restore() cover the whole state. ' +
-    'If the results differ on purpose, set compareResults: false.'
+    ADVICE.compareResults
   );
 }

@@ -16,6 +16,7 @@ import type { KnownGroup, KnownMetadata, KnownPartition } from './known-metadata
 import { Readers, topicsOf, type MemberReader } from './readers.js';
 import { describeUncommitted, findUncommitted } from './uncommitted.js';
 import { findUnnoticedTopics } from './unnoticed-topics.js';
+import type { BusyReason } from './busy-reason.js';
 
 const MAX_LISTED = 10;
 
@@ -36,7 +37,7 @@ export async function findUncommittedGroups(
   cluster: ClusterParts,
   snapshot: ClusterSnapshot,
   waitsForAbsent: boolean,
-): Promise<string[]> {
+): Promise<BusyReason[]> {
   const { waitForCommits: patterns = [] } = cluster;
   const { known, consumers } = snapshot;
   const isWanted = (groupId: string): boolean => patterns.some((pattern) => fits(pattern, groupId));
@@ -161,7 +162,7 @@ function areAbortedReadByOthers(readers: Readers, known: KnownMetadata, member: 
   return members.includes(member) && fetchers.length >= members.length && receivers.length >= ends.length;
 }
 
-function describeLags(lags: readonly [Lag, ...Lag[]], isConnected: boolean): string {
+function describeLags(lags: readonly [Lag, ...Lag[]], isConnected: boolean): BusyReason {
   const { group, topic, partition, offset, end } = lags.find((lag) => lag.end === null) ?? lags[0];
   const who = `group ${group.group.groupId}${isConnected ? '' : ', which is not connected,'}`;
   const where = `partition ${partition} of topic ${topic}`;
@@ -169,5 +170,6 @@ function describeLags(lags: readonly [Lag, ...Lag[]], isConnected: boolean): str
   const total = lags.reduce((sum, lag) => sum + (lag.end ?? 0) - lag.offset, 0);
   const spread = lags.length > 1 ? ` in ${counted(lags.length, 'partition')}` : '';
   const offsets = end - offset === 1 ? `offset ${offset}` : `offsets ${offset} to ${end - 1}`;
-  return `${who} has a lag of ${total}${spread}, and has not committed ${offsets} of ${where}`;
+  const description = `${who} has a lag of ${total}${spread}, and has not committed ${offsets} of ${where}`;
+  return { description, unread: partitionId(topic, partition) };
 }

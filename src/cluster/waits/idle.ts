@@ -21,6 +21,7 @@ import { describeUncommitted, findUncommitted, type Uncommitted } from './uncomm
 import { printable, printableJson } from '../../text/printable.js';
 import type { LookUp } from '../../broker/clients/activity.js';
 import { BACK_OFF_MS, LONGEST_WORK_MS, NOTICEABLE_MS, STREAMS_LINGER_MS } from '../../time/wait-durations.js';
+import { descriptionOf, type BusyReason } from './busy-reason.js';
 
 const MAX_NAMED = 5;
 /** What Kafka Streams puts into the client id of each consumer. */
@@ -60,7 +61,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   let { notBeforeMs } = idleness;
   const isExact = cluster.waitForCommits !== undefined;
   const needsQuiet = !isExact || quietMs > 0;
-  let busy = [
+  let busy: BusyReason[] = [
     needsQuiet ? `the quiet period of ${quietMs} ms (quietMs) has not passed` : 'the offsets were not read in time',
   ];
   let quiet: { readonly endsMs: number; readonly written: number } | null = null;
@@ -78,7 +79,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
     const found = [...waiting, ...findOpenTransactions(cluster, snapshot), ...lagging.map(describeUncommitted)];
     noteLag(cluster, lagging, laggingSince);
     if (found.length > 0) {
-      cluster.onBusy?.(found);
+      cluster.onBusy?.(found.map(descriptionOf));
       [busy, lastBusy, quiet, notBeforeMs] = [found, snapshot, null, snapshot.beganMs];
       return false;
     }
@@ -95,7 +96,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   const unchangedForMs = (): number | undefined =>
     quiet === null ? undefined : Math.max(0, quiet.endsMs - clock.now());
   if (!(await repeatUntil(cluster, deadline, isQuiet, unchangedForMs)))
-    return firstOf(lastBusy === null ? busy : blameReplication(cluster, lastBusy, busy));
+    return firstOf(lastBusy === null ? busy.map(descriptionOf) : blameReplication(cluster, lastBusy, busy));
   // Tests that wait for a timer fall into step with it, which looks like steady work. A pause shifts the next test.
   if ([...laggingSince.keys()].some((groupId) => cluster.state.commitModes.mayHaveTimer(groupId))) {
     await cluster.sleep(Math.min(NOTICEABLE_MS, remainingMs(deadline)) / 2, deadline);
@@ -155,7 +156,7 @@ function firstOf(sentences: readonly string[]): string[] {
   return sentences.length > MAX_NAMED ? [...first, `and ${sentences.length - MAX_NAMED} more`] : first;
 }
 
-function findBusy(cluster: WatchedCluster, snapshot: ClusterSnapshot, activeSince: number): string[] {
+function findBusy(cluster: WatchedCluster, snapshot: ClusterSnapshot, activeSince: number): BusyReason[] {
   const { known, consumers, rangeOf } = snapshot;
   const unsettled = consumers.findUnsettled();
   if (unsettled.size > 0) return [...unsettled.values()];

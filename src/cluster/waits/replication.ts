@@ -3,11 +3,11 @@ import { remainingMs, type Deadline } from '../../store/waiting.js';
 import { isClearable, repeatUntil, type ClusterSnapshot, type WatchedCluster } from './cluster-snapshot.js';
 import { NOTICEABLE_MS } from '../../time/wait-durations.js';
 import type { KnownPartition } from './known-metadata.js';
+import type { BusyReason } from './busy-reason.js';
+import { partitionId } from '../../metadata/model.js';
 
 /** A test may heal a fault while it waits. If not, the rest of the time is for the test to go on after the warning. */
 const BLOCKED_SHARE = 0.8;
-/** The partition in the description of a consumer that has not fetched its messages, or of a group's lag. */
-const NAMED_PARTITION = /(?<=has not fetched |has not committed offsets? [\d to]+ of )partition \d+ of topic [\w.-]+/;
 
 /** A partition whose high watermark is below its log end offset. */
 interface Unreplicated extends KnownPartition {
@@ -42,19 +42,16 @@ export async function waitForReplication(cluster: WatchedCluster, deadline: Dead
 export function blameReplication(
   cluster: WatchedCluster,
   snapshot: ClusterSnapshot,
-  busy: readonly string[],
+  busy: readonly BusyReason[],
 ): string[] {
   const blocked = findUnreplicated(cluster, snapshot).filter(({ isBlocked }) => isBlocked);
-  const causes = new Map(blocked.map((each) => [describePartition(each), describeUnreplicated(each)]));
-  return [...new Set(busy.map((each) => causes.get(NAMED_PARTITION.exec(each)?.[0] ?? '') ?? each))];
+  const causes = new Map(blocked.map((each) => [partitionId(each.topic, each.partition), describeUnreplicated(each)]));
+  const blamed = busy.map((each) => (typeof each === 'string' ? each : (causes.get(each.unread) ?? each.description)));
+  return [...new Set(blamed)];
 }
 
-function describePartition({ topic, partition }: Unreplicated): string {
-  return `partition ${partition} of topic ${topic}`;
-}
-
-function describeUnreplicated(behind: Unreplicated): string {
-  return `${describePartition(behind)} is not replicated from offset ${behind.highWatermark}, so consumers cannot read those messages`;
+function describeUnreplicated({ topic, partition, highWatermark }: Unreplicated): string {
+  return `partition ${partition} of topic ${topic} is not replicated from offset ${highWatermark}, so consumers cannot read those messages`;
 }
 
 function findUnreplicated(cluster: WatchedCluster, { known, rangeOf, touchedTopics }: ClusterSnapshot): Unreplicated[] {

@@ -11,6 +11,7 @@ import type { Consumers } from './consumers.js';
 import { groupsReading, Readers, topicsOf, type Fetcher, type Reader } from './readers.js';
 import type { KnownMetadata } from './known-metadata.js';
 import { ABSENCE_MS, NAMESAKE_MS } from '../../time/wait-durations.js';
+import type { BusyReason } from './busy-reason.js';
 
 export interface ReadFacts {
   readonly consumers: Consumers;
@@ -35,7 +36,7 @@ export function topicsRead(consumers: Consumers): Set<string> {
 }
 
 /** Returns a description of each consumer that is behind. */
-export function findUnread(facts: ReadFacts): string[] {
+export function findUnread(facts: ReadFacts): BusyReason[] {
   const { consumers } = facts;
   const mayBeUnread = [...facts.ranges].flatMap(([topic, ranges]) =>
     [...ranges.values()].some((range) => range === null || range.start < range.written) ? topic : [],
@@ -89,7 +90,7 @@ function findUnassigned({ ranges }: ReadFacts, group: GroupDescription): string[
   );
 }
 
-function findUnreadWithoutGroup(facts: ReadFacts, readers: Readers): string[] {
+function findUnreadWithoutGroup(facts: ReadFacts, readers: Readers): BusyReason[] {
   const { activity, groups, unixMs } = facts.consumers.facts;
   const shared = new Set(groups.filter(({ type }) => type === 'share').map(({ groupId }) => groupId));
   const memberships = activity.connections.flatMap((each) => each.memberships);
@@ -115,12 +116,14 @@ function describeUnread(
   { ranges }: ReadFacts,
   { clientId, group, topic, partition }: NamedReader,
   taken: number,
-): string[] {
+): BusyReason[] {
   const range = ranges.get(topic)?.get(partition);
   const who = group === undefined ? `client ${clientId}` : `client ${clientId} of group ${group.groupId}`;
   const where = `partition ${partition} of topic ${topic}`;
   if (range === undefined) return [];
   if (range === null) return [`${who} reads ${where}, which has no leader that responds`];
   const from = Math.max(taken, range.start);
-  return from >= range.written ? [] : [`${who} has not fetched ${where} from offset ${from} to ${range.written - 1}`];
+  if (from >= range.written) return [];
+  const description = `${who} has not fetched ${where} from offset ${from} to ${range.written - 1}`;
+  return [{ description, unread: partitionId(topic, partition) }];
 }

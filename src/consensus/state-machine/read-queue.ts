@@ -186,11 +186,15 @@ export class ReadQueue {
       return value instanceof NotYet ? value : { value };
     } catch (error) {
       // A user's own machine may throw here. Only this read fails.
-      const named = error instanceof MethodFailure ? error.at(this.#options.appliedIndex()) : null;
-      const message = named?.message ?? `The query failed: ${messageOf(error)}`;
-      return {
-        error: { code: 'InvalidArgument', message, ...(named !== null && { thrown: toThrownError(named.cause) }) },
-      };
+      return { error: toQueryError(error, this.#options.appliedIndex()) };
     }
   }
+}
+
+function toQueryError(error: unknown, index: number): ErrorValue {
+  const code = 'InvalidArgument';
+  if (!(error instanceof MethodFailure)) return { code, message: `The query failed: ${messageOf(error)}` };
+  const { message, cause } = error.at(index);
+  const { reason } = Object(cause) as { reason?: unknown };
+  return { code, message, thrown: toThrownError(cause), ...(reason === 'notInVersion' && { details: { reason } }) };
 }

@@ -1,4 +1,5 @@
 /** A result that differs from the acknowledged one, and the words for it. */
+import { ADVICE } from '../../errors/advice.js';
 
 /** The first result of a replay, or of a process on etcd, that differs from the acknowledged one. */
 export interface ResultDifference {
@@ -17,7 +18,7 @@ export function explainDifference(difference: ResultDifference): string {
     `The state machine's replicas have diverged: ${describeDifference(difference)}. ` +
     'If its code has changed, restart this process with the old code, or with a new version that has the old code as previous. ' +
     'Otherwise make it deterministic: no clocks, random numbers or variables of the module. ' +
-    'If the results differ on purpose, set compareResults: false.'
+    ADVICE.compareResults
   );
 }
 

@@ -1,6 +1,7 @@
 /** How a store tells its host, and the host its user, that a snapshot was not saved. */
 import { ClusterError, invalid, isError, type ErrorValue } from '../../errors/errors.js';
 import { explainDifference, type ResultDifference } from './result-difference.js';
+import { ADVICE } from '../../errors/advice.js';
 
 /** The cause of the one warning for all snapshots that fail after a write or at a stop. */
 export const FAILED_SNAPSHOT = 'failed snapshot';
@@ -30,12 +31,9 @@ export function reviveSnapshotError(error: unknown): unknown {
 
 /** For the warning of a divergence, and for the refusal of a snapshot. */
 export function adviseOnDifference(difference: ResultDifference): string {
-  return (
-    `${explainDifference(difference)} If corrected code still differs from the results in the log, stop all other ` +
-    'processes, and call takeSnapshot({ force: true }) in the one whose state is right.'
-  );
+  return `${explainDifference(difference)} ${ADVICE.forceSnapshot}`;
 }
 
 export function refuseSnapshot(difference: ResultDifference): ClusterError {
-  return invalid(`No snapshot was saved. ${adviseOnDifference(difference)}`);
+  return invalid(`No snapshot was saved. ${adviseOnDifference(difference)}`, { reason: 'diverged' });
 }

@@ -3,6 +3,7 @@ import type { PackedPayloads } from '../../consensus/raft/entries.js';
 import { ClusterError, invalid, toErrorValue, type ErrorValue } from '../../errors/errors.js';
 import type { KvFailure } from './kv.js';
 import type { Outbox } from './outbox.js';
+import { ADVICE } from '../../errors/advice.js';
 
 /**
  * The first retry follows almost at once, since another endpoint may respond. Later ones follow at growing intervals.
@@ -114,10 +115,12 @@ export class FailureTracker {
 }
 
 /** A failed TLS handshake is usually caused by this process's files. */
-function describeSilence(message: string): string {
-  return /certificate|\bSSL|\bTLS/i.test(message)
-    ? `The TLS connection to etcd failed, so check caFile, certFile and keyFile: ${message}`
-    : `etcd does not respond: ${message}`;
+function silenceError(message: string): ClusterError {
+  if (!/certificate|\bSSL|\bTLS/i.test(message))
+    return new ClusterError('NoLeader', `etcd does not respond: ${message}`);
+  return new ClusterError('NoLeader', `The TLS connection to etcd failed, so ${ADVICE.tlsFiles}: ${message}`, {
+    reason: 'tls',
+  });
 }
 
 /** The error in the form that callers receive. */
@@ -126,7 +129,7 @@ export function errorOf({ kind, message }: KvFailure): ClusterError {
     case 'unavailable':
     case 'compacted':
     case 'tooLarge':
-      return new ClusterError('NoLeader', describeSilence(message));
+      return silenceError(message);
     case 'noSpace':
       return new ClusterError(
         'StorageFailed',

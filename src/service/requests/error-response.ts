@@ -4,6 +4,7 @@
  */
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { ClusterError, type ErrorCode } from '../../index.js';
+import { NO_ROUTE } from '../../errors/errors.js';
 
 type RefusalCode =
   | 'InvalidArgument'
@@ -21,9 +22,6 @@ type RefusalCode =
   | 'UnsupportedMediaType'
   | 'Overloaded'
   | 'Internal';
-
-/** Launchers of every release recognise an unknown route by this exact text, so it must not change. */
-const NO_ROUTE = 'this path does not exist';
 
 const refusalStatus: Readonly<Record<RefusalCode, ContentfulStatusCode>> = {
   InvalidArgument: 400,

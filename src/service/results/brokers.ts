@@ -29,6 +29,7 @@ export function withBrokers(given: Cluster | null): Cluster {
     throw new ClusterError(
       'BrokerNotFound',
       'This cluster has no brokers. Those that are only registered are records, and do not run.',
+      { reason: 'noBrokers' },
     );
   return cluster;
 }

@@ -124,9 +124,18 @@ function addChanging(app: RouteTable, send: SendToRegistry): void {
   });
 }
 
+/** By the error codes of the registry's API. */
+const NOT_FOUND_REASONS: Readonly<Record<number, string>> = {
+  40401: 'noSubject',
+  40402: 'noVersion',
+  40404: 'softDeleted',
+  40406: 'softDeleted',
+};
+
 function answerOf(response: Awaited<ReturnType<SendToRegistry>>): unknown {
-  if (response.status === 404) throw new Refusal('NotFound', (response.body as { message: string }).message);
-  return bodyOf(response);
+  if (response.status !== 404) return bodyOf(response);
+  const { message, error_code: code } = response.body as { message: string; error_code: number };
+  throw new Refusal('NotFound', message, { details: { reason: NOT_FOUND_REASONS[code] } });
 }
 
 /** The registry checks the rest. A reference without a version means the latest. */
