@@ -115,7 +115,8 @@ class RegistryActor implements RegistryControl {
     try {
       return { status: 200, body: JSON.parse((await this.#registry.respond({ method, url, body })) || 'null') };
     } catch (error) {
-      if (error instanceof RegistryError) return { status: error.status, body: { message: error.message } };
+      if (error instanceof RegistryError)
+        return { status: error.status, body: { code: error.code, message: error.message } };
       throw error;
     }
   }

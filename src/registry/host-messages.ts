@@ -23,7 +23,7 @@ export type RegistryNotice =
   | { readonly kind: 'lookup'; readonly at: number }
   | { readonly kind: 'firedFirst'; readonly fault: number; readonly call: RegistryCall };
 
-/** A request to the REST API. A refusal has a status of 400 or more, and a `message` in its body. */
+/** A request to the REST API. A refusal has a status of 400 or more, and a `code` and a `message` in its body. */
 export type SendToRegistry = (
   method: string,
   path: string,

@@ -134,7 +134,7 @@ const NOT_FOUND_REASONS: Readonly<Record<number, string>> = {
 
 function answerOf(response: Awaited<ReturnType<SendToRegistry>>): unknown {
   if (response.status !== 404) return bodyOf(response);
-  const { message, error_code: code } = response.body as { message: string; error_code: number };
+  const { message, code } = response.body as { message: string; code: number };
   throw new Refusal('NotFound', message, { details: { reason: NOT_FOUND_REASONS[code] } });
 }
 
