@@ -8,7 +8,8 @@ const UPGRADE = 'conclave upgrade --state-machine FILE';
 
 const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   compareResults: 'If the results differ on purpose, start conclave up with --no-compare-results.',
-  forceSnapshot: 'If corrected code still differs from the results in the log, see the pages on etcd in the manual.',
+  forceSnapshot:
+    'If corrected code still differs from the results in the log, stop all other processes, and run conclave snapshot force for the one whose state is right.',
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
   startTimeout: 'Check that etcd runs and has a majority.',
   // Only `conclave call` has a flag for the request id, and it adds that advice itself.

@@ -175,7 +175,8 @@ export const ACCESS = record<Library.AccessControl>('AccessControl', {
 
 // ------------------------------------------------------------ nodes and schemas
 
-export const NODE = record<Library.NodeStatus>('NodeStatus', {
+/** A further field would change the constructors of the launchers' records. */
+export const NODE = record<Omit<Library.NodeStatus, 'stopMessage'>>('NodeStatus', {
   id: int32,
   role: string,
   voter: boolean,
