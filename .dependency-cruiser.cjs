@@ -81,6 +81,7 @@ const parts = {
       'cluster/isolation/members',
       'cluster/isolation/baseline',
       'cluster/own-registry',
+      'consensus/state-machine/request-id',
       'typed/arguments',
       'typed/methods',
       'index',

@@ -2,7 +2,7 @@
 export const serviceLimits = {
   bodyBytes: 1024 * 1024,
   messagesBodyBytes: 8 * 1024 * 1024,
-  /** For each client address: this many requests at once, and then this many a second. */
+  /** For each address: this many requests at once, then this many a second. Accepted calls are free. */
   burstRequests: 2_000,
   requestsPerSecond: 1_000,
   /** Client addresses whose requests are counted. Beyond this, the address that was silent longest is forgotten. */
@@ -54,7 +54,10 @@ export const serviceLimits = {
   membershipMs: 30_000,
   /** The deadline for a forced snapshot, which first waits for a sign of other processes. */
   forceMs: 50_000,
-  /** How long the responses in progress may take when the service closes. */
+  /** The rest of a refused body is discarded, unless its client pauses for this long. */
+  lingerMs: 2_000,
+  /** How long the calls under way may take when the service closes, and then all other responses. */
+  lastCallsMs: 5_000,
   closeMs: 500,
 };
 

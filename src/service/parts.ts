@@ -28,7 +28,17 @@ export interface Lending {
   traceTest: (cluster: Cluster) => Promise<TestTrace>;
 }
 
-export interface ServiceOptions extends Partial<Lending> {
+/** What applications need beyond the operator's access. */
+export interface ApplicationOptions {
+  /** Opens only `/v1/calls`. Without `token`, it has no effect. */
+  callToken?: string | undefined;
+  /** Further names that the Host header may have, in the form of a URL's `hostname`. */
+  allowedHosts?: readonly string[] | undefined;
+  /** Whether the header Idempotency-Key serves as a call's request id. */
+  readsIdempotencyKey?: boolean | undefined;
+}
+
+export interface ServiceOptions extends Partial<Lending>, ApplicationOptions {
   host: string;
   /** 0: any free port. */
   port: number;

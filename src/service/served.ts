@@ -40,6 +40,7 @@ export type ServedHandle = Required<EngineHandle<ServedStatus>>;
 
 export interface Served {
   readonly handle: ServedHandle;
+  hasEnded(): boolean;
   /** Exactly one of these two is null. The store follows the leader. */
   readonly store: MetadataStore | null;
   readonly machine: ServedMachine | null;
@@ -97,9 +98,13 @@ export function servedOf(given: Servable): Served {
   const content = contentOf(given);
   const cluster = given.engine === 'embedded' ? given.handle : null;
   const begun: Begun = { record: null, trace: null, disturbances: new Map(), registryDisturbances: new Map() };
+  const handle = handleOf(given);
+  let hasEnded = false;
+  void handle.ended.then(() => (hasEnded = true));
   return {
     ...content,
-    handle: handleOf(given),
+    handle,
+    hasEnded: () => hasEnded,
     cluster,
     replica: given.engine === 'etcd' && given.machine !== undefined ? given.handle : null,
     begun,

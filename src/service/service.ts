@@ -13,6 +13,7 @@ import { serviceLimits, type ServiceLimits } from './limits.js';
 import type { CommonParts, ServiceOptions } from './parts.js';
 import { routesOf } from './routes/routes.js';
 import { servedOf, type Servable } from './served.js';
+import { Drain } from './http/drain.js';
 
 export interface Service {
   readonly url: string;
@@ -20,7 +21,7 @@ export interface Service {
   readonly send: SendToService;
   /** Whether a request has ever come over HTTP. */
   readonly hasServedHttp: () => boolean;
-  /** Ends every event stream and all other work. The served cluster continues. */
+  /** Finishes the calls under way, and ends all other work. The served cluster continues. */
   close(): Promise<void>;
 }
 
@@ -33,10 +34,11 @@ export async function startService(
   const served = servedOf(given);
   const parts: CommonParts = { served, options, limits, startedAtMs: performance.now() };
   const routes = routesOf(parts);
+  const drain = new Drain();
   let loading: Promise<HttpApp> | undefined;
   const load = (): Promise<HttpApp> =>
-    (loading ??= import('./http/http-app.js').then(({ createHttpApp }) => createHttpApp(parts, routes)));
-  const server = createHttpServer(load, parts);
+    (loading ??= import('./http/http-app.js').then(({ createHttpApp }) => createHttpApp(parts, routes, drain)));
+  const server = createHttpServer(load, parts, drain);
   const listening = await withRealTicks(() => listen(server, options));
   if (options.isUnrefed === true) listening.unref();
   let closed: Promise<void> | undefined;
@@ -45,13 +47,16 @@ export async function startService(
     send: directCalls(routes, limits, () => closed !== undefined),
     hasServedHttp: () => loading !== undefined,
     close() {
-      closed ??= withRealTicks(() => closeAll(server, listening, loading, limits)).then(() => served.close());
+      closed ??= withRealTicks(async () => {
+        await drain.finishCalls(limits);
+        await closeAll(server, listening, loading, limits);
+      }).then(() => served.close());
       return closed;
     },
   };
 }
 
-function createHttpServer(load: () => Promise<HttpApp>, { options, limits }: CommonParts): Server {
+function createHttpServer(load: () => Promise<HttpApp>, { options, limits }: CommonParts, drain: Drain): Server {
   const timeouts = {
     headersTimeout: limits.headersMs,
     requestTimeout: limits.requestMs,
@@ -62,6 +67,7 @@ function createHttpServer(load: () => Promise<HttpApp>, { options, limits }: Com
     outgoing.setHeader('Conclave-Version', options.version);
     outgoing.setHeader('Cache-Control', 'no-store');
     outgoing.setHeader('X-Content-Type-Options', 'nosniff');
+    if (drain.hasBegun) outgoing.setHeader('Connection', 'close');
     void load().then(
       ({ answer }) => (outgoing.destroyed ? undefined : answer(incoming, outgoing)),
       (error: unknown) =>

@@ -5,6 +5,7 @@ import { asSentence } from '../text/words.js';
 import type { Interruption, TimedCall } from './call.js';
 import type { Write } from './write.js';
 import { ADVICE, type MajorityFault } from '../errors/advice.js';
+import { parseGeneratedRequestId } from '../consensus/state-machine/request-id.js';
 
 /** The write was sent, and may take effect now or later. Only a retry with the same request id reveals which. */
 export function outcomeUnknown(write: Write, cause: Interruption): ClusterError {
@@ -19,8 +20,22 @@ export function outcomeUnknown(write: Write, cause: Interruption): ClusterError 
   );
 }
 
+/** The state machine no longer knows the write, or the one that its request id names. */
+export function forgotten(write: Write): ClusterError {
+  const { requestId } = write.options;
+  if (requestId === undefined || parseGeneratedRequestId(requestId) === undefined)
+    return outcomeUnknown(write, 'Timeout');
+  const message =
+    'The request id has the form UUID:NUMBER of a generated id, but names no write that is still known, so this attempt was not run. ' +
+    'If the id is your own, choose another form. If it came from an error, read the state to learn the outcome.';
+  return new ClusterError('OutcomeUnknown', message, { requestId, cause: 'Timeout', reason: 'unknownGeneratedId' });
+}
+
 export function otherOperation({ options: { requestId } }: Write): ClusterError {
-  return invalid('The request id belongs to another operation.', { requestId });
+  const message =
+    'The request id belongs to another operation. That one has had its effect. ' +
+    'A retry needs the same name and arguments, with their fields in the same order.';
+  return invalid(message, { requestId });
 }
 
 /** For reads, and for writes that were never sent: they have no effect. `problem`: why nothing could be done. */

@@ -16,7 +16,7 @@ import type { StateMachineError } from '../consensus/state-machine/state-machine
 import type { AbortWatch, Interruption, TimedCall } from './call.js';
 import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
-import { machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
+import { forgotten, machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
 import type { Target } from './attached-node.js';
 import {
   SendWindow,
@@ -258,7 +258,7 @@ export class Proposals {
       return;
     }
     if (refusal === 'unknownSession') this.#sessionLost(write);
-    else if (refusal === 'forgotten') this.#fail(write, outcomeUnknown(write, 'Timeout'));
+    else if (refusal === 'forgotten') this.#fail(write, forgotten(write));
     else {
       this.#settle(write);
       write.caller.settle(refusal === null ? write.form(index, result, write) : otherOperation(write));

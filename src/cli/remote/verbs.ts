@@ -128,9 +128,13 @@ function parseUrl(text: string): string {
 
 /** Accepts any string that an HTTP header can contain. The error does not show the token. */
 export function parseToken(given: string): string {
+  return parseTokenOf('--token', given);
+}
+
+export function parseTokenOf(flag: string, given: string): string {
   const text = secretIn(given);
   if (/^[\x21-\x7e]*$/.test(text)) return text;
-  throw usageError('--token must contain only visible ASCII characters.');
+  throw usageError(`${flag} must contain only visible ASCII characters.`);
 }
 
 /** Collects the values of an option that may be repeated. */

@@ -2,7 +2,7 @@
 import { createServer, isIP } from 'node:net';
 import { ClusterError } from '../../errors/errors.js';
 import { isPortTaken, listen as listenAt } from '../../platform/listen.js';
-import type { Lending } from '../../service/parts.js';
+import type { ApplicationOptions, Lending } from '../../service/parts.js';
 import type { Servable } from '../../service/served.js';
 import type { Service } from '../../service/service.js';
 import { causeOf, codeOf } from '../../errors/system-errors.js';
@@ -12,7 +12,7 @@ import type { Screen } from '../output/screen.js';
 
 const DEFAULT_ADDRESS: ListenAddress = { host: '127.0.0.1', port: 7400 };
 
-interface Serving {
+interface Serving extends ApplicationOptions {
   /** Null: the default address, or any free port if it is taken. */
   listen: ListenAddress | null;
   token: string | null;
@@ -53,9 +53,9 @@ export async function checkAddress(listen: ListenAddress | null): Promise<void> 
 
 /** Starts the service and prints its address. */
 export async function serve(served: Servable, serving: Serving, stderr: Screen): Promise<Service> {
-  const { listen, token, readOnly, version, lending } = serving;
+  const { listen, token, readOnly, version, lending, callToken, allowedHosts, readsIdempotencyKey } = serving;
   const address = listen ?? DEFAULT_ADDRESS;
-  const options = { ...address, token, readOnly, version, ...lending };
+  const options = { ...address, token, readOnly, version, callToken, allowedHosts, readsIdempotencyKey, ...lending };
   // Loaded only now, since no other work of the command needs HTTP.
   const { startService } = await import('../../service/service.js');
   try {

@@ -29,9 +29,11 @@ import {
   type OutputFormat,
 } from '../options.js';
 import { checkServing } from './serving.js';
+import { addApplicationOptions, applicationOptionsOf, type ParsedApplicationOptions } from './application-options.js';
+import type { ApplicationOptions } from '../../service/parts.js';
 
 /** The options of every kind of `up`. */
-export interface ServingRequest {
+export interface ServingRequest extends ApplicationOptions {
   /** Null: the default address, or any free port if it is taken. */
   listen: ListenAddress | null;
   token: string | null;
@@ -183,7 +185,7 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
         .choices(['embedded', 'etcd'])
         .default('embedded'),
     );
-  return addEtcdOptions(command, 'with --engine etcd')
+  return addEtcdOptions(addApplicationOptions(command), 'with --engine etcd')
     .addHelpText('after', UP_HELP)
     .action((options: ParsedUpOptions) => {
       if (options.stateMachine !== undefined) ask(machineRequest(options, options.stateMachine));
@@ -384,13 +386,13 @@ function workOf(options: ParsedClusterOptions): UpWork {
     readOnly,
     logLevel,
     timeoutMs,
+    ...applicationOptionsOf(options),
     ...(options.exitWhenUnready !== undefined && { exitWhenUnreadyMs: options.exitWhenUnready }),
   };
 }
 
 interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
   engine: 'embedded' | 'etcd';
-  stateMachine?: URL;
   compareResults?: boolean;
   output: OutputFormat;
   check?: boolean;
@@ -398,7 +400,11 @@ interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
 
 /** The options as Commander returns them. */
 export interface ParsedClusterOptions
-  extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions, BrokerConfigOptions {
+  extends
+    Pick<ClusterRequest, 'brokerOffset' | 'wipe'>,
+    ParsedSecurityOptions,
+    ParsedApplicationOptions,
+    BrokerConfigOptions {
   strict?: boolean;
   eager?: boolean;
   schemaRegistry?: true | ListenAddress;
@@ -411,7 +417,6 @@ export interface ParsedClusterOptions
   data?: string;
   durability?: UpRequest['durability'];
   listen?: ListenAddress;
-  token?: string;
   readOnly?: boolean;
   logLevel?: LogLevel;
   timeout: number;

@@ -13,6 +13,8 @@ import type { CommonParts, ServiceOptions } from '../parts.js';
 import { bracketed } from './bracketed.js';
 import { createRateLimit } from './rate-limit.js';
 import type { App, Context } from './web.js';
+import type { Drain } from './drain.js';
+import { ClusterError } from '../../errors/errors.js';
 
 type Guard = (context: Context) => void;
 
@@ -23,31 +25,43 @@ type Guard = (context: Context) => void;
 const OPEN_PATHS: ReadonlySet<string> = new Set(['/livez', '/readyz', ...PAGE_PATHS]);
 const PROBE_PATHS = ['/livez', '/readyz', '/v1/health'];
 
-export function addGuards(app: App, { served, options, limits }: CommonParts): void {
+const CALL_PATH = /^\/v1\/calls\/[^/]+$/;
+
+export function addGuards(app: App, { served, options, limits }: CommonParts, drain: Drain): void {
+  const rate = createRateLimit(limits, () => performance.now());
+  const isCall = ({ req }: Context): boolean =>
+    served.machine !== null && req.method === 'POST' && CALL_PATH.test(req.path);
   const guards: Guard[] = [
-    rateGuard(createRateLimit(limits, () => performance.now())),
     hostGuard(options),
     originGuard,
-    ...(options.token === null ? [] : [tokenGuard(options.token)]),
-    ...(options.readOnly ? [readOnlyGuard(served.machine !== null)] : []),
+    ...(options.token === null ? [] : [tokenGuard(options.token, options.callToken)]),
+    ...(options.readOnly ? [readOnlyGuard(isCall)] : []),
     (context) => checkLength(context.req.path, limits, Number(context.env.incoming.headers['content-length'] ?? 0)),
     typeGuard,
+    stopGuard(drain),
   ];
-  app.use(async (context, next) => {
+  app.use((context, next) => {
+    const address = context.env.incoming.socket.remoteAddress ?? '';
+    // The rate comes first, so that nobody can guess tokens.
+    if (!rate.take(address)) throw new Refusal('Overloaded', 'Too many requests from this address.');
     for (const guard of guards) guard(context);
-    await next();
+    if (isCall(context)) {
+      // The limit on connections bounds the calls.
+      rate.refund(address);
+      drain.track(context.env.outgoing);
+    }
+    return next();
   });
 }
 
-function rateGuard(take: (address: string) => boolean): Guard {
-  return ({ env: { incoming } }) => {
-    if (take(incoming.socket.remoteAddress ?? '')) return;
-    throw new Refusal('Overloaded', 'Too many requests from this address.');
+function stopGuard(drain: Drain): Guard {
+  return ({ req }) => {
+    if (drain.hasBegun && req.path !== '/livez') throw new ClusterError('Stopped', 'This service is stopping.');
   };
 }
 
-function hostGuard({ host: listenHost, token }: ServiceOptions): Guard {
-  const own = new Set(['localhost', '127.0.0.1', '[::1]', bracketed(listenHost.toLowerCase())]);
+function hostGuard({ host: listenHost, token, allowedHosts = [] }: ServiceOptions): Guard {
+  const own = new Set(['localhost', '127.0.0.1', '[::1]', bracketed(listenHost.toLowerCase()), ...allowedHosts]);
   // A service that listens on all addresses does not know them all. A name could belong to anyone, but an IP address is
   // this machine's.
   const isEverywhere = listenHost === '0.0.0.0' || listenHost === '::';
@@ -60,7 +74,7 @@ function hostGuard({ host: listenHost, token }: ServiceOptions): Guard {
     const isContainer = /^[a-z][\w-]*$/.test(hostname);
     const isProbe = PROBE_PATHS.includes(context.req.path);
     if (token === null ? isContainer && isProbe : isContainer || isProbe) return;
-    throw new Refusal('Forbidden', 'The Host header does not name this service.');
+    throw new Refusal('Forbidden', 'The Host header does not name this service. conclave up --allow-host adds a name.');
   };
 }
 
@@ -76,12 +90,17 @@ function hostOf(origin: string): string | null {
   return URL.canParse(origin) ? new URL(origin).host : null;
 }
 
-function tokenGuard(token: string): Guard {
+function tokenGuard(token: string, callToken: string | undefined): Guard {
   const expected = digest(`Bearer ${token}`);
+  const forCalls = callToken === undefined ? null : digest(`Bearer ${callToken}`);
   return (context) => {
     if (OPEN_PATHS.has(context.req.path)) return;
     const given = digest(context.env.incoming.headers.authorization ?? '');
     if (timingSafeEqual(given, expected)) return;
+    if (forCalls !== null && timingSafeEqual(given, forCalls)) {
+      if (context.req.path === '/v1/calls' || CALL_PATH.test(context.req.path)) return;
+      throw new Refusal('Forbidden', 'The call token opens only /v1/calls. This route needs the value of --token.');
+    }
     throw new Refusal('Unauthorized', 'This service requires a token. Send the header Authorization: Bearer TOKEN', {
       headers: { 'WWW-Authenticate': 'Bearer' },
     });
@@ -93,11 +112,11 @@ function digest(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }
 
-/** `hasCalls`: queries are sent with POST too, so the route of the calls refuses commands itself. */
-function readOnlyGuard(hasCalls: boolean): Guard {
-  return ({ env: { incoming }, req }) => {
-    if (incoming.method === 'GET' || incoming.method === 'HEAD') return;
-    if (hasCalls && incoming.method === 'POST' && /^\/v1\/calls\/[^/]+$/.test(req.path)) return;
+/** Queries are sent with POST too, so the route of the calls refuses commands itself. */
+function readOnlyGuard(isCall: (context: Context) => boolean): Guard {
+  return (context) => {
+    const { method } = context.env.incoming;
+    if (method === 'GET' || method === 'HEAD' || isCall(context)) return;
     throw new Refusal('ReadOnly', 'This service is read-only.');
   };
 }

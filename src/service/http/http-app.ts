@@ -1,6 +1,7 @@
 /** Serves the routes over HTTP, behind the guards. It is loaded at the first request. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { getRequestListener, RequestError } from '@hono/node-server';
+import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import { Hono } from 'hono';
 import { methodNotAllowed } from 'hono/method-not-allowed';
 import { matchedRoutes } from 'hono/route';
@@ -16,6 +17,9 @@ import type { Route } from '../requests/route-table.js';
 import { addStreamRoutes } from './stream-routes.js';
 import type { App, Context } from './web.js';
 import { addSnapshotRoute } from './snapshot-route.js';
+import type { Drain } from './drain.js';
+import { sendJson } from './send-json.js';
+import type { ServiceLimits } from '../limits.js';
 
 export interface HttpApp {
   readonly app: App;
@@ -23,18 +27,19 @@ export interface HttpApp {
   readonly answer: (incoming: IncomingMessage, outgoing: ServerResponse) => Promise<void>;
 }
 
-export function createHttpApp(parts: CommonParts, routes: readonly Route[]): HttpApp {
+export function createHttpApp(parts: CommonParts, routes: readonly Route[], drain: Drain): HttpApp {
   const { served, limits } = parts;
   const streams = new EventStreams({ served, limits, dashboards: new DashboardBuilder(parts) });
   const app: App = new Hono();
-  app.onError((error, context) => errorResponse(context, error));
-  app.notFound((context) => errorResponse(context, noRoute([])));
-  addGuards(app, parts);
+  app.onError((error, context) => sendError(context, error, limits));
+  // Not sent yet, since `methodNotAllowed` may replace it.
+  app.notFound((context) => context.json(errorBody(noRoute([])), 404));
+  addGuards(app, parts, drain);
   app.use(
-    methodNotAllowed({ app, onMethodNotAllowed: (context, methods) => errorResponse(context, noRoute(methods)) }),
+    methodNotAllowed({ app, onMethodNotAllowed: (context, methods) => sendError(context, noRoute(methods), limits) }),
   );
   addParameters(app, parts);
-  addTable(app, routes, new LongResponses(limits));
+  addTable(app, routes, limits);
   addSnapshotRoute(app, parts);
   addStreamRoutes(app, parts, streams);
   const answer = getRequestListener((request, bindings) => app.fetch(request, bindings), {
@@ -64,15 +69,19 @@ function addParameters(app: App, { limits }: CommonParts): void {
   });
 }
 
-function addTable(app: App, routes: readonly Route[], longResponses: LongResponses): void {
+function addTable(app: App, routes: readonly Route[], limits: ServiceLimits): void {
+  const longResponses = new LongResponses(limits);
   for (const { method, path, handle } of routes) {
     app.on(method, path as '/:name', (context) =>
       handle<Response>({
         req: context.req,
-        var: context.var,
+        var: { body: context.get('body') },
         signal: () => context.req.raw.signal,
-        header: (name, value) => context.header(name, value),
-        json: (value, status) => context.json(value, status),
+        header: (name, value) => void context.env.outgoing.setHeader(name, value),
+        json(value, status) {
+          sendJson(context.env.outgoing, status ?? 200, value, limits);
+          return RESPONSE_ALREADY_SENT;
+        },
         longJson: (read) => longResponses.send(context, read),
         text: (text, status, headers) => context.text(text, status, headers),
         noContent: () => context.body(null, 204),
@@ -81,9 +90,15 @@ function addTable(app: App, routes: readonly Route[], longResponses: LongRespons
   }
 }
 
-function errorResponse(context: Context, error: unknown): Response {
+function sendError({ env: { outgoing } }: Context, error: unknown, limits: ServiceLimits): Response {
+  if (outgoing.headersSent) {
+    if (!outgoing.writableEnded) outgoing.destroy();
+    return RESPONSE_ALREADY_SENT;
+  }
   const status = errorStatus(error);
   const headers = error instanceof Refusal ? error.headers : {};
   const retry = status === 429 ? { 'Retry-After': '1' } : {};
-  return context.json(errorBody(error), status, { ...headers, ...retry });
+  for (const [name, value] of Object.entries({ ...headers, ...retry })) outgoing.setHeader(name, value);
+  sendJson(outgoing, status, errorBody(error), limits);
+  return RESPONSE_ALREADY_SENT;
 }

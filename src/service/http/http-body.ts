@@ -1,6 +1,6 @@
 /** Takes the body of a request from its connection. */
 import type { IncomingMessage } from 'node:http';
-import { checkLength, parseBody } from '../requests/body.js';
+import { checkLength, maxBodyBytes, parseBody } from '../requests/body.js';
 import type { ServiceLimits } from '../limits.js';
 import type { Context } from './web.js';
 
@@ -15,13 +15,24 @@ export async function readBody(
   limits: ServiceLimits,
 ): Promise<Readonly<Record<string, unknown>>> {
   if (!hasBody(incoming)) return {};
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  // Keeps the socket open, since the refusal is sent on it.
-  for await (const chunk of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    checkLength(path, limits, bytes);
-    chunks.push(chunk);
-  }
-  return parseBody(path, Buffer.concat(chunks));
+  const bytes = await receive(incoming, maxBodyBytes(path, limits));
+  checkLength(path, limits, bytes.length);
+  return parseBody(path, bytes);
+}
+
+/** Stops collecting after the chunk that exceeds `maxBytes`. Events cost less than the stream's iterator. */
+function receive(incoming: IncomingMessage, maxBytes: number): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    const finish = (): void => resolve(Buffer.concat(chunks.splice(0)));
+    const collect = (chunk: Buffer): void => {
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes <= maxBytes) return;
+      incoming.off('data', collect);
+      finish();
+    };
+    incoming.on('data', collect).on('end', finish).on('error', reject);
+  });
 }

@@ -5,13 +5,20 @@ import { invalid, Refusal } from './error-response.js';
 import type { ServiceLimits } from '../limits.js';
 import type { Context } from './route-table.js';
 
+const UTF8 = new TextDecoder('utf-8', { fatal: true });
+
 function hasMessages(path: string): boolean {
   return /^\/v1\/topics\/[^/]+\/(messages|trace)$/.test(path);
 }
 
-/** Throws `TooLarge`. Messages get more room, since those of Kafka's default size must fit in Base64 too. */
+/** Messages get more room, since those of Kafka's default size must fit in Base64 too. */
+export function maxBodyBytes(path: string, limits: ServiceLimits): number {
+  return hasMessages(path) ? limits.messagesBodyBytes : limits.bodyBytes;
+}
+
+/** Throws `TooLarge`. */
 export function checkLength(path: string, limits: ServiceLimits, bytes: number): void {
-  const most = hasMessages(path) ? limits.messagesBodyBytes : limits.bodyBytes;
+  const most = maxBodyBytes(path, limits);
   if (bytes > most) throw new Refusal('TooLarge', `The request body exceeds the limit of ${most} bytes.`);
 }
 
@@ -24,7 +31,7 @@ export function parseBody(path: string, bytes: Buffer): Readonly<Record<string, 
 
 function parse(bytes: Buffer, keepsDigits: boolean): unknown {
   try {
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    const text = UTF8.decode(bytes);
     return keepsDigits ? parseMessages(text) : JSON.parse(text);
   } catch {
     throw invalid('The body is not valid UTF-8 JSON.');

@@ -18,7 +18,7 @@ export interface Context<Answer = unknown> {
   /** It aborts when the caller goes away. */
   signal(): AbortSignal;
   header(name: string, value: string): void;
-  json(value: object, status?: 201): Answer;
+  json(value: object, status?: 201 | 503): Answer;
   /** For a response that grows with the cluster. `read` is called when it may begin. */
   longJson(read: () => Promise<object>): Promise<Answer>;
   text(text: string, status?: ContentfulStatusCode, headers?: Record<string, string>): Answer;

@@ -15,16 +15,18 @@ def call(name, *args):
     body = json.dumps({"args": args, "requestId": str(uuid.uuid4())}).encode()
     headers = {"Content-Type": "application/json"}
     request = urllib.request.Request(f"{URL}/v1/calls/{name}", body, headers)
-    while True:
+    deadline = time.monotonic() + 120
+    while time.monotonic() < deadline:
         try:
             with urllib.request.urlopen(request, timeout=30) as response:
                 return json.load(response)["result"]
         except urllib.error.HTTPError as error:
-            if error.code not in (429, 503, 504):
-                raise RuntimeError(json.load(error)["error"]["message"]) from None
+            if error.code != 429 and error.code < 500:
+                raise RuntimeError(error.read().decode()) from None
         except (OSError, http.client.HTTPException):
             pass  # the cluster is restarting
         time.sleep(0.2)
+    raise TimeoutError(f"{name} has no result, but may have taken effect")
 
 
 for _ in range(100):

@@ -16,6 +16,7 @@ import { routesOf } from '../../../src/service/routes/routes.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { serviceLimits } from '../../../src/service/limits.js';
 import { ask } from '../../support/service.js';
+import { Drain } from '../../../src/service/http/drain.js';
 
 interface Described {
   operationId: string;
@@ -51,7 +52,7 @@ test('it lists exactly the routes that are served, each under an id of its own',
     options: { host: 'localhost', token: null },
     limits: serviceLimits,
   };
-  const { app } = createHttpApp(parts as Parts, routesOf(parts as Parts));
+  const { app } = createHttpApp(parts as Parts, routesOf(parts as Parts), new Drain());
   const served = app.routes
     .filter(({ method }) => method !== 'ALL')
     .map(({ method, path }) => `${method.toLowerCase()} ${path}`);

@@ -174,7 +174,7 @@ test('too many requests from one address get 429, with the time to wait', async 
 
 test('the rate limit allows a burst, then a fixed rate, separately for each address', () => {
   let now = 0;
-  const take = createRateLimit({ burstRequests: 2, requestsPerSecond: 1, addresses: 2 }, () => now);
+  const { take } = createRateLimit({ burstRequests: 2, requestsPerSecond: 1, addresses: 2 }, () => now);
   assert.equal([take('a'), take('a'), take('a'), take('b')], [true, true, false, true]);
   for (const [atMs, expected] of [
     [600, false],

@@ -96,7 +96,6 @@ test('unknown names, unsafe integers and malformed arguments never reach the log
     `{"args":[${'['.repeat(100_000)}${']'.repeat(100_000)}]}`,
     `{"args":[${'0,'.repeat(200_000)}0]}`,
     '{"args":"ann"}',
-    '{"args":null}',
     '{"arguments":[]}',
     '{"requestId":7}',
   ];

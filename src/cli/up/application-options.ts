@@ -1,0 +1,60 @@
+/** The options of `up` for the applications that call it. */
+import { Option, type Command } from 'commander';
+import type { ApplicationOptions } from '../../service/parts.js';
+import { usageError } from '../errors.js';
+import { parseTokenOf } from '../remote/verbs.js';
+
+export interface ParsedApplicationOptions {
+  token?: string;
+  stateMachine?: URL;
+  callToken?: string;
+  allowHost?: string[];
+  idempotencyKey?: boolean;
+}
+
+export function addApplicationOptions(command: Command): Command {
+  return command
+    .addOption(
+      new Option('--call-token <token>', 'a second token, which opens only /v1/calls; requires --token')
+        .env('CONCLAVE_CALL_TOKEN')
+        .argParser((given) => parseTokenOf('--call-token', given)),
+    )
+    .addOption(
+      new Option('--allow-host <names>', 'further names for the Host header; repeat it, or use commas')
+        .env('CONCLAVE_ALLOW_HOST')
+        .argParser(addHosts),
+    )
+    .option('--idempotency-key', 'take the header Idempotency-Key as the request id of a call that has none');
+}
+
+function addHosts(text: string, before: readonly string[] = []): string[] {
+  const names = text.split(',').map((name) => name.trim());
+  return [...before, ...names.filter((name) => name !== '').map(parseHost)];
+}
+
+function parseHost(name: string): string {
+  const url = `http://${name}`;
+  if (/^([\w.-]+|\[[\da-f:.]+\])$/i.test(name) && URL.canParse(url)) return new URL(url).hostname;
+  throw usageError(
+    `--allow-host takes names such as bank.default.svc, without a scheme, port or wildcard, but got ${JSON.stringify(name)}.`,
+  );
+}
+
+/** Throws a usage `CommandError`. */
+export function applicationOptionsOf(options: ParsedApplicationOptions): ApplicationOptions {
+  const { token, callToken, allowHost, idempotencyKey, stateMachine } = options;
+  if (callToken !== undefined) checkCallToken(callToken, token);
+  if (idempotencyKey === true && stateMachine === undefined)
+    throw usageError('--idempotency-key requires --state-machine.');
+  return {
+    ...(callToken !== undefined && { callToken }),
+    ...(allowHost !== undefined && { allowedHosts: allowHost }),
+    ...(idempotencyKey === true && { readsIdempotencyKey: true }),
+  };
+}
+
+function checkCallToken(callToken: string, token: string | undefined): void {
+  if (callToken === '') throw usageError('The call token is empty.');
+  if (token === undefined) throw usageError('--call-token requires --token, which protects all other routes.');
+  if (token === callToken) throw usageError('--call-token must differ from --token, or it would open every route.');
+}

@@ -1,0 +1,26 @@
+/** Writes JSON straight to Node's response. A web `Response` with its stream would cost more than a whole query. */
+import type { ServerResponse } from 'node:http';
+import { clearTimeout, setTimeout } from '../../time/real-time.js';
+import type { ServiceLimits } from '../limits.js';
+import { hasBody } from './http-body.js';
+
+/** Does nothing if a response has begun. */
+export function sendJson(outgoing: ServerResponse, status: number, value: object, { lingerMs }: ServiceLimits): void {
+  if (outgoing.headersSent) return;
+  const text = JSON.stringify(value);
+  const incoming = outgoing.req;
+  outgoing.writeHead(status, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(text) });
+  if (incoming.complete || incoming.destroyed || !hasBody(incoming)) {
+    outgoing.end(text);
+    return;
+  }
+  // Ending the response may close the connection. A client that is still sending would then get a broken pipe, and
+  // never read its refusal. The server's timeout for a whole request limits this wait.
+  outgoing.write(text);
+  const silence = setTimeout(() => outgoing.end(), lingerMs).unref();
+  incoming.on('data', () => silence.refresh());
+  incoming.once('close', () => {
+    clearTimeout(silence);
+    outgoing.end();
+  });
+}
