@@ -107,6 +107,7 @@ export type { DirectionReport } from './consensus/transport/messages.js';
 export { connectStateMachine, type ConnectedStateMachine } from './etcd/connect-state-machine.js';
 export { connectStore, type ConnectedStore } from './etcd/connect-store.js';
 export type { ConnectOptions, ConnectStateMachineOptions } from './etcd/connect-options.js';
+export type { TakeSnapshotOptions } from './etcd/etcd-host.js';
 export type { EtcdHealth, EtcdReason, EtcdRefusal, EtcdStatus } from './etcd/etcd-status.js';
 export {
   migrateFromEtcd,

@@ -223,7 +223,8 @@ export interface Cluster extends KafkaHelpers, EngineHandle<ClusterStatus> {
   moveCoordinator(target: { group: string } | { transactionalId: string }, brokerId?: number): Promise<number>;
   /**
    * Makes another in-sync replica the leader of a partition, and resolves with its id once all running brokers know
-   * that. Default: the next running one. Rejects with `NotEnoughBrokers` if there is none.
+   * that. Default: the next running one. Rejects with `NotEnoughBrokers` if there is none. In a cluster without
+   * brokers, it chooses among the registered ones that are alive.
    */
   moveLeader(topicPartition: { topic: string; partition: number }, brokerId?: number): Promise<number>;
   /**

@@ -427,9 +427,10 @@ export class RunningCluster implements Cluster {
   }
 
   async moveLeader(topicPartition: unknown, brokerId?: number): Promise<number> {
-    if (brokerId !== undefined) this.broker(brokerId);
+    const hasBrokers = this.brokerIds.length > 0;
+    if (hasBrokers && brokerId !== undefined) this.broker(brokerId);
     return (await import('./faults/move-leader.js')).moveLeader(
-      this.#host.brokers,
+      hasBrokers ? this.#host.brokers : null,
       this.store(),
       topicPartition,
       brokerId,

@@ -26,7 +26,7 @@ import type { MachineFailure } from './replicas/machine-failures.js';
 import { RunningCluster } from './running-cluster.js';
 import { withStall } from './stalled-machine.js';
 import { withUnconnectedLinks } from './unconnected-links.js';
-import { proposeUpgrade } from './upgrade-definition.js';
+import { upgradeAtStart } from './upgrade-definition.js';
 
 const LAST_LINKS = 'all nodes to connect';
 
@@ -171,8 +171,7 @@ async function replayed(host: ClusterHost, leader: NodeHost, deadline: StartDead
 /** Resolves with the version in force, or with null for a state machine with bytes. */
 async function upgradeDefinition(host: ClusterHost, leader: NodeHost, deadline: StartDeadline): Promise<number | null> {
   const { store } = leader.running();
-  deadline.advance('the state machine to switch its version');
-  await proposeUpgrade(store, createProposer(host.router), false, { timeoutMs: MAX_DELAY_MS });
+  await upgradeAtStart(store, createProposer(host.router), deadline);
   return store.within(MAX_DELAY_MS).version();
 }
 

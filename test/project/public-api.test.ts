@@ -224,6 +224,7 @@ const types = [
   'SubscribedTopic',
   'Subscriber',
   'SyncGroup',
+  'TakeSnapshotOptions',
   'TestOptions',
   'TestWatch',
   'ThreadUsage',

@@ -727,6 +727,15 @@ const ofBrokers: Record<string, Operation> = {
     gives: object,
   },
   'DELETE /v1/brokers/:id': { does: 'unregisters a broker', waits: true },
+  'POST /v1/brokers/:id/heartbeat': {
+    does: 'sends a heartbeat for a broker that is only registered, which is then fenced if it falls silent',
+    body: {
+      brokerEpoch: described(int64, 'The epoch of its registration. Default: the present one.'),
+      resources: BROKER_CHANGE.resources,
+    },
+    waits: true,
+    gives: object,
+  },
   'POST /v1/brokers/:id/drain': { does: 'moves its leaderships to other brokers', waits: true, gives: object },
   'GET /v1/brokers/:id/configs': {
     does: 'lists the settings of the broker',

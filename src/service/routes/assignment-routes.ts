@@ -1,8 +1,8 @@
 /** The routes that set a partition's leader, replicas and in-sync replicas, as brokers and their controller would. */
-import { ClusterError, type MetadataStore, type Wait } from '../../index.js';
+import { moveLeader } from '../../cluster/faults/move-leader.js';
 import type { Parts } from '../parts.js';
 import { readInteger, waitOf } from '../requests/body.js';
-import { invalid, Refusal } from '../requests/error-response.js';
+import { Refusal } from '../requests/error-response.js';
 import type { Context, RouteTable } from '../requests/route-table.js';
 
 const PARTITION = '/v1/topics/:name/partitions/:partition';
@@ -38,24 +38,7 @@ export function addAssignmentRoutes(app: RouteTable, { served: { cluster }, stor
     const moved =
       cluster !== null && hasBrokers()
         ? cluster.moveLeader({ topic, partition }, broker)
-        : moveRegisteredLeader(store, move, waitOf(context));
+        : moveLeader(null, store, move, broker, waitOf(context));
     return context.json({ broker: await moved });
   });
-}
-
-/** Like `cluster.moveLeader()`, among brokers that are only registered. */
-async function moveRegisteredLeader(store: MetadataStore, move: LeaderMove, wait: Wait): Promise<number> {
-  const { topic, partition, broker } = move;
-  const [info, brokers] = await Promise.all([store.getPartition(topic, partition, wait), store.listBrokers(wait)]);
-  const name = `partition ${partition} of topic "${topic}"`;
-  if (info === undefined) throw new ClusterError('PartitionNotFound', `Unknown ${name}.`);
-  const inSync = brokers.filter(({ id, status }) => status === 'alive' && info.isr.includes(id)).map(({ id }) => id);
-  const others = inSync.filter((id) => id !== info.leader);
-  const leader = broker ?? others.find((id) => id > info.leader) ?? others[0];
-  if (leader === undefined)
-    throw new ClusterError('NotEnoughBrokers', `No other live broker is an in-sync replica of ${name}.`);
-  if (!inSync.includes(leader))
-    throw invalid(`The broker must be a live in-sync replica of ${name}: ${inSync.join(', ') || 'it has none'}.`);
-  if (leader !== info.leader) await store.updateLeader(topic, partition, leader, info.leaderEpoch + 1, wait);
-  return leader;
 }

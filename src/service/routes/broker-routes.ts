@@ -5,6 +5,7 @@ import { describeBroker } from '../results/brokers.js';
 import type { Parts } from '../parts.js';
 import type { RouteTable } from '../requests/route-table.js';
 import { memberActions } from './member-routes.js';
+import { Refusal } from '../requests/error-response.js';
 
 const BROKER_ID = 'The broker id';
 
@@ -28,6 +29,13 @@ export function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }:
   app.delete('/v1/brokers/:id', async (context) => {
     await store.unregisterBroker(readInteger(context.req.param('id'), BROKER_ID), waitOf(context));
     return context.noContent();
+  });
+  app.post('/v1/brokers/:id/heartbeat', async (context) => {
+    const brokerId = readInteger(context.req.param('id'), BROKER_ID);
+    if (cluster?.brokerIds.includes(brokerId) === true)
+      throw new Refusal('BrokersRunning', `Broker ${brokerId} was started here, and sends its own heartbeats.`);
+    const { brokerEpoch } = await knownBroker(store, brokerId);
+    return context.json(await store.heartbeat({ brokerEpoch, ...context.var.body, brokerId }, waitOf(context)));
   });
   app.post('/v1/brokers/:id/drain', async (context) => {
     const id = readInteger(context.req.param('id'), BROKER_ID);

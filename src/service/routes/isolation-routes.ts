@@ -5,7 +5,7 @@ import { baselinesOf } from '../isolation/baselines.js';
 import { longWaitOf, readInteger } from '../requests/body.js';
 import { invalid, Refusal } from '../requests/error-response.js';
 import type { AroundReset, Parts } from '../parts.js';
-import { optionNames, TestNotes } from '../isolation/test-notes.js';
+import { eachTestHook, optionNames, TestNotes } from '../isolation/test-notes.js';
 import { testOptionsOf, useTestOptions } from '../isolation/test-options.js';
 import type { RouteTable } from '../requests/route-table.js';
 
@@ -55,6 +55,10 @@ function addEmptyingRoutes(app: RouteTable, parts: Parts): void {
     if (betweenTests === 'keep') return [];
     if (betweenTests !== 'clear' && betweenTests !== 'reset')
       throw invalid("betweenTests must be 'reset', 'clear' or 'keep'.");
+    const ofFaults = await baselinesOf(own).faults.takeNotes(eachTestHook(clearOption));
+    return [...ofFaults, ...(await empty(own, betweenTests, clearOption))];
+  };
+  const empty = async (own: Cluster, betweenTests: 'clear' | 'reset', clearOption: string): Promise<string[]> => {
     await baselinesOf(own).restoreMembers();
     if (betweenTests === 'clear') {
       if ((testOptionsOf(own).waitForCommits?.length ?? 0) > 0) return notes.afterCommits((await clear(own, {})).busy);
