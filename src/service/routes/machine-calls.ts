@@ -1,34 +1,23 @@
-/** Lists and runs the commands and queries of a user's definition for the service. */
+/** Runs the commands and queries of a user's definition for the service. */
 import { firstUserFrame } from '../../errors/user-frames.js';
 import { ClusterError } from '../../index.js';
 import { unknownName } from '../../input/known-names.js';
-import { findUnsafeNumber, type DeclaredArguments } from '../../text/call-arguments.js';
+import { findUnsafeNumber } from '../../text/call-arguments.js';
 import type { AnyDefinition, StateMachineDefinition } from '../../typed/definition.js';
-import type { Description } from '../../typed/format.js';
-import { formatOf } from '../../typed/methods.js';
 import { readOf } from '../requests/body.js';
 import { invalid, Refusal } from '../requests/error-response.js';
 import type { Context } from '../requests/route-table.js';
-import { describeArguments } from '../results/declared-arguments.js';
 import { toJsonValue } from '../results/json-value.js';
 import type { ServedMachine } from '../served.js';
 import { createRequestIdReader } from '../requests/request-ids.js';
 import type { ServiceOptions } from '../parts.js';
 
-/** The calls of the version in force. */
-export interface CallList {
-  readonly name: string;
-  readonly version: number;
-  readonly commands: readonly string[];
-  readonly queries: readonly string[];
-  /** Absent if the definition has no `args`. */
-  readonly args?: DeclaredArguments;
-}
-
 export interface DefinedMachine extends ServedMachine {
   readonly definition: StateMachineDefinition;
 }
 
+/** Whether the version in force has a command or query. */
+type IsInForce = (name: string, context: Context) => Promise<boolean>;
 type Methods = Readonly<Record<string, (...args: unknown[]) => Promise<unknown>>>;
 
 /** Far more than a function declares, and far fewer than would overflow the stack of a replica. */
@@ -36,12 +25,18 @@ const MAX_ARGUMENTS = 1_000;
 
 export class MachineCalls {
   readonly #machine: DefinedMachine;
+  readonly #isInForce: IsInForce;
   readonly #isReadOnly: boolean;
   readonly #readRequestId: (context: Context) => string | undefined;
   /** The newest version that has each name, and its client for calls without options. */
   readonly #owners = new Map<string, { readonly version: StateMachineDefinition; readonly client: Methods }>();
 
-  constructor(machine: DefinedMachine, { readOnly, readsIdempotencyKey = false }: ServiceOptions) {
+  constructor(
+    machine: DefinedMachine,
+    { readOnly, readsIdempotencyKey = false }: ServiceOptions,
+    isInForce: IsInForce,
+  ) {
+    this.#isInForce = isInForce;
     this.#machine = machine;
     this.#isReadOnly = readOnly;
     this.#readRequestId = createRequestIdReader(readsIdempotencyKey);
@@ -68,11 +63,6 @@ export class MachineCalls {
       Object.keys(options).length === 0 ? owner.client : (runner.client(owner.version, options) as Methods);
     return client[name]?.(...readArguments(context)).catch(asFailedCall);
   }
-
-  async #isInForce(name: string, context: Context): Promise<boolean> {
-    const { commands, queries } = await listCalls(this.#machine, context);
-    return commands.includes(name) || queries.includes(name);
-  }
 }
 
 function namesOf({ commands, queries }: StateMachineDefinition): string[] {
@@ -80,17 +70,9 @@ function namesOf({ commands, queries }: StateMachineDefinition): string[] {
 }
 
 /** The newest comes first. On etcd, an earlier version stays in force until the upgrade. */
-function versionsOf(definition: StateMachineDefinition): StateMachineDefinition[] {
+export function versionsOf(definition: StateMachineDefinition): StateMachineDefinition[] {
   const { previous } = definition as AnyDefinition;
   return [definition, ...(previous === undefined ? [] : versionsOf(previous as StateMachineDefinition))];
-}
-
-export async function listCalls({ definition, runner }: DefinedMachine, context: Context): Promise<CallList> {
-  const format = formatOf(definition);
-  const request = format.encodeCall(format.BuiltInQuery.describe, []);
-  const { name, version, commands } = (await runner.query(request, readOf(context))) as Description;
-  const inForce = versionsOf(definition).find((each) => (each.version ?? 1) === version);
-  return { name, version, commands, queries: Object.keys(inForce?.queries ?? {}), ...describeArguments(inForce) };
 }
 
 function readArguments(context: Context): unknown[] {

@@ -61,7 +61,7 @@ test('flags that would not do what they say are refused', () => {
 
 withEtcd('a retry at a replica that an upgrade has ended gets 503', async ({ endpoints }) => {
   const connect = (version: string): ReturnType<typeof connectStateMachine> => {
-    const stateMachine = new URL(`../../support/till-version.js?${version}`, import.meta.url);
+    const stateMachine = new URL(`../../support/versioned-till-machine.js?${version}`, import.meta.url);
     return connectStateMachine({ engine: 'etcd', endpoints, prefix: '/till', stateMachine, proposalTimeoutMs: 60_000 });
   };
   const older = await connect('v1');
