@@ -56,13 +56,21 @@ interface Output {
   columns: number;
 }
 
+const USES = `Conclave is a Raft cluster of actors in one Node.js process, for Kafka's
+metadata and brokers or your own state machine. It has three uses:
+
+  Run a cluster          conclave up --nodes 3 --brokers 0
+  Benchmark it           conclave bench ops
+  Embed it in a test     import { testStore } from 'conclave/uvu'
+`;
+
+const OTHER_COMMANDS = 'Other commands:';
+
 const EXAMPLES = `
 Examples:
-  $ conclave up --brokers 0         run three Raft nodes, with a console
   $ conclave up --state-machine bank.js
-                                    run your own state machine on them
+                                    run your own state machine
   $ conclave call deposit ann 5     call it, from a second terminal
-  $ conclave bench ops              measure the throughput of the store
   $ conclave run -- pytest          run your tests with a cluster of their own
   $ conclave drill -- pytest        find the faults of Kafka that break a test
   $ conclave up                     start brokers, and print bootstrap.servers
@@ -76,23 +84,30 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
   if (words.length === 0) throw usageError('A command is missing. Try: conclave up');
   let request: Request | undefined;
   const program = new Command('conclave')
-    .description(
-      "A Raft cluster of actors in one Node.js process, for Kafka's metadata and brokers or your own state machine. Run it, benchmark it, or embed it in a test.",
-    )
+    .addHelpText('before', USES)
     .addHelpText('after', EXAMPLES)
     .version(packageVersion(), '-V, --version');
   const ask = (parsed: Request): void => {
     request = parsed;
   };
   const runners = [runCommand(ask), drillCommand(ask)];
+  const askRemote: AskRemote = (options, work) => ask(remoteRequest(options, work));
   const groups = {
-    'Start a cluster:': [...runners, detachableUpCommand(ask), downCommand(ask)],
-    'Use a running cluster:': remoteCommands(ask),
-    'Use the files of a stopped cluster:': [...folderCommands(ask), migrateCommand(ask)],
-    'Use a store on etcd:': [upgradeCommand(ask)],
-    'Exchange files with other tools:': fileCommands(ask),
-    'Other commands:': [launchCommand(ask), ...programCommands(ask), completionCommand(ask)],
+    'Run and measure a cluster:': [detachableUpCommand(ask), downCommand(ask), ...programCommands(ask)],
+    'Use any running cluster:': [clusterCommands, actorsCommand, callCommand, nodeCommands, linkCommands].flatMap(
+      (create) => create(askRemote),
+    ),
+    'Back up, check and move its data:': [...folderCommands(ask), migrateCommand(ask), upgradeCommand(ask)],
+    'Test with Kafka brokers:': [...runners, launchCommand(ask), ...helperCommands(askRemote)],
+    "Manage Kafka's metadata and messages:": [
+      ...[topicCommands, partitionCommands, brokerCommands, groupCommands, schemaCommands].map((create) =>
+        create(askRemote),
+      ),
+      ...fileCommands(ask),
+    ],
+    [OTHER_COMMANDS]: [completionCommand(ask)],
   };
+  program.commandsGroup(OTHER_COMMANDS).helpCommand(true);
   for (const [heading, commands] of Object.entries(groups)) {
     for (const command of commands) program.addCommand(command.helpGroup(heading));
   }
@@ -158,27 +173,6 @@ function isTooSoon(program: Command, word: string | undefined): boolean {
 
 function withSubcommands(command: Command): Command[] {
   return [command, ...command.commands.flatMap(withSubcommands)];
-}
-
-/** The commands for a running cluster. */
-function remoteCommands(ask: (request: RemoteRequest) => void): Command[] {
-  const askRemote: AskRemote = (options, work) => ask(remoteRequest(options, work));
-  const nouns = [
-    topicCommands,
-    partitionCommands,
-    brokerCommands,
-    groupCommands,
-    schemaCommands,
-    nodeCommands,
-    linkCommands,
-  ];
-  return [
-    ...clusterCommands(askRemote),
-    actorsCommand(askRemote),
-    callCommand(askRemote),
-    ...nouns.map((commands) => commands(askRemote)),
-    ...helperCommands(askRemote),
-  ];
 }
 
 function programCommands(ask: (request: ProgramRequest) => void): Command[] {

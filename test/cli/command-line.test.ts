@@ -5,6 +5,7 @@ import { parseCommandLine, type Request } from '../../src/cli/command-line.js';
 import { CommandError } from '../../src/cli/errors.js';
 import type { UpRequest } from '../../src/cli/up/up-command.js';
 import { readProjectFile } from '../support/repository.js';
+import { helpOf } from '../support/cli/command-tree.js';
 
 const test = suite('command line');
 
@@ -354,6 +355,14 @@ test('--help and --version print and start nothing', () => {
 test('the help describes the product, and says how clients connect', () => {
   assert.match(parse('--help').printed, /^Usage: .*\n\nA Raft cluster/);
   assert.match(parse('up --help').printed, 'bootstrap.servers');
+});
+
+test("the help begins with the three uses, and has Kafka's commands in groups of their own", () => {
+  const help = helpOf([]);
+  assert.match(help, /three uses:\s+Run .*\s+Benchmark .*\s+Embed .*\s+Usage:/);
+  const isForKafka = (name: string) =>
+    /^.*Kafka/.test(help.split('\n\n').find((part) => part.includes(`\n  ${name} `)) ?? '');
+  assert.equal(['status', 'node', 'topic', 'verify', 'drill', 'clear'].filter(isForKafka), ['topic', 'drill', 'clear']);
 });
 
 test.run();
