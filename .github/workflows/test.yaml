@@ -66,45 +66,25 @@ jobs:
         run: |
           npm install --global ./dist/packages/*.tgz
           go -C test/recipes/go test ./...
-  suite:
+  ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 40
+    timeout-minutes: 90
+    container:
+      # The tests need Debian's packages. Those of the manual create network namespaces.
+      image: node:20-bookworm
+      options: --init --privileged
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
           fetch-depth: 0
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 20
-      - run: npm ci
-      # With CI set, a test fails if its program is missing. Only .ci/run installs them all, on Debian.
-      - run: CI=false npm test
-  verify:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 20
-      # The launchers in the other languages are checked too.
-      - uses: actions/setup-python@v7
-        with:
-          python-version: '3.12'
-      - uses: actions/setup-java@v6
-        with:
-          distribution: temurin
-          java-version: 17
       - uses: actions/setup-go@v7
         with:
           go-version: '1.26'
           cache: false
-      - run: npm ci
-      - run: npm run build
-      - run: npm run verify
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: apt-get update -q && apt-get install -qy --no-install-recommends python3-pip python3-venv
+      - run: .ci/run
   image:
     runs-on: ubuntu-24.04
     timeout-minutes: 20

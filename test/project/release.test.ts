@@ -117,6 +117,7 @@ test('the workflow publishes only when asked to, and after the tests on three sy
   for (const name of ['publish', 'draft']) assert.equal(jobs[name]?.needs, ['test', 'package']);
   assert.is(jobs['publish']?.if, "github.event_name == 'workflow_dispatch'");
   assert.match(project('.github/workflows/test.yaml'), /runner: \[ubuntu-.*, macos-.*, windows-.*\]/);
+  assert.match(project('.github/workflows/test.yaml'), /^ +- run: \.ci\/run$/m);
 });
 
 test.run();
