@@ -17,11 +17,14 @@ import { killTestProcesses, NAME_FILTER, runTestFiles, summarizeFailure } from '
 import type { TestReport } from './support/test-process.js';
 import { findTestFiles, type TestFile } from './test-files.js';
 import { watchAndRun } from './watch.js';
+import { watchSilence } from './support/silence.js';
 
 const compiledTests = new URL('./', import.meta.url);
 
 /** Ends a process that hangs. On an idle machine, each should take less than a fifth of this. */
 const timeoutMs = 900_000;
+/** After this time without output, the runner says which test it waits for. */
+const SILENCE_MS = { short: 20_000, long: 120_000 };
 const COSTLIEST = 20;
 const isCi = !['', '0', 'false'].includes(process.env['CI'] ?? '');
 
@@ -43,7 +46,11 @@ function groupByProcess(files: readonly TestFile[]): Map<string, string[]> {
 
 async function runGroup(path: string, members: readonly string[]): Promise<void> {
   const compiled = members.map((member) => fileURLToPath(new URL(member.replace(/\.ts$/, '.js'), compiledTests)));
-  const report = await runTestFiles(compiled, timeoutMs);
+  const silence = watchSilence(SILENCE_MS[path.endsWith('/') ? 'short' : 'long'], (line) =>
+    console.log(`wait  test/${path}  ${line}`),
+  );
+  const report = await runTestFiles(compiled, timeoutMs, undefined, silence.onOutput);
+  silence.stop();
   reports.set(path, report);
   const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms, CPU ${report.cpuMs} ms`;
   const problem = report.problem === undefined ? '' : `: ${report.problem}`;

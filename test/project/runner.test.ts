@@ -23,6 +23,7 @@ import { runProgram } from '../support/installed-package.js';
 import { runSideBySide } from '../support/side-by-side.js';
 import { runTestFiles, summarizeFailure } from '../support/test-process.js';
 import type { TestReport } from '../support/test-process.js';
+import { watchSilence } from '../support/silence.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-runner-'));
 const opening = `import { suite } from '${import.meta.resolve('uvu')}';\nconst sample = suite('sample');\n`;
@@ -278,3 +279,13 @@ runner('a part of a path that no file has is a failure', async () => {
 });
 
 runner.run();
+
+const silence = suite('a silent test process');
+
+silence('is reported with its running test', async () => {
+  const output = '/shop/dist/test/a.test.js\n one  •   (1 / 1)\n  Total: 1\n/shop/dist/test/b.test.js\n two  • ✘ ';
+  const line = await new Promise((resolve) => watchSilence(1, resolve).onOutput(output));
+  assert.is(line, 'silent for 0.001 s, in test 3 of test/b.test.ts');
+});
+
+silence.run();

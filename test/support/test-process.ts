@@ -60,14 +60,15 @@ export function killTestProcesses(): void {
   for (const group of liveGroups) killGroup(group);
 }
 
-/** `watchdog` ends the process. Only the test of this function needs to give one. */
+/** `watchdog` ends the process. `onOutput` gets each piece of its output at once. */
 export async function runTestFiles(
   files: readonly string[],
   timeoutMs: number,
   watchdog = AbortSignal.timeout(timeoutMs),
+  onOutput?: (text: string) => void,
 ): Promise<TestReport> {
   const startedAt = performance.now();
-  const { output, ending } = await execute(files, watchdog);
+  const { output, ending } = await execute(files, watchdog, onOutput);
   const totals = readTotals(output);
   const problem = findProblem(totals, ending, timeoutMs, output.match(/^ {2}Total: /gm)?.length === files.length);
   const report = { ...totals, output: inTypeScript(output), elapsedMs: Math.round(performance.now() - startedAt) };
@@ -87,7 +88,11 @@ export function inTypeScript(output: string): string {
   });
 }
 
-function execute(files: readonly string[], watchdog: AbortSignal): Promise<{ output: string; ending: Ending }> {
+function execute(
+  files: readonly string[],
+  watchdog: AbortSignal,
+  onOutput?: (text: string) => void,
+): Promise<{ output: string; ending: Ending }> {
   process.env[PACKAGES] ??= makePackagesFolder();
   // Node reads additional certificates at each start, which takes it three times as long. `runProgram` returns them.
   const { FORCE_COLOR: _, NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env;
@@ -105,7 +110,11 @@ function execute(files: readonly string[], watchdog: AbortSignal): Promise<{ out
     liveGroups.add(group);
 
     const chunks: Buffer[] = [];
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => chunks.push(chunk));
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk: Buffer) => {
+        chunks.push(chunk);
+        onOutput?.(String(chunk));
+      });
     watchdog.onabort = () => child.kill('SIGKILL');
     child.on('exit', () => {
       killGroup(group); // a leftover process would keep the pipes open for ever
