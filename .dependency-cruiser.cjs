@@ -40,7 +40,7 @@ const parts = {
   },
   broker: { may: ['kafka/protocol', 'metadata', 'consensus/storage'], types: ['store', 'metrics'] },
   offline: {
-    may: ['consensus', 'metadata', 'node/recorded-results', 'typed/state-groups', 'runtime', 'node', 'typed'],
+    may: ['consensus', 'metadata', 'runtime', 'node', 'typed'],
   },
   simulation: {
     may: ['consensus', 'node', 'metadata', 'kafka/protocol', 'broker', 'typed'],

@@ -18,7 +18,8 @@ body:
   - type: input
     id: versions
     attributes:
-      label: Commit of Conclave, version of Node, and operating system
+      label: Versions of Conclave and Node, and operating system
+      description: Run `conclave --version` and `node --version`.
     validations:
       required: true
   - type: textarea
