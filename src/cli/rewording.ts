@@ -10,6 +10,8 @@ const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   compareResults: 'If the results differ on purpose, start conclave up with --no-compare-results.',
   forceSnapshot:
     'If corrected code still differs from the results in the log, stop all other processes, and run conclave snapshot force for the one whose state is right.',
+  forceMethod: 'conclave snapshot force',
+  compareStates: 'Compare their states with conclave verify.',
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
   startTimeout: 'Check that etcd runs and has a majority.',
   // Only `conclave call` has a flag for the request id, and it adds that advice itself.
@@ -29,6 +31,7 @@ const MAJORITY_REMEDIES = {
 
 const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
   ['diverged', ['compareResults', 'forceSnapshot']],
+  ['forcedSnapshot', ['forceMethod']],
   ['notInVersion', ['upgrade', 'upgradeForCommand']],
   ['startTimeout', ['startTimeout']],
   ['tls', ['tlsFiles']],

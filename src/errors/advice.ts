@@ -6,6 +6,8 @@ export const ADVICE = {
   compareResults: 'If the results differ on purpose, set compareResults: false.',
   forceSnapshot:
     'If corrected code still differs from the results in the log, stop all other processes, and call takeSnapshot({ force: true }) in the one whose state is right.',
+  forceMethod: 'takeSnapshot({ force: true })',
+  compareStates: 'Compare their states with conclave verify, or cluster.verify().',
   proposalTimeout: 'Keep less in the state, or set a larger proposalTimeoutMs.',
   startTimeout: 'Set a larger startTimeoutMs to allow more time.',
   requestId: 'Retry it with the same request id. The error has it as details.requestId.',

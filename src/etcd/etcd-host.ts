@@ -54,6 +54,7 @@ import { STATUS_TIMEOUT_MS } from '../cluster/metrics/gather.js';
 import type { GrpcTls } from './grpc-connection.js';
 import type { EtcdActors } from './etcd-actors.js';
 import { stateWarningsOf } from '../cluster/status.js';
+import { ADVICE } from '../errors/advice.js';
 
 /** The router numbers its nodes. Here there is only this one. */
 const ONLY_NODE = 1;
@@ -379,7 +380,8 @@ export class EtcdHost {
       const state = await log.takeover();
       if (state === 'refused')
         throw invalid(
-          'No snapshot was saved, since another process uses this prefix. Stop all others before takeSnapshot({ force: true }).',
+          `No snapshot was saved, since another process uses this prefix. Stop all others before ${ADVICE.forceMethod}.`,
+          { reason: 'forcedSnapshot' },
         );
       if (state !== 'done') return null;
       const { head } = await log.status();

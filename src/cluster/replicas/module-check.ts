@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { Warn } from '../../consensus/state-machine/state-machine.js';
 import { sourceFileOf } from '../../runtime/user-module.js';
+import { ADVICE } from '../../errors/advice.js';
 
 export class ModuleCheck {
   readonly #module: string;
@@ -18,7 +19,7 @@ export class ModuleCheck {
     warn(
       `an edited module on node ${node}`,
       `Node ${node} has loaded ${sourceFileOf(new URL(this.#module))}, which has changed since the cluster started, so the nodes can diverge. ` +
-        'Compare their states with conclave verify, or cluster.verify(). If they are equal, stop the whole cluster and start it again.',
+        `${ADVICE.compareStates} If they are equal, stop the whole cluster and start it again.`,
       'moduleEdited',
     );
   }

@@ -27,6 +27,6 @@ export function explainReplayDifference(difference: ResultDifference): string {
     `The replay of the data folder has changed the state: ${describeDifference(difference)}. ` +
     'Stop the cluster before any further command, which would make this state permanent. ' +
     'Start it again with the code, libraries and time zone that wrote the log. For changed code, write a new version that has the old code as previous. ' +
-    'If the results differ on purpose, pass --no-compare-results, or compareResults: false to the library.'
+    ADVICE.compareResults
   );
 }

@@ -6,17 +6,18 @@
 import { ClusterError } from '../../errors/errors.js';
 import type { EtcdLogConfig } from './inputs.js';
 import { isSavedBy, UnreadableLog, type LogBatch, type SnapshotRecord } from './layout.js';
+import { ADVICE } from '../../errors/advice.js';
 
 class ReplacedState extends UnreadableLog {
   override toClusterError(): ClusterError {
-    return new ClusterError('Stopped', `${this.message} Restart this process, so that it loads the state from etcd.`);
+    return new ClusterError('Stopped', `${this.message} Restart this process, so that it loads the state from etcd.`, {
+      reason: 'forcedSnapshot',
+    });
   }
 }
 
-const FORCED_BY_OTHER =
-  "Another process has called takeSnapshot({ force: true }), so this process's state no longer counts.";
-const SAVED_BY_OTHER =
-  'Another process has saved its state before takeSnapshot({ force: true }) in this one could. Stop all others first.';
+const FORCED_BY_OTHER = `Another process has called ${ADVICE.forceMethod}, so this process's state no longer counts.`;
+const SAVED_BY_OTHER = `Another process has saved its state before ${ADVICE.forceMethod} in this one could. Stop all others first.`;
 
 export class ForcedState {
   readonly #config: Pick<EtcdLogConfig, 'writer' | 'startsFromSnapshot'>;
