@@ -2,6 +2,7 @@
  * The replicated state in a data folder: the newest snapshot and the entries after it, applied as a node would apply
  * them. This includes metadata, sessions and request ids.
  */
+import { configurationsIn } from '../consensus/raft/configuration.js';
 import type { EntryRun } from '../consensus/raft/entries.js';
 import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import type { ResultDifference } from '../consensus/state-machine/result-difference.js';
@@ -140,14 +141,36 @@ function readNodes(cluster: StoredCluster, warn: Warn): ReadNode[] {
       damaged = error;
     }
   }
-  // Everything acknowledged is on a majority of the nodes, and so on at least one node of any other majority.
-  if (readable.length * 2 <= file.nodes.length) {
+  const isComplete = isMajorityOfVoters(
+    cluster,
+    readable.map(({ stored }) => stored),
+  );
+  if (!isComplete && readable.length * 2 <= file.nodes.length) {
     if (damaged !== null) throw damaged;
     const count = `${readable.length} of the ${file.nodes.length} nodes`;
     throw invalid(`Only ${count} in ${dataDir} have files. See conclave recover.`);
   }
   if (damaged !== null) warn('damage', `${damaged.message} The other nodes were read instead. See conclave repair.`);
+  if (!isComplete)
+    warn(
+      'majority',
+      `No majority of the voters in ${dataDir} has intact files, so the copy may lack acknowledged writes.`,
+    );
   return readable;
+}
+
+/**
+ * Everything acknowledged is on a majority of the voters, and so on at least one node of any other majority. A learner
+ * does not count, and neither does a wiped node that has got a new folder.
+ */
+export function isMajorityOfVoters({ file }: StoredCluster, nodes: readonly StoredNode[]): boolean {
+  if (nodes.length === 0) return false;
+  const { stored, entries } = furthestOf(nodes.map((each) => ({ stored: each, ...contentOf(each) })));
+  const known = entries.flatMap(configurationsIn).at(-1)?.configuration ?? stored.snapshot?.description.configuration;
+  // A node that joined later does not know the first configuration.
+  const { voters } = known !== undefined && known.voters.length > 0 ? known : file.bootstrap;
+  const incarnations = new Set(nodes.map(({ identity }) => identity.member.incarnation));
+  return voters.filter(({ incarnation }) => incarnations.has(incarnation)).length * 2 > voters.length;
 }
 
 function furthestOf(nodes: readonly ReadNode[]): ReadNode {

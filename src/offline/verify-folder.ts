@@ -5,11 +5,13 @@ import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import { ClusterError } from '../errors/errors.js';
 import { absolutePath } from './absolute-path.js';
 import { compareStoredSnapshots, type SnapshotDifference } from './compare-snapshots.js';
-import { contentOf, readStoredCluster, readStoredNode, type StoredCluster } from './stored-cluster.js';
-import { startingState } from './stored-state.js';
+import { contentOf, readStoredCluster, readStoredNode, type StoredCluster, type StoredNode } from './stored-cluster.js';
+import { isMajorityOfVoters, startingState } from './stored-state.js';
 
 export interface FolderReport {
   nodes: VerifiedNode[];
+  /** Whether the intact nodes include a majority of the voters. */
+  hasMajority: boolean;
   /** Where the snapshots of a definition differ at the same log index. */
   divergence: SnapshotDifference | null;
 }
@@ -34,21 +36,24 @@ export async function verifyFolder(dataDir: string, onNode?: (node: number) => v
   const folder = absolutePath(dataDir, 'dataDir');
   if (!existsSync(`${folder}/cluster.json`)) refuseOrphans(createNodeDisk(), folder);
   return readStoredCluster(folder, (cluster) => {
+    const intact: StoredNode[] = [];
     const nodes = cluster.file.nodes.map((node) => {
       onNode?.(node);
-      return verifyNode(cluster, node);
+      return verifyNode(cluster, node, intact);
     });
-    return { nodes, divergence: compareStoredSnapshots(cluster) };
+    return { nodes, hasMajority: isMajorityOfVoters(cluster, intact), divergence: compareStoredSnapshots(cluster) };
   });
 }
 
-function verifyNode(cluster: StoredCluster, node: number): VerifiedNode {
+/** Adds the node to `intact` if it is. */
+function verifyNode(cluster: StoredCluster, node: number, intact: StoredNode[]): VerifiedNode {
   try {
     const stored = readStoredNode(cluster, node);
     if (stored === null) return { node, state: 'wiped' };
     const { base, entries, last } = contentOf(stored);
     // Valid checksums do not show that a node can read the content.
     startingState(cluster, stored.snapshot).applyRuns(entries);
+    intact.push(stored);
     return {
       node,
       state: 'intact',

@@ -38,7 +38,7 @@ function nodeText(each: VerifiedNode): string {
   return `${start}: ${snapshot}, log up to entry ${each.lastIndex}`;
 }
 
-function problemsOf({ nodes, divergence }: FolderReport, data: string): string[] {
+function problemsOf({ nodes, hasMajority, divergence }: FolderReport, data: string): string[] {
   const problems: string[] = [];
   if (divergence !== null) {
     const compared = nodes.flatMap((each) =>
@@ -50,12 +50,9 @@ function problemsOf({ nodes, divergence }: FolderReport, data: string): string[]
   if (files.length > 0) {
     const remedy = `Copy the folder, and run conclave repair ${data}. If that reports lost entries, restore a backup.`;
     problems.push(`Found damage in ${files.join(', ')}. ${remedy}`);
-  }
-  const withFiles = nodes.filter(({ state }) => state !== 'wiped').length;
-  if (withFiles * 2 <= nodes.length) {
-    const remedy = `Restore a backup${withFiles === 0 ? '' : `, or see conclave recover --help`}.`;
+  } else if (!hasMajority) {
     problems.push(
-      `Only ${withFiles} of the ${nodes.length} nodes in ${data} have files, which is no majority. ${remedy}`,
+      `${data} has the files of no majority of its voters. Restore a backup, or see conclave recover --help.`,
     );
   }
   return problems;

@@ -11,6 +11,7 @@ import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
+import { recover } from '../../../src/index.js';
 import { verifyFolder } from '../../../src/offline/verify-folder.js';
 import { printed, runCommand } from '../../support/cli/command.js';
 import { withCluster } from '../../support/clusters.js';
@@ -78,6 +79,17 @@ for (const [name, [change, error]] of Object.entries(CASES)) {
       await printed('verify', '--data', data);
     }));
 }
+
+test('learners make no majority, for a backup either', () =>
+  withDataDir(async (data) => {
+    restoreFiles(stored, data);
+    await recover(data, { fromNode: 1, acceptDataLoss: true });
+    assert.ok((await verifyFolder(data)).hasMajority);
+    wipe(data, 1);
+    assert.not.ok((await verifyFolder(data)).hasMajority);
+    const save = ['snapshot', 'save', `${data}/backup`, '--data', data, '--state-machine', fileURLToPath(SHOP_MODULE)];
+    assert.match((await runCommand(save)).stderr, 'may lack acknowledged writes');
+  }));
 
 test('it accepts the folders that releases wrote', async () => {
   const folder = new URL('test/upgrade/', repositoryRoot);

@@ -90,7 +90,7 @@ export function EntryTable({ isBrief = false }: { readonly isBrief?: boolean }):
       </div>
       <p class="note">
         {isBrief
-          ? 'Calls that changed nothing are listed too: a retry with the same request id, a refused call, and one that threw.'
+          ? 'Calls that changed nothing are listed too: a retry with the same request id, a call that the log refused, and one that threw.'
           : '● committed, ○ not committed as far as the node knows. t1 is an entry of term 1.'}
       </p>
       <div class="pages">
