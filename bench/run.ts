@@ -73,10 +73,8 @@ process.once('beforeExit', () => {
 });
 
 async function main(words: readonly string[]): Promise<number> {
-  const options = { 'state-machine': { type: 'string' } } as const;
-  const stateMachine = parseArgs({ args: [...words], options, strict: false }).values['state-machine'];
   try {
-    if (stateMachine !== undefined) await refuseStateMachine(stateMachine);
+    await refuseStateMachine(words);
     if (!isLoad(words[0])) return await runSuite(words);
     process.on('uncaughtException', endAfterUncaught);
     return await runLoadCommand(words[0] ?? '', words.slice(1), end);
@@ -86,13 +84,20 @@ async function main(words: readonly string[]): Promise<number> {
     // Any other error comes from a user's load, so its stack helps.
     console.error(isOwn ? `bench: ${oneLine(messageOf(error))}` : error);
     if (error instanceof DefinitionWithoutLoad) console.error(`\n${error.sample}`);
-    else if (isUsage && stateMachine === undefined) adviseOnOrder(words);
+    else if (isUsage) adviseOnOrder(words);
     return isUsage ? ExitCode.usage : ExitCode.worse;
   }
 }
 
-/** For a definition, the error has a load to copy. */
-async function refuseStateMachine(path: string | boolean): Promise<never> {
+function stateMachineIn(words: readonly string[]): string | boolean | undefined {
+  const options = { 'state-machine': { type: 'string' } } as const;
+  return parseArgs({ args: [...words], options, strict: false }).values['state-machine'];
+}
+
+/** Throws if the words have `--state-machine`. For a definition, the error has a load to copy. */
+async function refuseStateMachine(words: readonly string[]): Promise<void> {
+  const path = stateMachineIn(words);
+  if (path === undefined) return;
   const refusal = typeof path === 'string' && (await importLoads(path).catch((error: unknown) => error));
   if (refusal instanceof DefinitionWithoutLoad) throw refusal;
   throw new UsageError(
@@ -103,7 +108,7 @@ async function refuseStateMachine(path: string | boolean): Promise<never> {
 
 function adviseOnOrder(words: readonly string[]): void {
   const load = words.find((word) => /^(ops|[^-].*\.[cm]?[jt]s)$/.test(word));
-  if (load !== undefined && !isLoad(words[0]))
+  if (load !== undefined && !isLoad(words[0]) && stateMachineIn(words) === undefined)
     console.error(`The load must come before the flags: conclave bench ${oneLine(load)} [flags]`);
 }
 

@@ -29,7 +29,7 @@ function specifierOf(path: string): string {
 }
 
 function sampleLoad(specifier: string, { commands, queries }: StateMachineDefinition): string {
-  const handlers = Object.entries({ ...commands, ...queries } as Record<string, () => unknown>);
+  const handlers = Object.entries<() => unknown>({ ...commands, ...queries });
   const [name = 'command', handler] = handlers[0] ?? [];
   const method = /^[a-z_$][\w$]*$/i.test(name) ? `.${name}` : `[${printableJson(name)}]`;
   // A handler's first parameter is the state.

@@ -11,19 +11,19 @@ export function findDifference(one: unknown, other: unknown, path: Path): string
   const [otherKeys, otherValues] = columnsOf(other, kind);
   if (values.length !== otherValues.length) return formatPath(path);
   for (let position = 0; position < values.length; position += 1) {
-    if (findDifference(keys?.[position], otherKeys?.[position], path) !== null) return formatPath(path);
+    if (findDifference(keys[position], otherKeys[position], path) !== null) return formatPath(path);
     if (Object.is(values[position], otherValues[position])) continue;
-    const place = childPath(path, one, keys === null ? position : keys[position]);
+    const place = childPath(path, one, keys.length === 0 ? position : keys[position]);
     const found = findDifference(values[position], otherValues[position], place);
     if (found !== null) return found;
   }
   return null;
 }
 
-/** Two lists cost far less than a pair for each entry. The keys are null if they are the positions. */
-function columnsOf(value: object, kind: Kind): [keys: unknown[] | null, values: ArrayLike<unknown>] {
+/** Two lists cost far less than a pair for each entry. Arrays and bytes list no keys. */
+function columnsOf(value: object, kind: Kind): [keys: unknown[], values: ArrayLike<unknown>] {
   if (kind === 'Object') return [Object.keys(value), Object.values(value)];
-  if (kind !== 'Map' && kind !== 'Set') return [null, value as ArrayLike<unknown>];
+  if (kind !== 'Map' && kind !== 'Set') return [[], value as ArrayLike<unknown>];
   const collection = value as Map<unknown, unknown>;
   return [[...collection.keys()], [...collection.values()]];
 }

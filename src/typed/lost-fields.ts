@@ -16,7 +16,7 @@ export function copyToStore(value: unknown, path: Path, warn: Warn): unknown {
 /** Looks at one level of a value, which must not be a draft. */
 export function warnOfLostFields(value: unknown, path: Path, warn: Warn): void {
   // Listing the keys of bytes or of an array would make a string for each element.
-  if (isPrimitive(value) || isUint8Array(value) || hasOnlyElements(value)) return;
+  if (isPrimitive(value) || hasOnlyElements(value)) return;
   const names = Object.keys(value);
   if (Array.isArray(value)) {
     // An array lists its indexes first.
@@ -43,8 +43,9 @@ export function warnOfLostFields(value: unknown, path: Path, warn: Warn): void {
   }
 }
 
-/** Whether it is an array that certainly has no fields. A hole could make up for a field in the count. */
+/** Whether it is bytes, or an array that certainly has no fields. A hole could make up for a field in the count. */
 function hasOnlyElements(value: unknown): boolean {
+  if (isUint8Array(value)) return true;
   try {
     return Array.isArray(value) && Object.values(value).length === value.length && !value.includes(undefined);
   } catch {

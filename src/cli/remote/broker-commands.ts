@@ -140,14 +140,8 @@ export function brokerCommands(ask: AskRemote): Command {
         }),
     );
   }
-  for (const command of [
-    updateVerb(ask),
-    heartbeatVerb(ask),
-    ...brokerLinkVerbs(ask),
-    addVerb(ask),
-    coordinateVerb(ask),
-  ])
-    broker.addCommand(command);
+  const verbs = [updateVerb(ask), heartbeatVerb(ask), ...brokerLinkVerbs(ask), addVerb(ask), coordinateVerb(ask)];
+  for (const command of verbs) broker.addCommand(command);
   return broker;
 }
 

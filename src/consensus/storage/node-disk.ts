@@ -143,7 +143,7 @@ function attemptFreely<T>(operation: string, path: string, call: () => T): T {
   }
 }
 
-/** The size and free space of the disk that holds `path`. Null if they cannot be read, or if it has none, like ramfs. */
+/** The size and free space of the disk that holds `path`. Null if they are unknown, as on ramfs. */
 export function spaceOfDisk(path: string): { readonly totalBytes: number; readonly usableBytes: number } | null {
   try {
     const { bsize, frsize = 0, blocks, bavail }: fs.StatsFs & { frsize?: number } = fs.statfsSync(path);
