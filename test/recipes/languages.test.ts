@@ -86,7 +86,7 @@ test('pytest: the last step of the CI job, the README, the launcher, and two wor
   writeFileSync(join(folder, 'test_readme.py'), example + example.replaceAll('def test_', 'def test_again_'));
   for (const [place, line, count] of [
     [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 7],
-    [own, 'pytest test_helpers.py test_isolation.py test_event_loop.py test_container.py test_reports.py', 29],
+    [own, 'pytest test_helpers.py test_isolation.py test_event_loop.py test_container.py test_reports.py', 30],
     [own, 'pytest test_manual.py', 8],
     [own, 'conclave run --nodes 1 --brokers 2 -- pytest test_borrowing.py', 1],
     [own, 'conclave run --nodes 1 --brokers 1 -- pytest -n 2 --dist each test_workers.py', 2],

@@ -56,6 +56,18 @@ test('health waits for the start, up returns when clients can connect, and down 
   assert.equal([late.exitCode, (await conclave(`down --url ${address}`)).exitCode], [124, 0]);
 });
 
+test('a cluster that was started under node --watch survives the imports of its first requests', async () => {
+  const { stdout } = await runCommand(`${UP} --listen 0 -o json`.split(' '), {
+    TMPDIR: folder,
+    WATCH_REPORT_DEPENDENCIES: '1',
+  });
+  const { url } = JSON.parse(stdout) as { url: string };
+  for (const line of ['topic create orders', 'topic describe orders', 'down']) {
+    const { exitCode, stderr } = await conclave(`${line} --url ${url}`);
+    assert.is(exitCode, 0, stderr);
+  }
+});
+
 test('down does not guess between two clusters, needs no token, and forgets one that was killed', async () => {
   const [first, second] = await Promise.all([up(' --read-only --token secret'), up()]);
   const unclear = await conclave('down');

@@ -8,6 +8,8 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { printed, runCommand, startCommand, type CommandResult } from '../../support/cli/command.js';
+import { registerBrokers, withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
 import { ask, codeIn } from '../../support/service.js';
 
 const test = suite('up --brokers 0');
@@ -40,12 +42,15 @@ test('commands set every part of a partition, until a broker runs', async () => 
   await whileUp(['--brokers=0'], async (url) => {
     const run = (line: string): Promise<string> => printed(...line.split(' '), '--url', url);
     for (const id of [1, 2, 3]) await ask({ url }, 'POST /v1/brokers', { body: { id, addr: `broker-${id}:9092` } });
-    assert.match(await run('broker update 3 --rack west -o json'), '"rack":"west"');
+    assert.match(
+      await run('broker update 3 --rack west --resource cpuCores=8 --resource diskUsedBytes=5 -o json'),
+      /"diskUsedBytes":5,.*"cpuCores":8,.*"rack":"west"/,
+    );
     await run('topic create events --replication-factor 2 --unassigned');
     assert.match(await run('partition create events:0 1,2'), /events +0 +1 +1,2 +1,2/);
     assert.is(await run('partition move-leader events:0'), 'broker 2 leads events:0\n');
-    assert.match(await run('partition reassign events:0 2,3'), 'pending');
-    assert.match(await run('partition set-isr events:0 1,2,3'), /events +0 +2 +2,3 +2,3/);
+    assert.match(await run('partition reassign events:0 2,3'), /pending.*conclave partition set-isr events:0 2,3\n/);
+    assert.match(await run('partition set-isr events:0 2,3'), /events +0 +2 +2,3 +2,3/);
     assert.match(await run('partition set-replicas events:0 2,3,1'), /events +0 +2 +2,3,1 +2,3/);
     assert.match(await run('partition update events:0 --leader 1 --isr 1'), /events +0 +1 +2,3,1 +1 /);
     const move = { topic: 'events', partition: 0, broker: 2 };
@@ -55,6 +60,39 @@ test('commands set every part of a partition, until a broker runs', async () => 
       assert.is(codeIn(await ask({ url }, route.replace('@', '/v1/topics/events/partitions/0'))), 'BrokersRunning');
   });
 });
+
+test('after its first heartbeat, a silent broker is fenced until its next one', async () => {
+  await whileUp(['--brokers=0'], async (url) => {
+    const beat = (...words: string[]) => runCommand(['broker', 'heartbeat', ...words, '--url', url]);
+    await ask({ url }, 'POST /v1/brokers', { body: { id: 1, addr: 'broker-1:9092' } });
+    assert.match((await beat('1', '--epoch=999')).stderr, 'not 999');
+    await beat('1');
+    await eventually(
+      async () => (await (await fetch(`${url}/v1/brokers/1`)).text()).includes('unreachable'),
+      'fencing',
+    );
+    assert.is((await beat('1')).stdout, 'broker 1 sent a heartbeat\n');
+    assert.is(codeIn(await ask({ url }, 'POST /v1/brokers/2/heartbeat')), 'BrokerNotFound');
+    await ask({ url }, 'POST /v1/brokers/add', { body: { id: 2 } });
+    assert.is(codeIn(await ask({ url }, 'POST /v1/brokers/2/heartbeat')), 'BrokersRunning');
+  });
+});
+
+test('status shows a network partition once', async () => {
+  await whileUp(['--brokers=0', '--nodes=3'], async (url) => {
+    await printed('link', 'partition', '1', '2,3', '--url', url);
+    const status = await printed('status', '--url', url);
+    assert.match(status, /2 links are not connected.*\nfaults +the network is partitioned: 1 \| 2, 3\nleader/, status);
+  });
+});
+
+test('the library moves a leader among registered brokers, as the command does', () =>
+  withCluster('only nodes', { nodes: 1 }, async (cluster) => {
+    await registerBrokers(cluster.store(), 3);
+    await cluster.store().createTopic('events', { partitions: 1, replicationFactor: 3, assignment: [[1, 2, 3]] });
+    const partition = { topic: 'events', partition: 0 };
+    assert.equal([await cluster.moveLeader(partition), await cluster.moveLeader(partition, 1)], [2, 1]);
+  }));
 
 test('the check passes, and leaves no broker behind', async () => {
   assert.match(await printed('up', '--brokers=0', '--check'), /state +0 brokers[^]*equal +yes/);

@@ -4,7 +4,9 @@ package launchers
 import (
 	"fmt"
 	"net"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,6 +21,23 @@ func expectTopics(t *testing.T, cluster *conclavetest.Cluster, expected ...strin
 	}
 	if !slices.Equal(names, expected) {
 		t.Fatalf("the topics are %v, not %v", names, expected)
+	}
+}
+
+func TestFaultBeforeTheFirstTestEndsWithOneNote(t *testing.T) {
+	cluster := must(conclavetest.StartCluster(options))
+	defer cluster.Stop()
+	must(cluster.Call("POST /v1/brokers/1/kill", nil))
+	notes := must(os.CreateTemp(t.TempDir(), "notes"))
+	defer notes.Close()
+	defer func(stderr *os.File) { os.Stderr = stderr }(os.Stderr)
+	os.Stderr = notes
+	for range 2 {
+		t.Run("test", func(t *testing.T) { cluster.BeginTest(t) })
+	}
+	printed := string(must(os.ReadFile(notes.Name())))
+	if strings.Count(printed, "broker 1 was killed. Inject them in each test, after BeginTest") != 1 {
+		t.Fatalf("the notes are %q", printed)
 	}
 }
 

@@ -1,5 +1,5 @@
 /**
- * A project that emits declarations can export its fixtures.
+ * A project that emits declarations can export its fixtures, and wrap the library's functions.
  * @long It builds the types, and runs the compiler.
  */
 import { mkdir, symlink, writeFile } from 'node:fs/promises';
@@ -15,7 +15,15 @@ const PROGRAM = `
 import { testCluster, testStore } from 'conclave/node-test';
 export const untyped = testCluster(JSON.parse('{}'));
 export const started = await untyped;
-export const others = { kafka: testCluster(), store: testStore() };`;
+export const others = { kafka: testCluster(), store: testStore() };
+
+import type { ConnectedStateMachine } from 'conclave';
+import { defineStateMachine } from 'conclave/state-machine';
+import { simulate, type Draw } from 'conclave/testing';
+export const saverOf = (replica: ConnectedStateMachine) => replica.takeSnapshot.bind(replica);
+const stateMachine = defineStateMachine({ name: 'a', state: () => ({ n: 0 }), commands: { add: (state) => ++state.n } });
+declare const next: (random: Draw, commands: object, state: { n: number }) => Uint8Array;
+simulate({ stateMachine, operations: (...given) => next(...given), queries: (...given) => next(...given) });`;
 
 test('the result of each kind of options has a name', () =>
   withDataDir(async (folder) => {

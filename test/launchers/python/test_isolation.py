@@ -97,6 +97,18 @@ def test_order(producer, kafka_cluster, order):
         assert [message.value for message in kafka_cluster.topic("orders").messages()] == [order]
 """
 
+OUTAGE = """
+import pytest
+
+@pytest.fixture(scope="module")
+def outage(kafka_session_cluster):
+    kafka_session_cluster.broker(1).kill()
+
+@pytest.mark.parametrize("order", ["tea", "milk"])
+def test_order(outage, kafka_cluster, order):
+    kafka_cluster.topic("orders").send(order)
+"""
+
 WITHOUT_GROUP = """
 from confluent_kafka import Consumer, TopicPartition
 
@@ -277,6 +289,12 @@ def test_a_client_that_a_reset_cannot_carry_over_is_named_once(tmp_path):
     assert " 3 passed, 1 warning in " in output
     assert 'The client "rdkafka" has a transactional id' in output
     assert '"between_tests": "clear"' in output
+
+
+def test_a_fault_of_a_set_up_ends_with_one_note(tmp_path):
+    output = run_suite(tmp_path, {}, OUTAGE)
+    assert " 2 passed, 1 warning in " in output
+    assert 'broker 1 was killed. Inject them in a fixture with the scope "function"' in output
 
 
 def test_a_consumer_without_a_group_is_named(tmp_path):
