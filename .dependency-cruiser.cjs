@@ -347,6 +347,12 @@ const packages = [
     },
   },
   {
+    name: 'snapshots-are-compared-late',
+    comment: 'A static import would load the serializer of definitions with the public API.',
+    from: { path: '^src/', pathNot: '^src/offline/verify-folder\\.ts$' },
+    to: { path: '^src/offline/compare-snapshots\\.ts$', dependencyTypesNot: ['dynamic-import', 'type-only'] },
+  },
+  {
     name: 'yaml-is-loaded-late',
     comment: 'A static import would load the parser with the public API.',
     from: { path: '^src/' },

@@ -1,7 +1,6 @@
 /** Reads the metadata in a data folder while no cluster uses it. Starts no thread and changes no file. */
 import type { ClusterMetadata } from '../metadata/model.js';
 import { readStoredState } from './stored-state.js';
-import { readStoredCluster } from './stored-cluster.js';
 
 export interface StoredMetadata {
   /** The node whose files were read. */
@@ -18,8 +17,6 @@ export interface StoredMetadata {
  * `DataDirInUse` and `StorageFailed`.
  */
 export async function readMetadata(dataDir: string): Promise<StoredMetadata> {
-  return readStoredCluster(dataDir, (cluster) => {
-    const { identity, state } = readStoredState(cluster);
-    return { node: identity.member.id, index: state.appliedIndex, state: state.dump() as ClusterMetadata };
-  });
+  const { identity, state } = await readStoredState(dataDir);
+  return { node: identity.member.id, index: state.appliedIndex, state: state.dump() as ClusterMetadata };
 }

@@ -15,10 +15,10 @@ import type { StorageIdentity } from '../consensus/storage/storage.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
 import { RecordedResults } from '../node/recorded-results.js';
-import { compareStoredSnapshots } from './compare-snapshots.js';
 import { explainDivergedCopy } from './replay-problems.js';
 import {
   contentOf,
+  readStoredCluster,
   readStoredNode,
   type StoredCluster,
   type StoredContent,
@@ -54,10 +54,19 @@ export interface ReplayOptions {
 }
 
 /**
- * Reads the node with the most advanced log. Throws `InvalidArgument` if the folder belongs to another state machine or
+ * Reads the node with the most advanced log. Rejects with `InvalidArgument` if the folder belongs to another state machine or
  * a majority of the nodes has no files, and `CorruptLog` if a majority is damaged.
  */
-export function readStoredState(cluster: StoredCluster, options: ReplayOptions = {}): StoredState {
+export async function readStoredState(dataDir: string, options: ReplayOptions = {}): Promise<StoredState> {
+  // Loaded only for a definition, since the others do not need the serializer.
+  const snapshots = options.own?.machine.definition && (await import('./compare-snapshots.js'));
+  return readStoredCluster(dataDir, (cluster) =>
+    readState(cluster, options, snapshots?.compareStoredSnapshots(cluster)?.message),
+  );
+}
+
+/** `difference`: the warning for snapshots that differ. */
+function readState(cluster: StoredCluster, options: ReplayOptions, difference?: string): StoredState {
   const { own = null, warn = () => undefined, onProgress = () => undefined } = options;
   checkOwner(cluster, own?.name ?? null);
   const nodes = readNodes(cluster, warn);
@@ -65,9 +74,8 @@ export function readStoredState(cluster: StoredCluster, options: ReplayOptions =
   // A definition may have changed since the entries that any node's snapshot covers.
   const { stored, base } = nodes.reduce((newest, node) => (node.base.index > newest.base.index ? node : newest));
   const state = startingState(cluster, stored.snapshot, own?.machine);
-  const difference = compareStoredSnapshots(cluster);
-  if (difference !== null)
-    warn('snapshots', `${difference.message} The copy has the state of node ${stored.identity.member.id}.`);
+  if (difference !== undefined)
+    warn('snapshots', `${difference} The copy has the state of node ${stored.identity.member.id}.`);
   const definition = own?.machine.definition;
   const recorded = definition && new RecordedResults(new ResultFile(cluster.disk, cluster.dataDir), definition);
   const runs = entriesFrom(furthest.entries, base.index + 1);

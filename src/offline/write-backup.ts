@@ -6,7 +6,6 @@ import { saveContent } from './copy-snapshot.js';
 import type { WrittenFile } from './replace-file.js';
 import { blameMachine } from './replay-problems.js';
 import type { SaveReport } from './save-snapshot.js';
-import { readStoredCluster } from './stored-cluster.js';
 import { readStoredState, type ReplayOptions } from './stored-state.js';
 
 export interface BackupReport extends SaveReport {
@@ -20,9 +19,7 @@ export async function writeBackup(
   options: ReplayOptions,
 ): Promise<WrittenFile<BackupReport>> {
   try {
-    const { identity, state, divergence } = await readStoredCluster(dataDir, (cluster) =>
-      readStoredState(cluster, options),
-    );
+    const { identity, state, divergence } = await readStoredState(dataDir, options);
     const captured = state.capture();
     const { description } = captured;
     saveContent(createNodeDisk(), folder, { identity, description }, captured.serialize());

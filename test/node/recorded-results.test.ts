@@ -63,4 +63,15 @@ test(
   }),
 );
 
+test(
+  'a slot as 1.1.0 stores it is still read',
+  withRecord((recorded, path) => {
+    fs.writeFileSync(path, Buffer.from('0000000000000000cd516a536b796913', 'hex'));
+    assert.equal(
+      ['a', 'X'].map((letter) => recorded.compare([], resultsFrom(1, letter))?.index),
+      [undefined, 1],
+    );
+  }),
+);
+
 test.run();

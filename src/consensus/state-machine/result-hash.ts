@@ -1,6 +1,6 @@
 /**
  * A 32-bit hash of a result of `apply`, by which replicas are compared. It runs for every entry on every node, so it
- * serializes nothing. The order of an object's keys does not count. Processes on etcd store and compare
+ * serializes nothing. The order of an object's keys does not count. Data folders and etcd store
  * these hashes, so the function must never change.
  */
 import { crc32 } from 'node:zlib';

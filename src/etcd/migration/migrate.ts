@@ -18,7 +18,6 @@ import type { ClusterMetadata } from '../../metadata/model.js';
 import { saveContent } from '../../offline/copy-snapshot.js';
 import { checkNodes, DEFAULT_NODES, emptyFolder, makeCluster } from '../../offline/make-cluster.js';
 import { blameMachine, explainDivergedCopy } from '../../offline/replay-problems.js';
-import { readStoredCluster } from '../../offline/stored-cluster.js';
 import { createStandIn, readStoredState } from '../../offline/stored-state.js';
 import { importNatively } from '../../runtime/native-import.js';
 import { resolveAccess, type ConnectOptions } from '../connect-options.js';
@@ -82,10 +81,9 @@ export async function migrateToEtcd(
   const machines = await machinesFor(options);
   const { name } = machines.source;
   const own = name === undefined ? null : { name, machine: await machines.source.create() };
-  const source = await readStoredCluster(dataDir, (cluster) => {
-    const { state, divergence } = readStoredState(cluster, { own, warn: (_cause, message) => warn(message) });
-    return { ...machines.hold(state), divergence };
-  }).catch(blameMachine);
+  const source = await readStoredState(dataDir, { own, warn: (_cause, message) => warn(message) })
+    .then(({ state, divergence }) => ({ ...machines.hold(state), divergence }))
+    .catch(blameMachine);
   if (source.summary.index === 0) throw invalid(`${dataDir} contains no entries yet.`);
   return withEtcdKeys(access, async (etcd) => {
     await importState(etcd, { ...source.position, content: source.content, stateMachine: name });
@@ -124,9 +122,7 @@ export async function migrateFromEtcd(
       },
     );
     const own = name === undefined ? null : { name, machine: createStandIn() };
-    const target = await readStoredCluster(dataDir, (cluster) =>
-      machines.hold(readStoredState(cluster, { own }).state),
-    );
+    const target = machines.hold((await readStoredState(dataDir, { own })).state);
     return report(summary, target.summary, { controller, divergence });
   });
 }
