@@ -1,17 +1,11 @@
 /** The routes that set a partition's leader, replicas and in-sync replicas, as brokers and their controller would. */
-import { moveLeader } from '../../cluster/faults/move-leader.js';
+import { applyLeaderMove, type LeaderMove } from '../../cluster/faults/move-leader.js';
 import type { Parts } from '../parts.js';
 import { readInteger, waitOf } from '../requests/body.js';
 import { Refusal } from '../requests/error-response.js';
 import type { Context, RouteTable } from '../requests/route-table.js';
 
 const PARTITION = '/v1/topics/:name/partitions/:partition';
-
-interface LeaderMove {
-  readonly topic: string;
-  readonly partition: number;
-  readonly broker?: number;
-}
 
 export function addAssignmentRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
   // A killed broker counts too: it keeps its messages, and can be restarted.
@@ -38,7 +32,7 @@ export function addAssignmentRoutes(app: RouteTable, { served: { cluster }, stor
     const moved =
       cluster !== null && hasBrokers()
         ? cluster.moveLeader({ topic, partition }, broker)
-        : moveLeader(null, store, move, broker, waitOf(context));
+        : applyLeaderMove(null, store, move, waitOf(context));
     return context.json({ broker: await moved });
   });
 }
