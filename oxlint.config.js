@@ -184,7 +184,7 @@ export default defineConfig({
     },
     // A rest parameter for surplus arguments would show in the types. Each form of a call has its own signature.
     {
-      files: ['src/launchers/node/{api,test-cluster,topic}.ts'],
+      files: ['src/launchers/node/client/{api,test-cluster,topic}.ts'],
       rules: { 'prefer-rest-params': 'off', 'typescript/unified-signatures': 'off' },
     },
     // They run in the process of whoever embeds a cluster. The command and its HTTP service have their own.

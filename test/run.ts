@@ -12,12 +12,12 @@
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readOptions, toArguments } from './options.js';
-import { runSideBySide } from './support/side-by-side.js';
-import { killTestProcesses, NAME_FILTER, runTestFiles, summarizeFailure } from './support/test-process.js';
-import type { TestReport } from './support/test-process.js';
+import { runSideBySide } from './support/runner/side-by-side.js';
+import { killTestProcesses, NAME_FILTER, runTestFiles, summarizeFailure } from './support/runner/test-process.js';
+import type { TestReport } from './support/runner/test-process.js';
 import { findTestFiles, type TestFile } from './test-files.js';
 import { watchAndRun } from './watch.js';
-import { watchSilence } from './support/silence.js';
+import { watchSilence } from './support/runner/silence.js';
 
 const compiledTests = new URL('./', import.meta.url);
 

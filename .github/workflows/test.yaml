@@ -43,7 +43,7 @@ jobs:
       # The runner of `npm test` needs process groups, which Windows lacks. These tests start no other program.
       - name: The portable tests
         run: >-
-          node dist/test/support/launch.js
+          node dist/test/support/runner/launch.js
           dist/test/consensus/raft/paper/*.test.js
           dist/test/metadata/partitions/*.test.js
           dist/test/broker/apis/*.test.js

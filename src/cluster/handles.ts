@@ -70,7 +70,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const response = raft.within(remainingMs(deadline)).entries(from, from + limit - 1);
       const { commitIndex, entries } = await endsBy(response, deadline);
       // Loaded only now, since other clusters do not need the serializer.
-      const callText = host.runsDefinition ? (await import('../typed/call-text.js')).callText : null;
+      const callText = host.runsDefinition ? (await import('../typed/calls/call-text.js')).callText : null;
       return entries.map(({ index, term, payload }) => describeEntry({ index, term }, payload, commitIndex, callText));
     },
     async dump(given) {
@@ -89,7 +89,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
 
 /** Decodes the hexadecimal snapshot of a definition here, so that its store can continue meanwhile. */
 async function valueIn(state: unknown): Promise<unknown> {
-  const { decodeSnapshot } = await import('../typed/snapshot.js');
+  const { decodeSnapshot } = await import('../typed/snapshots/snapshot.js');
   const value = decodeSnapshot(Buffer.from(state as string, 'hex')).state;
   if (value === null || 'toJSON' in value || !hasBigint(value)) return value;
   // A spread copy of the dump lacks its `toJSON`, so such a state leaves itself out.

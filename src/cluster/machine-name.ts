@@ -4,7 +4,7 @@ import { exportsOf } from '../input/module-exports.js';
 import { importNatively } from '../runtime/native-import.js';
 import { locateSyntaxError } from '../runtime/syntax-error.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
-import { isDefinition, storedNameOf } from '../typed/methods.js';
+import { isDefinition, storedNameOf } from '../typed/calls/methods.js';
 
 export interface NamedMachine {
   readonly name: string;

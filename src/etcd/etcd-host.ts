@@ -13,7 +13,7 @@ import { proposeUpgrade } from '../cluster/upgrade-definition.js';
 import { readFlag, type CallOptions, type Wait } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
-import { formatOf } from '../typed/methods.js';
+import { formatOf } from '../typed/calls/methods.js';
 import { CallSites } from '../store/call-sites.js';
 import { Router } from '../store/router.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';

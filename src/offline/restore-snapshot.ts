@@ -5,7 +5,7 @@
 import { invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
-import { isDefinition, storedNameOf } from '../typed/methods.js';
+import { isDefinition, storedNameOf } from '../typed/calls/methods.js';
 import { copySnapshot } from './copy-snapshot.js';
 import { inspectSnapshot, type SnapshotInspection } from './inspect-snapshot.js';
 import { checkNodes, DEFAULT_NODES, makeCluster } from './make-cluster.js';

@@ -8,7 +8,7 @@ import { ClusterError, invalid } from '../errors/errors.js';
 import { warn } from '../errors/warn.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
-import { isDefinition } from '../typed/methods.js';
+import { isDefinition } from '../typed/calls/methods.js';
 import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.js';
 import { addResult, checksRun, createTotals, type Totals } from './totals.js';

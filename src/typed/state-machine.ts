@@ -3,7 +3,7 @@ import { isAsyncFunction } from 'node:util/types';
 import { invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
 import { isObject } from '../input/objects.js';
-import { checkDeclaredArguments } from './arguments.js';
+import { checkDeclaredArguments } from './calls/arguments.js';
 import type {
   AnyDefinition,
   CheckOptions,
@@ -15,9 +15,9 @@ import type {
   VersionOptions,
 } from './definition.js';
 import { format } from './format.js';
-import { FORMAT, isDefinition } from './methods.js';
+import { FORMAT, isDefinition } from './calls/methods.js';
 import { DefinedReplica } from './replica.js';
-import { versionOf } from './versions.js';
+import { versionOf } from './versions/versions.js';
 
 export type {
   CommandContext,
@@ -26,7 +26,7 @@ export type {
   StateMachineDefinition,
   StateMachineWatcher,
 } from './definition.js';
-export { copy } from './copy.js';
+export { copy } from './drafts/copy.js';
 export { currentNodeId } from './node-id.js';
 
 const OPTIONS = ['name', 'state', 'args', 'commands', 'queries', 'version', 'previous', 'migrate', 'checkDeterminism'];

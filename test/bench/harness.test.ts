@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { compareRow } from '../../bench/harness/comparison.js';
 import { benchmark, drawChart, formatTable, storeLoads, type Load, type Measurement } from '../../bench/index.js';
 import type * as Conclave from '../../src/index.js';
-import { repositoryRoot } from '../support/repository.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('benchmark harness');
 

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCommand, type RunningCommand } from '../support/cli/command.js';
-import { repositoryRoot } from '../support/repository.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('life cycle of a load');
 

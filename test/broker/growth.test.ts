@@ -6,7 +6,7 @@ import { expire } from '../../src/broker/log/retention.js';
 import { markerBatch, placeBatch } from '../../src/kafka/protocol/record-batch.js';
 import { batchOf, makeBatch } from '../../src/kafka/protocol/records.js';
 import { createSharedDisk, createSharedMemory } from '../../src/consensus/storage/shared-disk.js';
-import { assertGrowth } from '../support/work.js';
+import { assertGrowth } from '../support/runtime/work.js';
 
 const test = suite('growth of logs');
 const SETTINGS = { segmentBytes: 1_000_000, segmentMs: 1_000, retentionMs: -1, retentionBytes: 0 };

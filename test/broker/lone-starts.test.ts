@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LoneStarts } from '../../src/broker/clients/lone-starts.js';
 import type { Request } from '../../src/kafka/protocol/frames.js';
-import { joinGroup, leaveGroup } from '../support/kafka-client.js';
+import { joinGroup, leaveGroup } from '../support/kafka/kafka-client.js';
 import { BrokerNetwork } from './broker-network.js';
 
 const test = suite('lone starts');

@@ -7,7 +7,7 @@ import { Status } from '../../src/metadata/groups/streams/model.js';
 import type { Cluster } from '../../src/index.js';
 import { codeOf, withSharedCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import { ask, ErrorCode, offsetCommit } from '../support/kafka-client.js';
+import { ask, ErrorCode, offsetCommit } from '../support/kafka/kafka-client.js';
 
 const test = suite('brokers: streams groups');
 const OPTIONS = { nodes: 1, brokers: 1 };

@@ -2,7 +2,7 @@
 import * as assert from 'uvu/assert';
 import type { BrokerHandle, BrokerLinkHandle, Cluster, TopicHandle } from '../../src/index.js';
 import { codeOf } from '../support/clusters.js';
-import { PartitionClient } from '../support/partition-client.js';
+import { PartitionClient } from '../support/kafka/partition-client.js';
 import {
   onCluster,
   PATIENT,

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster, ClusterOptions } from '../../src/index.js';
 import { withSharedCluster } from '../support/clusters.js';
 import { eventually, withDeadline } from '../support/deadline.js';
-import { readProjectFile } from '../support/repository.js';
+import { readProjectFile } from '../support/project/repository.js';
 
 export type Evidence = () => void | Promise<void>;
 export type OnCluster = (body: (cluster: Cluster) => Promise<void>) => Evidence;

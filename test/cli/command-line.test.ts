@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { parseCommandLine, type Request } from '../../src/cli/command-line.js';
 import { CommandError } from '../../src/cli/errors.js';
 import type { UpRequest } from '../../src/cli/up/up-command.js';
-import { readProjectFile } from '../support/repository.js';
+import { readProjectFile } from '../support/project/repository.js';
 import { helpOf } from '../support/cli/command-tree.js';
 
 const test = suite('command line');

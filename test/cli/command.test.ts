@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand } from '../support/cli/command.js';
-import { MANY_TOPICS } from '../support/many-topics.js';
+import { MANY_TOPICS } from '../support/kafka/many-topics.js';
 import { assertFailure, smallCluster, summaryOf, writeTopics } from './command-runs.js';
 
 const test = suite('command');

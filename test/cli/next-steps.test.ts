@@ -9,11 +9,11 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { inRepository } from '../launchers/programs.js';
 import { mainFile, runCommand } from '../support/cli/command.js';
-import { withDataDir } from '../support/data-dirs.js';
-import { runProgram } from '../support/installed-package.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { runProgram } from '../support/project/installed-package.js';
 
 const test = suite('next steps');
-const BANK = inRepository('dist/test/support/bank-machine.js');
+const BANK = inRepository('dist/test/support/machines/bank-machine.js');
 
 test('bench prints a load for a definition, and that load runs', () =>
   withDataDir(async (folder) => {

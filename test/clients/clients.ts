@@ -6,10 +6,10 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findProgram } from '../../bench/peers/availability.js';
-import { buildWithGo, installNode, installWithNpm, installWithPip } from '../support/downloads.js';
-import { runProgram } from '../support/installed-package.js';
-import { findKafkaJars, kafkaTool } from '../support/kafka-jars.js';
-import { repositoryRoot } from '../support/repository.js';
+import { buildWithGo, installNode, installWithNpm, installWithPip } from '../support/project/downloads.js';
+import { runProgram } from '../support/project/installed-package.js';
+import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';
+import { repositoryRoot } from '../support/project/repository.js';
 import type { Words } from './line-process.js';
 
 export interface KafkaClient {

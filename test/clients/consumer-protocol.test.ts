@@ -9,7 +9,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { withCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
-import { findKafkaJars, kafkaTool } from '../support/kafka-jars.js';
+import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';
 import { endAll, startLines, type LineProcess } from './line-process.js';
 
 const test = suite('Kafka clients: consumer protocol');

@@ -14,9 +14,9 @@ import { streamsGroupHeartbeat } from '../../src/kafka/protocol/schemas/streams-
 import { withCluster } from './clusters.js';
 import { runCommand, startCommand } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
-import { alterShareGroupOffsets, ask, describeShareGroupOffsets } from '../support/kafka-client.js';
-import { findKafkaJars } from '../support/kafka-jars.js';
-import { withService } from '../support/service.js';
+import { alterShareGroupOffsets, ask, describeShareGroupOffsets } from '../support/kafka/kafka-client.js';
+import { findKafkaJars } from '../support/kafka/kafka-jars.js';
+import { withService } from '../support/service/service.js';
 
 const test = suite('migration to Apache Kafka');
 

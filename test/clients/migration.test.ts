@@ -8,7 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
-import { findKafkaJars, kafkaTool } from '../support/kafka-jars.js';
+import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';
 import { endAll, startLines, type LineProcess } from './line-process.js';
 
 const test = suite('Kafka clients: change of the group protocol');

@@ -8,9 +8,9 @@ import { CompressionTypes, Kafka, logLevel, type Producer } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from './clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import { findKafkaJars, kafkaTool } from '../support/kafka-jars.js';
+import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';
 import { startLines } from './line-process.js';
 
 const test = suite('segments');

@@ -13,8 +13,8 @@ import { SHORT_RUN } from '../../bench/kafka/jars.js';
 import type { Cluster } from '../../src/index.js';
 import { withCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
-import { findKafkaJars, findStreamsJars, kafkaTool } from '../support/kafka-jars.js';
-import { repositoryRoot } from '../support/repository.js';
+import { findKafkaJars, findStreamsJars, kafkaTool } from '../support/kafka/kafka-jars.js';
+import { repositoryRoot } from '../support/project/repository.js';
 import { endAll, startLines } from './line-process.js';
 
 const test = suite('the streams protocol of Kafka Streams');

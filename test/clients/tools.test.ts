@@ -13,10 +13,10 @@ import { findProgram } from '../../bench/peers/availability.js';
 import { javaArguments, SHORT_RUN } from '../../bench/kafka/jars.js';
 import type { Cluster } from '../../src/index.js';
 import { withCluster } from './clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import { findKafkaJars } from '../support/kafka-jars.js';
-import { repositoryRoot } from '../support/repository.js';
+import { findKafkaJars } from '../support/kafka/kafka-jars.js';
+import { repositoryRoot } from '../support/project/repository.js';
 import { endAll, startLines, type LineProcess } from './line-process.js';
 
 const test = suite("Apache Kafka's tools");

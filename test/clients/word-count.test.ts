@@ -14,8 +14,8 @@ import { SHORT_RUN } from '../../bench/kafka/jars.js';
 import { must } from '../../src/errors/assert.js';
 import { withCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
-import { findStreamsJars } from '../support/kafka-jars.js';
-import { repositoryRoot } from '../support/repository.js';
+import { findStreamsJars } from '../support/kafka/kafka-jars.js';
+import { repositoryRoot } from '../support/project/repository.js';
 import { endAll, startLines, type Words } from './line-process.js';
 
 const test = suite('word count of Kafka Streams');

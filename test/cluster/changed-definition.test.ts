@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
 import { leaderAndFollowers, withCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import till from '../support/till-machine.js';
+import till from '../support/machines/till-machine.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite('a changed definition in a data folder');
@@ -20,7 +20,7 @@ test.before.each(() => {
 test.after.each(() => rmSync(dataDir, { recursive: true, force: true }));
 
 function run<Result>(code: 'buggy' | 'fixed', nodes: number, body: (cluster: Cluster) => Promise<Result>) {
-  const stateMachine = new URL(`../support/till-machine.js?${code}`, import.meta.url);
+  const stateMachine = new URL(`../support/machines/till-machine.js?${code}`, import.meta.url);
   return withCluster(code, { stateMachine, dataDir, nodes, proposalTimeoutMs: 60_000 }, body);
 }
 

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster, type MetadataStore } from '../../src/index.js';
 import { codeOf, leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { withFakeTimers } from '../support/fake-timers.js';
+import { withFakeTimers } from '../support/runtime/fake-timers.js';
 
 const test = suite('fake timers');
 const topic = { partitions: 1, replicationFactor: 1 };

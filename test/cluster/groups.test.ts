@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClusterError, type Cluster, type MetadataStore } from '../../src/index.js';
 import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 
 const test = suite('consumer groups');

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import type { LogEntry } from '../../src/index.js';
 import { codeOf, leaderAndFollowers, withCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import { ask, withService } from '../support/service.js';
+import { ask, withService } from '../support/service/service.js';
 
 const test = suite('log entries');
 

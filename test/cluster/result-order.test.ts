@@ -7,11 +7,11 @@ import * as assert from 'uvu/assert';
 import type { Cluster, MetadataStore } from '../../src/index.js';
 import { withCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import bank from '../support/bank-machine.js';
+import bank from '../support/machines/bank-machine.js';
 
 const test = suite('results of calls');
 const PATIENT = { nodes: 1, proposalTimeoutMs: 60_000 };
-const BANK = { ...PATIENT, stateMachine: new URL('../support/bank-machine.js', import.meta.url) };
+const BANK = { ...PATIENT, stateMachine: new URL('../support/machines/bank-machine.js', import.meta.url) };
 /** More than the number of calls whose stack is captured. */
 const CALLS = 420;
 

@@ -9,9 +9,9 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { restoreSnapshot } from '../../src/index.js';
 import { registerBrokers, whileWriting, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { isInFull } from '../support/in-full.js';
-import ledger, { ledgerAt } from '../support/ledger-machine.js';
+import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 
 const test = suite('a backup of a running cluster');
 const OPTIONS = { stateMachine: ledgerAt('version=2'), proposalTimeoutMs: 120_000 };

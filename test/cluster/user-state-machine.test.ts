@@ -5,7 +5,7 @@ import { startCluster } from '../../src/index.js';
 import { codeOf, equalState, leaderAndFollowers, withCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
 
-const counter = new URL('../support/counter-machine.js', import.meta.url);
+const counter = new URL('../support/machines/counter-machine.js', import.meta.url);
 const number = (value: number): Uint8Array => new Uint8Array([value]);
 
 const test = suite("user's state machine");

@@ -14,7 +14,7 @@ import {
   type Operation,
 } from '../../src/index.js';
 import { leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.js';
-import { changeLeadersUntilStopped, writesGoOn } from '../support/writers.js';
+import { changeLeadersUntilStopped, writesGoOn } from '../support/storage/writers.js';
 
 type Records = Pick<ClusterMetadata, 'brokers' | 'topics' | 'partitions'>;
 

@@ -14,9 +14,9 @@ import {
   type WatchedChange,
 } from '../../src/index.js';
 import { equalState, leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
-import { heldBytes } from '../support/memory.js';
-import { changeLeadersUntilStopped, writesGoOn } from '../support/writers.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { heldBytes } from '../support/runtime/memory.js';
+import { changeLeadersUntilStopped, writesGoOn } from '../support/storage/writers.js';
 
 /** The number of changes that are kept for a consumer that does not read. */
 const UNREAD = 10_000;

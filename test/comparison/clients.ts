@@ -10,7 +10,7 @@ import type { createTopics } from '../../src/kafka/protocol/schemas/administrati
 import { apiVersions, metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
 import { alterClientQuotas, describeClientQuotas } from '../../src/kafka/protocol/schemas/quotas.js';
-import { pause, within } from '../support/pause.js';
+import { pause, within } from '../support/runtime/pause.js';
 import { Names, PASSWORD } from './names.js';
 import { messagesIn, Normaliser } from './normaliser.js';
 import { STOPPED_ID, type Outages, type Participant } from './outages.js';

@@ -1,6 +1,6 @@
 /** The older releases of Apache Kafka with which brokers of the same `kafkaVersion` are compared. */
 import { must } from '../../src/errors/assert.js';
-import { findBrokerJars, findKafkaJars } from '../support/kafka-jars.js';
+import { findBrokerJars, findKafkaJars } from '../support/kafka/kafka-jars.js';
 import type { Scenario } from './scenario.js';
 
 interface OlderRelease {

@@ -17,15 +17,15 @@ import { ServerProcesses } from '../../bench/peers/server-processes.js';
 import { startCluster } from '../../src/index.js';
 import { saslAuthenticate, saslHandshake } from '../../src/kafka/protocol/schemas/authentication.js';
 import { SigningKeys } from '../../src/broker/security/signing-keys.js';
-import { makeCertificates, opensslProgram } from '../support/certificates.js';
+import { makeCertificates, opensslProgram } from '../support/kafka/certificates.js';
 import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import { isInFull } from '../support/in-full.js';
-import { Connection, ErrorCode, metadata } from '../support/kafka-client.js';
-import { findKafkaJars } from '../support/kafka-jars.js';
-import { bearer, converse, logIn, makeKey, signToken, type SigningKey } from '../support/logins.js';
-import { repositoryRoot } from '../support/repository.js';
+import { Connection, ErrorCode, metadata } from '../support/kafka/kafka-client.js';
+import { findKafkaJars } from '../support/kafka/kafka-jars.js';
+import { bearer, converse, logIn, makeKey, signToken, type SigningKey } from '../support/kafka/logins.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('signed tokens');
 

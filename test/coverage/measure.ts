@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { repositoryRoot } from '../support/repository.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const root = fileURLToPath(repositoryRoot);
 const runner = join(root, 'dist/test/run.js');

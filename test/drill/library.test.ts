@@ -14,8 +14,8 @@ import {
   type DrillOptions,
   type DrillReport,
 } from '../../src/index.js';
-import * as kafka from '../support/kafka-client.js';
-import { register } from '../support/registry.js';
+import * as kafka from '../support/kafka/kafka-client.js';
+import { register } from '../support/registry/registry.js';
 
 const test = suite('drill()');
 /** No run may time out because the machine is slow. */

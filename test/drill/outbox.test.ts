@@ -12,7 +12,7 @@ import type { DrillReport } from '../../src/index.js';
 import { mainFile, runCommand } from '../support/cli/command.js';
 import { fakeService } from '../support/cli/fake-service.js';
 import { isInFull } from '../support/in-full.js';
-import { openPort } from '../support/listeners.js';
+import { openPort } from '../support/kafka/listeners.js';
 
 const test = suite('a service that only writes');
 

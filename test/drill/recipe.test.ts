@@ -11,9 +11,9 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mainFile } from '../support/cli/command.js';
-import { installWithPip } from '../support/downloads.js';
+import { installWithPip } from '../support/project/downloads.js';
 import { isInFull } from '../support/in-full.js';
-import { repositoryRoot } from '../support/repository.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('the recipe for a drill in CI');
 const root = fileURLToPath(repositoryRoot);

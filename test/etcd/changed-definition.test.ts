@@ -10,14 +10,14 @@ import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { keysInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
-import till from '../support/till-machine.js';
+import till from '../support/machines/till-machine.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite('a changed definition on etcd');
 const onCluster = onEtcd(test, 'a changed definition on etcd', { size: 1 });
 
 function connect(etcd: EtcdCluster, prefix: string, code: string, more: Partial<ConnectStateMachineOptions> = {}) {
-  const stateMachine = new URL(`../support/till-machine.js?${code}`, import.meta.url);
+  const stateMachine = new URL(`../support/machines/till-machine.js?${code}`, import.meta.url);
   return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine, ...more });
 }
 
@@ -66,7 +66,7 @@ onCluster('a process notices a differing result, live and in a replay, and saves
 });
 
 onCluster('a process that closes at once has published its results, which are trimmed with the log', async (etcd) => {
-  const stateMachine = new URL('../support/counter-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
   const options = { ...optionsAt(etcd, 0, { prefix: '/closes', trailingEntries: 0 }), stateMachine };
   const countHashes = async () => (await keysInEtcd(etcd.endpoints[0] ?? '', '/closes/result-hashes/')).length;
   {

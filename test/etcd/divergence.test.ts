@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine, type ConnectedStateMachine, type ConnectStateMachineOptions } from '../../src/index.js';
 import { eventually } from '../support/deadline.js';
-import { score } from '../support/drifting-machine.js';
+import { score } from '../support/machines/drifting-machine.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { keysInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
@@ -18,7 +18,7 @@ const onCluster = onEtcd(test, 'diverged processes on etcd', { size: 1 });
 const OFTEN = { snapshotEntries: 10, trailingEntries: 0 };
 
 function connect(etcd: EtcdCluster, prefix: string, code: string, more: Partial<ConnectStateMachineOptions> = {}) {
-  const stateMachine = new URL(`../support/drifting-machine.js?${code}`, import.meta.url);
+  const stateMachine = new URL(`../support/machines/drifting-machine.js?${code}`, import.meta.url);
   return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine, ...more });
 }
 

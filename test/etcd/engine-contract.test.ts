@@ -23,12 +23,12 @@ import { withUp, type RunningUp } from '../support/cli/up.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { onEtcd } from '../support/etcd/stores-in-etcd.js';
-import failing from '../support/failing-machine.js';
-import { ask } from '../support/service.js';
+import failing from '../support/machines/failing-machine.js';
+import { ask } from '../support/service/service.js';
 
 const test = suite('the contract of both engines');
 const withEtcd = onEtcd(test, 'the contract on etcd', { size: 1 });
-const stateMachine = new URL('../support/failing-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/failing-machine.js', import.meta.url);
 const PATIENCE_MS = 40_000;
 
 type CallName = 'add' | 'blockCommand' | 'blockQuery' | 'diverge' | 'crashCommand';

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { connectStore } from '../../src/index.js';
 import { codeOf } from '../support/clusters.js';
 import { must } from '../../src/errors/assert.js';
-import { withFakeTimers } from '../support/fake-timers.js';
+import { withFakeTimers } from '../support/runtime/fake-timers.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 
 const test = suite('fake timers and etcd');

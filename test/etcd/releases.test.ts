@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../src/index.js';
-import bank from '../support/bank-machine.js';
+import bank from '../support/machines/bank-machine.js';
 import { startWriter } from '../support/etcd/bank-writer.js';
 import { keysInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 import { runsOf } from '../support/in-full.js';
-import { buildRelease } from '../support/releases.js';
+import { buildRelease } from '../support/project/releases.js';
 
 const test = suite('earlier releases in one prefix');
 const onCluster = onEtcd(test, 'earlier releases in one prefix', { size: 1 });
@@ -28,7 +28,7 @@ onCluster('no acknowledged command is lost or repeated, and every release can st
   const programs = [...(await Promise.all(RELEASES.map(build))), undefined, undefined];
   const positions = new Map<string, number>();
   const options = optionsAt(etcd, 0, { prefix: '/mixed', snapshotEntries: 50, trailingEntries: 10 });
-  const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
   const connect = () => connectStateMachine({ ...options, proposalTimeoutMs: 60_000, stateMachine });
   const start = (id: number) => startWriter(`writer-${id}`, options, positions, programs[id % programs.length]);
   const writers = [start(0)];

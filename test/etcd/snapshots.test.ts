@@ -10,7 +10,7 @@ import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { deleteInEtcd, keysInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
-import till from '../support/till-machine.js';
+import till from '../support/machines/till-machine.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite('snapshots in etcd');
@@ -18,7 +18,7 @@ const onCluster = onEtcd(test, 'snapshots in etcd', { size: 1 });
 const limited = suite('snapshots in an etcd that refuses them');
 const onLimited = onEtcd(limited, 'refused snapshots', { size: 1, settings: { 'max-request-bytes': '100000' } });
 
-const stateMachine = new URL('../support/till-machine.js?fixed', import.meta.url);
+const stateMachine = new URL('../support/machines/till-machine.js?fixed', import.meta.url);
 const optionsOf = (etcd: EtcdCluster, prefix: string) => ({
   ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }),
   stateMachine,

@@ -7,14 +7,14 @@ import { deepStrictEqual, rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine, connectStore, upgradeRules } from '../../src/index.js';
-import bank from '../support/bank-machine.js';
+import bank from '../support/machines/bank-machine.js';
 import { startWriter } from '../support/etcd/bank-writer.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { putInEtcd } from '../support/etcd/etcd-gateway.js';
 import { SLOW_LINK } from '../support/etcd/relay.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 import { runsOf } from '../support/in-full.js';
-import { checkStoredBank, storedKeys } from '../support/stored-bank.js';
+import { checkStoredBank, storedKeys } from '../support/machines/stored-bank.js';
 
 const test = suite("a user's state machine on etcd");
 const onCluster = onEtcd(test, "a user's state machine on etcd");
@@ -27,7 +27,7 @@ const onBoth: typeof onCluster = (name, body) => {
 };
 
 function connect(etcd: EtcdCluster, prefix: string, module = 'bank-machine.js') {
-  const stateMachine = new URL(`../support/${module}`, import.meta.url);
+  const stateMachine = new URL(`../support/machines/${module}`, import.meta.url);
   return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine });
 }
 

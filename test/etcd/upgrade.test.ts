@@ -6,12 +6,12 @@ import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../src/index.js';
-import bank from '../support/bank-machine.js';
+import bank from '../support/machines/bank-machine.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { putInEtcd, valuesInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
-import { storedKeys } from '../support/stored-bank.js';
-import { moduleOf, v1, v2 } from '../support/till.js';
+import { storedKeys } from '../support/machines/stored-bank.js';
+import { moduleOf, v1, v2 } from '../support/machines/till.js';
 
 const test = suite('upgrades of a definition on etcd');
 const onCluster = onEtcd(test, 'upgrades of a definition on etcd', { size: 1 });
@@ -50,7 +50,7 @@ onCluster('a prefix keeps format 1 until upgrade(), since its release reads no o
   const { endpoint } = await etcd.leader();
   for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/first/${key}`, value);
   const options = optionsAt(etcd, 0, { prefix: '/first', proposalTimeoutMs: 60_000 });
-  const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
   await using replica = await connectStateMachine({ ...options, stateMachine });
   const formats = async (): Promise<Set<string>> => {
     await replica.client(bank).deposit('bob', 1);

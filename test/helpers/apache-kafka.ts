@@ -2,7 +2,7 @@
 import { connectKafka } from '../../src/index.js';
 import { PASSWORD } from '../comparison/names.js';
 import { startKafka } from '../comparison/sides.js';
-import { findKafkaJars } from '../support/kafka-jars.js';
+import { findKafkaJars } from '../support/kafka/kafka-jars.js';
 import { helperCases } from './helper-cases.js';
 
 const jars = await findKafkaJars();

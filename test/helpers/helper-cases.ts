@@ -9,7 +9,7 @@ import { Kafka, logLevel, type Admin, type KafkaConfig } from 'kafkajs';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
 import type { KafkaHelpers, TopicHelpers } from '../../src/index.js';
-import { consumerGroupHeartbeat, ask, findCoordinator } from '../support/kafka-client.js';
+import { consumerGroupHeartbeat, ask, findCoordinator } from '../support/kafka/kafka-client.js';
 import { codeOf } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
 

@@ -4,9 +4,9 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { KAFKA_VERSION, SHORT_RUN } from '../../bench/kafka/jars.js';
-import { runProgram } from '../support/installed-package.js';
-import { findJars, type Artifact } from '../support/kafka-jars.js';
-import { repositoryRoot } from '../support/repository.js';
+import { runProgram } from '../support/project/installed-package.js';
+import { findJars, type Artifact } from '../support/kafka/kafka-jars.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 export interface Release {
   readonly version: string;

@@ -19,7 +19,7 @@ import { startGiven, type GivenCluster, type Launched } from '../../src/cli/laun
 import type { RunRequest } from '../../src/cli/run/run-command.js';
 import { mainFile } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
-import { ask } from '../support/service.js';
+import { ask } from '../support/service/service.js';
 
 const test = suite('the contract of the launchers');
 

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { generatedFiles, GO_FILE, NODE_FILE } from '../../src/launchers/generator/files.js';
-import { readProjectFile } from '../support/repository.js';
+import { readProjectFile } from '../support/project/repository.js';
 
 const test = suite('generated calls');
 

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findProgram } from '../../bench/peers/availability.js';
-import { installWithPip } from '../support/downloads.js';
-import { runProgram } from '../support/installed-package.js';
-import { repositoryRoot } from '../support/repository.js';
+import { installWithPip } from '../support/project/downloads.js';
+import { runProgram } from '../support/project/installed-package.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const root = fileURLToPath(repositoryRoot);
 const scratch = mkdtempSync(join(tmpdir(), 'conclave-lint-'));

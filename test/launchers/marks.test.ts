@@ -12,8 +12,8 @@ import { parseCommandLine } from '../../src/cli/command-line.js';
 import { startGiven } from '../../src/cli/launch/cluster-pool.js';
 import type { RunRequest } from '../../src/cli/run/run-command.js';
 import { mainFile } from '../support/cli/command.js';
-import { installWithPip } from '../support/downloads.js';
-import { runProgram } from '../support/installed-package.js';
+import { installWithPip } from '../support/project/downloads.js';
+import { runProgram } from '../support/project/installed-package.js';
 import { inRepository, preparePython } from './programs.js';
 
 const test = suite('the marks of tests');

@@ -1,8 +1,8 @@
 /** The launchers and drop-ins use only the public API of other libraries, since the rest may move at any time. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listFiles } from '../support/installed-package.js';
-import { readProjectFile } from '../support/repository.js';
+import { listFiles } from '../support/project/installed-package.js';
+import { readProjectFile } from '../support/project/repository.js';
 import { inRepository } from './programs.js';
 
 const test = suite('the public API of other libraries');

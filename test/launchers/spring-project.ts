@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
-import { packed, runProgram } from '../support/installed-package.js';
-import { repositoryRoot } from '../support/repository.js';
+import { packed, runProgram } from '../support/project/installed-package.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const TIMEOUT_MS = 12 * 60_000;
 

@@ -1,6 +1,6 @@
 /** One seed with all its checks. The gate runs many of them, and a test runs a few. */
 import { must } from '../../src/errors/assert.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { examine, type Examination } from './examine.js';
 import { metadataModel } from './metadata-model.js';
 import { recordRun, type RecordedRun, type RunOptions } from './run.js';

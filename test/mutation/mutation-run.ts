@@ -1,6 +1,6 @@
 /** One run of mutation testing: it draws and tries mutants, and compares the survivors with the explained ones. */
 import { drawInteger, type Random } from '../../src/random/random.js';
-import { readProjectFile } from '../support/repository.js';
+import { readProjectFile } from '../support/project/repository.js';
 import { createMutants } from './mutants.js';
 import { findSurvivors } from './try-mutants.js';
 

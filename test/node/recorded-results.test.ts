@@ -7,8 +7,8 @@ import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/
 import { createNodeDisk } from '../../src/consensus/storage/node-disk.js';
 import { ResultFile } from '../../src/consensus/storage/result-file.js';
 import { RecordedResults } from '../../src/node/recorded-results.js';
-import { withDataDir } from '../support/data-dirs.js';
-import ledger from '../support/ledger-machine.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import ledger from '../support/machines/ledger-machine.js';
 
 const test = suite('recorded results');
 const SLOTS = 2 ** 17;

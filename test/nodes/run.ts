@@ -5,7 +5,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { installNode, NODE_VERSIONS } from '../support/downloads.js';
+import { installNode, NODE_VERSIONS } from '../support/project/downloads.js';
 import { isInFull } from '../support/in-full.js';
 
 const SHORT = [

@@ -13,11 +13,11 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { inRepository } from '../launchers/programs.js';
 import { eventually } from '../support/deadline.js';
-import { installNode, NEWEST_NODE, NODE_VERSIONS } from '../support/downloads.js';
+import { installNode, NEWEST_NODE, NODE_VERSIONS } from '../support/project/downloads.js';
 import { isInFull } from '../support/in-full.js';
-import { installPackage, runProgram, type InstalledPackage } from '../support/installed-package.js';
-import { readCodeBlocks } from '../support/pages.js';
-import { readProjectFile } from '../support/repository.js';
+import { installPackage, runProgram, type InstalledPackage } from '../support/project/installed-package.js';
+import { readCodeBlocks } from '../support/project/pages.js';
+import { readProjectFile } from '../support/project/repository.js';
 
 interface Program {
   readonly file: string;

@@ -10,10 +10,10 @@ import * as assert from 'uvu/assert';
 import { readMetadata, startCluster, type ClusterMetadata, type ClusterOptions } from '../../src/index.js';
 import { must } from '../../src/errors/assert.js';
 import { codeOf, registerBrokers, withCluster } from '../support/clusters.js';
-import { damageLog, nodeFolders, withDataDir } from '../support/data-dirs.js';
+import { damageLog, nodeFolders, withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('read metadata');
-const counterMachine = new URL('../support/counter-machine.js', import.meta.url);
+const counterMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
 
 /**
  * Returns the cluster's metadata before it stops. All nodes take a snapshot before the topic with the number

@@ -12,8 +12,8 @@ import { repair, startCluster, type Cluster } from '../../src/index.js';
 import { readSurvivingLog, type SurvivingLog } from '../../src/offline/surviving-log.js';
 import { createNodeDisk } from '../../src/consensus/storage/node-disk.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../support/clusters.js';
-import { damageEnd, damageEntries, damageSnapshot, rewriteSnapshot } from '../support/damaged-files.js';
-import { damageLog, withDataDir } from '../support/data-dirs.js';
+import { damageEnd, damageEntries, damageSnapshot, rewriteSnapshot } from '../support/storage/damaged-files.js';
+import { damageLog, withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('repair');
 const TOPICS = 40;

@@ -20,11 +20,11 @@ import {
 } from '../../src/index.js';
 import { must } from '../../src/errors/assert.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../support/clusters.js';
-import { damageEntries, recordsOf } from '../support/damaged-files.js';
-import { damageLog, incarnationOf, withDataDir } from '../support/data-dirs.js';
+import { damageEntries, recordsOf } from '../support/storage/damaged-files.js';
+import { damageLog, incarnationOf, withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('tools');
-const counterMachine = new URL('../support/counter-machine.js', import.meta.url);
+const counterMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
 
 /** A stopped cluster of three brokers and a topic that was created under this request id. Returns its state. */
 async function filled(dataDir: string, snapshot = false): Promise<ClusterMetadata> {

@@ -12,8 +12,8 @@ import { recover, repair, restoreSnapshot, saveSnapshot } from '../../src/index.
 import { changeStoredCluster, contentOf, readStoredNode } from '../../src/offline/stored-cluster.js';
 import { NEWEST_RULES } from '../../src/versions/rules.js';
 import { codeOf, registerBrokers, withCluster } from '../support/clusters.js';
-import { rewriteSnapshot } from '../support/damaged-files.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { rewriteSnapshot } from '../support/storage/damaged-files.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('offline tools and a state that cannot start');
 

@@ -10,7 +10,7 @@ import { startCluster, type Cluster } from '../../src/index.js';
 import { placeNodes, RING } from '../../src/page/state/ring.js';
 import { startService, type Service } from '../../src/service/service.js';
 import { registerBrokers } from '../support/clusters.js';
-import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/browser.js';
+import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.js';
 import { eventually } from '../support/deadline.js';
 
 const test = suite('page: the cluster');

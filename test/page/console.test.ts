@@ -8,7 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { changedSettingsOf, startCluster, type Cluster } from '../../src/index.js';
-import { assertNoSidewaysScroll, browsing, follow, press } from '../support/browser.js';
+import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
 import { eventually } from '../support/deadline.js';
 
 const test = suite('page: topics, groups and clients');

@@ -7,7 +7,7 @@ import type { Locator, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../src/index.js';
-import { assertNoSidewaysScroll, browsing, follow, press } from '../support/browser.js';
+import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
 
 const test = suite('page: faults, settings and ACLs');
 

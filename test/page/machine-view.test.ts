@@ -6,18 +6,18 @@ import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../src/index.js';
-import bank from '../support/bank-machine.js';
-import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/browser.js';
+import bank from '../support/machines/bank-machine.js';
+import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.js';
 import { withCluster } from '../support/clusters.js';
-import { hotel, HOTEL_MODULE } from '../support/hotel-machine.js';
-import { withService } from '../support/service.js';
-import ledger, { ledgerAt } from '../support/ledger-machine.js';
+import { hotel, HOTEL_MODULE } from '../support/machines/hotel-machine.js';
+import { withService } from '../support/service/service.js';
+import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 
 const test = suite('page: a state machine');
 
 let cluster: Cluster;
 const { inBrowser, browser } = browsing(test, async () => {
-  const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
   cluster = await startCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
   return cluster;
 });

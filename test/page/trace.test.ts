@@ -10,7 +10,7 @@ import { traceFile } from '../../src/cli/run/trace-file.js';
 import { moved, ticksOf, zoomed } from '../../src/page/state/time-window.js';
 import { fetch, QUIET, recordingOf, write } from '../drill/records.js';
 import { traceOf } from '../drill/traces.js';
-import { findChromium, openBrowser, press, withPage } from '../support/browser.js';
+import { findChromium, openBrowser, press, withPage } from '../support/service/browser.js';
 
 const test = suite('page: trace');
 

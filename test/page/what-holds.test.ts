@@ -6,7 +6,7 @@ import type { Locator, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../src/index.js';
-import { browsing, press } from '../support/browser.js';
+import { browsing, press } from '../support/service/browser.js';
 
 const test = suite('page: what is shown holds');
 

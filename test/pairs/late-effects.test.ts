@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BACK_OFF_MS, SILENCE_MS } from '../../src/time/wait-durations.js';
-import { leaveGroup } from '../support/kafka-client.js';
+import { leaveGroup } from '../support/kafka/kafka-client.js';
 import { drawPlan } from './plan.js';
 import { RealStages } from './real/stage.js';
 import { Seen } from './service.js';

@@ -1,5 +1,5 @@
 /** Changes users, ACLs, quotas, schemas and the settings of brokers and groups, as an admin client does. */
-import * as kafka from '../support/kafka-client.js';
+import * as kafka from '../support/kafka/kafka-client.js';
 import type { Setting } from './plan.js';
 import type { Stage } from './stage.js';
 import { check, visiting } from './wire/peer.js';

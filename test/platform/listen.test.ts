@@ -10,8 +10,8 @@ import { listen } from '../../src/platform/listen.js';
 import { startService } from '../../src/service/service.js';
 import { codeOf } from '../../src/errors/system-errors.js';
 import { withCluster } from '../support/clusters.js';
-import { ask, metadata } from '../support/kafka-client.js';
-import { openPort } from '../support/listeners.js';
+import { ask, metadata } from '../support/kafka/kafka-client.js';
+import { openPort } from '../support/kafka/listeners.js';
 
 const test = suite('listening');
 

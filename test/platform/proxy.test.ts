@@ -8,8 +8,8 @@ import type { AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mainFile } from '../support/cli/command.js';
-import { installNode } from '../support/downloads.js';
-import { runProgram } from '../support/installed-package.js';
+import { installNode } from '../support/project/downloads.js';
+import { runProgram } from '../support/project/installed-package.js';
 
 const test = suite('proxies');
 

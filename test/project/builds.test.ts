@@ -12,8 +12,8 @@ import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { runProgram } from '../support/installed-package.js';
-import { readProjectFile, repositoryRoot } from '../support/repository.js';
+import { runProgram } from '../support/project/installed-package.js';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('builds by npm');
 const quiet = ['--no-audit', '--no-fund', '--offline'];

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { readProjectFile } from '../support/repository.js';
+import { readProjectFile } from '../support/project/repository.js';
 
 interface LockedPackage {
   dependencies?: Record<string, string>;

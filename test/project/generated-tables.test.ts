@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
-import { readProjectFile } from '../support/repository.js';
+import { readProjectFile } from '../support/project/repository.js';
 import { PAGES_WITH_TABLES, withCurrentTables } from './generated-tables.js';
 import { SETTING_EFFECTS } from './setting-effects.js';
 

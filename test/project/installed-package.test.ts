@@ -9,8 +9,13 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { must } from '../../src/errors/assert.js';
-import { installPackage, runProgram, type InstalledPackage, type Output } from '../support/installed-package.js';
-import { readProjectFile } from '../support/repository.js';
+import {
+  installPackage,
+  runProgram,
+  type InstalledPackage,
+  type Output,
+} from '../support/project/installed-package.js';
+import { readProjectFile } from '../support/project/repository.js';
 
 const installed = suite('installed package');
 let place: InstalledPackage | undefined;

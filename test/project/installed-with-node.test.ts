@@ -10,7 +10,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
 import { must } from '../../src/errors/assert.js';
-import { packed, runProgram, type Output } from '../support/installed-package.js';
+import { packed, runProgram, type Output } from '../support/project/installed-package.js';
 
 const PRODUCER = `
 import kafkajs from '${import.meta.resolve('kafkajs')}';

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readAnchors, readLinks, readPages, type Page } from '../support/pages.js';
-import { readProjectFile, repositoryRoot } from '../support/repository.js';
+import { readAnchors, readLinks, readPages, type Page } from '../support/project/pages.js';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
 
 /** One line for each broken link of a page. */
 function brokenLinks({ path, text }: Page): string[] {

@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { withDeadline } from '../support/deadline.js';
-import { readProjectFile, repositoryRoot } from '../support/repository.js';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
 
 const RUNNER = 'dist/src/build/run.js';
 const inRoot = { cwd: repositoryRoot, encoding: 'utf8' } as const;

@@ -6,8 +6,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { listContents } from '../../src/build/package/contents.js';
 import { readRuntime } from '../../src/build/package/runtime.js';
-import { listFiles } from '../support/installed-package.js';
-import { repositoryRoot } from '../support/repository.js';
+import { listFiles } from '../support/project/installed-package.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('files of the packages');
 const root = fileURLToPath(repositoryRoot);

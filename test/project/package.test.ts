@@ -9,9 +9,14 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { installPackage, runProgram, type InstalledPackage, type Output } from '../support/installed-package.js';
-import { readLinks } from '../support/pages.js';
-import { repositoryRoot } from '../support/repository.js';
+import {
+  installPackage,
+  runProgram,
+  type InstalledPackage,
+  type Output,
+} from '../support/project/installed-package.js';
+import { readLinks } from '../support/project/pages.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const documents = ['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json'];
 /** Sources that the built files read. */

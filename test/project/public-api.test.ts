@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as conclave from '../../src/index.js';
-import { readProjectFile } from '../support/repository.js';
+import { readProjectFile } from '../support/project/repository.js';
 
 const values = [
   'ClusterError',

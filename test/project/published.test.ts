@@ -14,10 +14,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
 import { must } from '../../src/errors/assert.js';
-import { download, installWithPip } from '../support/downloads.js';
-import { buildTypes, listFiles, runProgram } from '../support/installed-package.js';
-import { MockRegistries } from '../support/mock-registries.js';
-import { listTrackedFiles, readProjectFile, repositoryRoot } from '../support/repository.js';
+import { download, installWithPip } from '../support/project/downloads.js';
+import { buildTypes, listFiles, runProgram } from '../support/project/installed-package.js';
+import { MockRegistries } from '../support/registry/mock-registries.js';
+import { listTrackedFiles, readProjectFile, repositoryRoot } from '../support/project/repository.js';
 
 const ADDRESS = 'https://github.com/Made-Up-Owner/no-such-repository';
 const GROUP = 'io.github.made-up-owner';

@@ -9,8 +9,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand, type RunningCommand } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
-import { readCodeBlocks } from '../support/pages.js';
-import { readProjectFile } from '../support/repository.js';
+import { readCodeBlocks } from '../support/project/pages.js';
+import { readProjectFile } from '../support/project/repository.js';
 
 interface Shown {
   words: string[];

@@ -15,9 +15,9 @@ import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { readBank, readCodeBlocks, readPages } from '../support/pages.js';
-import { readProjectFile, repositoryRoot } from '../support/repository.js';
-import { withMarkedResults, wrongResults } from '../support/stated-results.js';
+import { readBank, readCodeBlocks, readPages } from '../support/project/pages.js';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { withMarkedResults, wrongResults } from '../support/project/stated-results.js';
 
 const run = promisify(execFile);
 const deadline = { timeout: 60_000, killSignal: 'SIGKILL' } as const;

@@ -11,7 +11,7 @@ import { parse } from 'yaml';
 import { must } from '../../src/errors/assert.js';
 import { goModule, mavenGroup, parseAddress } from '../../src/build/package/address.js';
 import { archive } from '../../src/build/package/formats.js';
-import { readProjectFile, repositoryRoot } from '../support/repository.js';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('release');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-release-'));

@@ -19,11 +19,11 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventually } from '../support/deadline.js';
-import { runProgram } from '../support/installed-package.js';
-import { runSideBySide } from '../support/side-by-side.js';
-import { runTestFiles, summarizeFailure } from '../support/test-process.js';
-import type { TestReport } from '../support/test-process.js';
-import { watchSilence } from '../support/silence.js';
+import { runProgram } from '../support/project/installed-package.js';
+import { runSideBySide } from '../support/runner/side-by-side.js';
+import { runTestFiles, summarizeFailure } from '../support/runner/test-process.js';
+import type { TestReport } from '../support/runner/test-process.js';
+import { watchSilence } from '../support/runner/silence.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-runner-'));
 const opening = `import { suite } from '${import.meta.resolve('uvu')}';\nconst sample = suite('sample');\n`;

@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventually, withDeadline } from '../support/deadline.js';
-import { countOpenHandles, countWorkerThreads } from '../support/threads.js';
+import { countOpenHandles, countWorkerThreads } from '../support/runtime/threads.js';
 
 const messageOf = (promise: Promise<unknown>): Promise<string> =>
   promise.then(

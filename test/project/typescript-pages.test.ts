@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { isInFull } from '../support/in-full.js';
-import { readCodeBlocks } from '../support/pages.js';
-import { readProjectFile, repositoryRoot } from '../support/repository.js';
+import { readCodeBlocks } from '../support/project/pages.js';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('pages with TypeScript');
 const root = fileURLToPath(repositoryRoot);

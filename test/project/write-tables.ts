@@ -1,6 +1,6 @@
 /** A step of `npm run generate`: rewrites the generated tables on compatibility. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { repositoryRoot } from '../support/repository.js';
+import { repositoryRoot } from '../support/project/repository.js';
 import { PAGES_WITH_TABLES, withCurrentTables } from './generated-tables.js';
 
 for (const path of PAGES_WITH_TABLES) {

@@ -1,6 +1,6 @@
 /** The tests of the store on etcd, with a current etcd. */
 import { delimiter, dirname } from 'node:path';
-import { buildWithGo } from '../support/downloads.js';
+import { buildWithGo } from '../support/project/downloads.js';
 import type { Gate } from './gate.js';
 import { markedFiles, runTests } from './run-tests.js';
 

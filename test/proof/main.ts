@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { coloursFor } from '../../src/cli/output/screen.js';
 import { table } from '../../src/cli/output/tables.js';
-import { repositoryRoot } from '../support/repository.js';
+import { repositoryRoot } from '../support/project/repository.js';
 import type { GateRow, Size } from './gate.js';
 import { digestOfCode, PassedGates } from './passed-gates.js';
 import { runGate, stopGates } from './run-gate.js';

@@ -1,8 +1,8 @@
 /** Starts one gate as a process, under a watchdog, and forwards its messages. */
 import { fork, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { pause, within } from '../support/pause.js';
-import { inTypeScript } from '../support/test-process.js';
+import { pause, within } from '../support/runtime/pause.js';
+import { inTypeScript } from '../support/runner/test-process.js';
 import type { GateMessage } from './gate-process.js';
 import type { GateOptions, GateRow } from './gate.js';
 

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { startCluster } from '../../src/index.js';
 import { sendMalformed } from '../service/http/malformed-campaign.js';
 import { registerBrokers } from '../support/clusters.js';
-import { heldBytes } from '../support/memory.js';
+import { heldBytes } from '../support/runtime/memory.js';
 import type { Gate } from './gate.js';
 
 const MIB = 1024 * 1024;

@@ -7,7 +7,7 @@ import { quantile } from '../../bench/report/figure.js';
 import { isolateNode } from '../soak/isolated-node.js';
 import { endureIsolation, STABILITY_CASES, type Stability } from '../soak/leader-stability.js';
 import { soak } from '../soak/soak.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 
 const KILLS = { quick: 20, full: 200, long: 5_000 };

@@ -17,7 +17,7 @@ import { parse } from 'yaml';
 import { findProgram } from '../../bench/peers/availability.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { must } from '../../src/errors/assert.js';
-import { download, installWithPip } from '../support/downloads.js';
+import { download, installWithPip } from '../support/project/downloads.js';
 import { isInFull } from '../support/in-full.js';
 import {
   installPackage,
@@ -25,9 +25,9 @@ import {
   runProgram,
   type InstalledPackage,
   type Output,
-} from '../support/installed-package.js';
-import { readCodeBlocks } from '../support/pages.js';
-import { repositoryRoot } from '../support/repository.js';
+} from '../support/project/installed-package.js';
+import { readCodeBlocks } from '../support/project/pages.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('recipes for other languages');
 let place: InstalledPackage | undefined;

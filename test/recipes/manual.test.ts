@@ -8,8 +8,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { inRepository } from '../launchers/programs.js';
 import { mainFile } from '../support/cli/command.js';
-import { withDataDir } from '../support/data-dirs.js';
-import { runProgram } from '../support/installed-package.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { runProgram } from '../support/project/installed-package.js';
 
 const FOLDER = inRepository('test/recipes/manual');
 

@@ -10,8 +10,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { checkRaftScenarios, checkScenarios } from '../launchers/node/expected-output.js';
 import { isInFull } from '../support/in-full.js';
-import { runProgram, type Output } from '../support/installed-package.js';
-import { repositoryRoot } from '../support/repository.js';
+import { runProgram, type Output } from '../support/project/installed-package.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const root = fileURLToPath(repositoryRoot);
 const node = (...words: string[]): Promise<Output> => runProgram(root, process.execPath, words);

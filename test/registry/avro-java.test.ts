@@ -12,11 +12,11 @@ import { javaArguments, SHORT_RUN } from '../../bench/kafka/jars.js';
 import { createRandom, drawInteger } from '../../src/random/random.js';
 import { parseAvro } from '../../src/registry/formats/avro/parse.js';
 import { InvalidSchema } from '../../src/registry/formats/format.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { isInFull } from '../support/in-full.js';
-import { runProgram } from '../support/installed-package.js';
-import { findAvroJars } from '../support/kafka-jars.js';
-import { repositoryRoot } from '../support/repository.js';
+import { runProgram } from '../support/project/installed-package.js';
+import { findAvroJars } from '../support/kafka/kafka-jars.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const PAIRS = Number(process.env['AVRO_PAIRS'] ?? (isInFull ? 2_000 : 500));
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];

@@ -9,10 +9,10 @@ import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { codeOf, withCluster } from '../support/clusters.js';
 import { runCommand } from '../support/cli/command.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import { askRegistry, register } from '../support/registry.js';
-import { countWorkerThreads } from '../support/threads.js';
+import { askRegistry, register } from '../support/registry/registry.js';
+import { countWorkerThreads } from '../support/runtime/threads.js';
 
 const OPTIONS = { nodes: 1, brokers: 3, schemaRegistry: true, proposalTimeoutMs: 60_000 } as const;
 const fixed = (size: number): object => ({ type: 'fixed', name: 'F', size });

@@ -8,7 +8,7 @@ import type { Cluster, RegistryFault } from '../../src/index.js';
 import { mainFile, runCommand } from '../support/cli/command.js';
 import { codeOf, withCluster, withSharedCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import { askRegistry, register } from '../support/registry.js';
+import { askRegistry, register } from '../support/registry/registry.js';
 
 const test = suite('faults of the schema registry');
 

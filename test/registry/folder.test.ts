@@ -7,8 +7,8 @@ import * as assert from 'uvu/assert';
 import { startCluster } from '../../src/index.js';
 import { loadFolder } from '../../src/registry/files/folder.js';
 import { withCluster } from '../support/clusters.js';
-import { askRegistry, register } from '../support/registry.js';
-import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../support/schema-project.js';
+import { askRegistry, register } from '../support/registry/registry.js';
+import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../support/registry/schema-project.js';
 
 const test = suite('a folder of schemas');
 

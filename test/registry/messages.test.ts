@@ -9,9 +9,9 @@ import { connectKafka, startCluster, type Cluster } from '../../src/index.js';
 import type { ServedMessage } from '../../src/service/results/served-messages.js';
 import { withCluster } from '../support/clusters.js';
 import { mainFile, printed, runCommand } from '../support/cli/command.js';
-import { runProgram } from '../support/installed-package.js';
-import { askRegistry, register } from '../support/registry.js';
-import { ask, codeIn, withService } from '../support/service.js';
+import { runProgram } from '../support/project/installed-package.js';
+import { askRegistry, register } from '../support/registry/registry.js';
+import { ask, codeIn, withService } from '../support/service/service.js';
 
 const MONEY = { type: 'record', name: 'Money', fields: [{ name: 'cents', type: 'long' }] };
 const ORDER = {

@@ -9,7 +9,7 @@ import * as assert from 'uvu/assert';
 import { ClusterError } from '../../src/errors/errors.js';
 import { createActorSystem, linkLifetimes, type Actor, type ActorSystem } from '../../src/runtime/actor-system.js';
 import { eventually, withDeadline } from '../support/deadline.js';
-import { countOpenHandles, countWorkerThreads } from '../support/threads.js';
+import { countOpenHandles, countWorkerThreads } from '../support/runtime/threads.js';
 import type { ClusterActors } from '../../src/cluster/hosts/cluster-actors.js';
 
 const TIMEOUT_MS = 60_000;

@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createBundleLoader } from '../../src/runtime/code-cache.js';
 import { eventually } from '../support/deadline.js';
-import { repositoryRoot } from '../support/repository.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'conclave-code-cache-'));
 const cache = join(folder, 'cache');

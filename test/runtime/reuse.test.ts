@@ -10,10 +10,10 @@ import { startHost } from '../../src/cluster/start-cluster.js';
 import { startCluster, type Cluster, type ClusterOptions } from '../../src/index.js';
 import { IdleThreads, MAX_IDLE_THREADS } from '../../src/runtime/idle-threads.js';
 import { codeOf, withCluster } from '../support/clusters.js';
-import { openFilesIn, withDataDir } from '../support/data-dirs.js';
+import { openFilesIn, withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import { heldBytes } from '../support/memory.js';
-import { countStartedThreads, countWorkerThreads } from '../support/threads.js';
+import { heldBytes } from '../support/runtime/memory.js';
+import { countStartedThreads, countWorkerThreads } from '../support/runtime/threads.js';
 
 const test = suite('reuse of threads');
 const ONE_NODE = { nodes: 1 };
@@ -66,7 +66,7 @@ test('a thread that was paused is not reused', async () => {
 });
 
 test("a user's module neither gets nor leaves a used thread", async () => {
-  const options = { nodes: 1, stateMachine: new URL('../support/counter-machine.js', import.meta.url) };
+  const options = { nodes: 1, stateMachine: new URL('../support/machines/counter-machine.js', import.meta.url) };
   await startedFor(options);
   assert.equal([await startedFor(ONE_NODE), await startedFor(options)], [1, 1]);
 });

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { threadOptions } from '../../src/runtime/thread-flags.js';
-import { withDataDir } from '../support/data-dirs.js';
-import { runProgram } from '../support/installed-package.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { runProgram } from '../support/project/installed-package.js';
 
 const test = suite('flags of threads');
 
@@ -52,7 +52,7 @@ test("the defaults that Node 24's test runner passes on are no debugger", () => 
 });
 
 const LIBRARY = new URL('../../library/index.js', import.meta.url).href;
-const MACHINE = `stateMachine: new URL('${new URL('../support/counter-machine.js', import.meta.url).href}')`;
+const MACHINE = `stateMachine: new URL('${new URL('../support/machines/counter-machine.js', import.meta.url).href}')`;
 const PERMITTED = [PERMISSION, '--allow-worker', '--allow-fs-read=*', '--allow-fs-write=*'];
 
 const CASES: [name: string, runs: number, variables: string[], flags: string[], options?: string][] = [

@@ -14,7 +14,7 @@ import { CompactedRevision } from '../../src/etcd/migration/etcd-keys.js';
 import { readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.js';
 import { EtcdModel } from './detectors/etcd/etcd-model.js';
 import { packTexts } from './detectors/etcd/store-double.js';
-import createCounter from '../support/counter-machine.js';
+import createCounter from '../support/machines/counter-machine.js';
 
 const test = suite('readers of a log in etcd');
 const CHUNKS = 4;

@@ -7,13 +7,14 @@ import * as assert from 'uvu/assert';
 import { ClusterError, startCluster, type Cluster } from '../../src/index.js';
 import { simulate } from '../../src/simulation/testing.js';
 import { equalState, leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import { createMistaken, type Mistake } from '../support/mistaken-machine.js';
+import { createMistaken, type Mistake } from '../support/machines/mistaken-machine.js';
 
 const test = suite("mistakes in a user's state machine");
 
-const moduleWith = (mistake: Mistake): URL => new URL(`../support/mistaken-machine.js?${mistake}`, import.meta.url);
+const moduleWith = (mistake: Mistake): URL =>
+  new URL(`../support/machines/mistaken-machine.js?${mistake}`, import.meta.url);
 const add = (value: number): Uint8Array => Uint8Array.of(value, 1);
 const NO_BYTES = new Uint8Array(0);
 /** No error may wait for this deadline. The runner would end the file first. */

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { simulate } from '../../src/simulation/testing.js';
-import { hotel } from '../support/hotel-machine.js';
+import { hotel } from '../support/machines/hotel-machine.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite('simulated calls with schemas');

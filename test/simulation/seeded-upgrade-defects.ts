@@ -25,7 +25,7 @@ export const UPGRADE_DEFECTS: readonly SeededDefect[] = [
   {
     ...UPGRADE,
     name: 'an upgrade skips the migrations in between',
-    file: 'typed/versions',
+    file: 'typed/versions/versions',
     text: 'versions.unshift(before);',
     replacement: '',
   },

@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { simulate, type Draw } from '../../src/simulation/testing.js';
-import { createMistaken, type Mistake } from '../support/mistaken-machine.js';
+import { createMistaken, type Mistake } from '../support/machines/mistaken-machine.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite("the simulator's checks of a user's state machine");

@@ -13,8 +13,8 @@ import { doHarm, makeWhole } from '../linearizability/run.js';
 import { createWorkload, type Workload } from '../linearizability/workload.js';
 import { equalState } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import { heldBytes } from '../support/memory.js';
-import { countOpenHandles, countWorkerThreads, workerHeapBytes } from '../support/threads.js';
+import { heldBytes } from '../support/runtime/memory.js';
+import { countOpenHandles, countWorkerThreads, workerHeapBytes } from '../support/runtime/threads.js';
 
 const NODES = 3;
 const ROUND_CALLS = 30_000;

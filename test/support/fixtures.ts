@@ -5,7 +5,7 @@ import type {
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from '../../src/launchers/node/machine-cluster.js';
+} from '../../src/launchers/node/clusters/machine-cluster.js';
 
 export async function asOneTest(
   options: MachineTestClusterOptions,

@@ -8,12 +8,12 @@ import * as v from 'valibot';
 import { z } from 'zod';
 import { describeArguments } from '../../src/service/results/declared-arguments.js';
 import { labelOf, readArguments } from '../../src/text/call-arguments.js';
-import { findRefusal } from '../../src/typed/arguments.js';
+import { findRefusal } from '../../src/typed/calls/arguments.js';
 import type { StandardSchema } from '../../src/typed/definition.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { withCluster } from '../support/clusters.js';
-import { everyValue } from '../support/every-value.js';
-import { hotel, hotel2, HOTEL_MODULE } from '../support/hotel-machine.js';
+import { everyValue } from '../support/machines/every-value.js';
+import { hotel, hotel2, HOTEL_MODULE } from '../support/machines/hotel-machine.js';
 
 const test = suite('declared arguments');
 

@@ -6,12 +6,12 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type ClusterError } from '../../src/index.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
-import bank from '../support/bank-machine.js';
+import bank from '../support/machines/bank-machine.js';
 import { codeOf, equalState, leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('the client of a definition');
-const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
 const withoutNote = new URL('?without=note', stateMachine);
 
 test('calls keep their order, have inferred types, and see the index and the time', () =>

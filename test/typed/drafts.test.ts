@@ -9,7 +9,7 @@ import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/
 import type { Replica } from '../../src/typed/definition.js';
 import { decodeValue, encodeCall, type Failure } from '../../src/typed/format.js';
 import { copy, defineStateMachine, type StateMachineClient } from '../../src/typed/state-machine.js';
-import { assertGrowth } from '../support/work.js';
+import { assertGrowth } from '../support/runtime/work.js';
 import { command, query, restoredFrom } from './replicas.js';
 
 const test = suite('the drafts of a definition');

@@ -1,11 +1,11 @@
 /** The dump of a definition, whose state may hold more than JSON can. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import bank from '../support/bank-machine.js';
+import bank from '../support/machines/bank-machine.js';
 import { withCluster } from '../support/clusters.js';
 
 const test = suite('the dump of a definition');
-const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
 
 test('a copy keeps a state with a bigint, and JSON leaves it out', () =>
   withCluster('bigint', { stateMachine, nodes: 1 }, async (cluster) => {

@@ -12,7 +12,7 @@ const test = suite('the heap of a state machine');
 const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
 const program = `
   const { startCluster } = await import(${urlOf('../../src/index.js')});
-  const stateMachine = new URL(${urlOf('../support/growing-machine.js')});
+  const stateMachine = new URL(${urlOf('../support/machines/growing-machine.js')});
   const cluster = await startCluster({ stateMachine, nodes: 1, proposalTimeoutMs: 60_000 });
   const client = cluster.client((await import(stateMachine)).default);
   let isWarned = false;

@@ -6,9 +6,9 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeCall } from '../../src/typed/format.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
-import bank from '../support/bank-machine.js';
-import { assertGrowth } from '../support/work.js';
-import { everyValue } from '../support/every-value.js';
+import bank from '../support/machines/bank-machine.js';
+import { assertGrowth } from '../support/runtime/work.js';
+import { everyValue } from '../support/machines/every-value.js';
 import { command, query, restoredFrom } from './replicas.js';
 
 const test = suite('the replica of a definition');

@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { simulate, type SimulateDefinitionOptions } from '../../src/simulation/testing.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
-import bank from '../support/bank-machine.js';
+import bank from '../support/machines/bank-machine.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite('a definition in the simulator');

@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeCall } from '../../src/typed/format.js';
-import { decodeSnapshot } from '../../src/typed/snapshot.js';
+import { decodeSnapshot } from '../../src/typed/snapshots/snapshot.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { command, query, restoredFrom } from './replicas.js';
 

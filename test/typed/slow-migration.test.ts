@@ -9,8 +9,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster } from '../../src/index.js';
 import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
-import { moduleOf, v1, v2 } from '../support/till.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { moduleOf, v1, v2 } from '../support/machines/till.js';
 
 const test = suite('a slow migration');
 const SLOW = `

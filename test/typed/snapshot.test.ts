@@ -4,8 +4,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
-import { everyValue } from '../support/every-value.js';
-import { assertGrowth } from '../support/work.js';
+import { everyValue } from '../support/machines/every-value.js';
+import { assertGrowth } from '../support/runtime/work.js';
 import { command, restoredFrom } from './replicas.js';
 
 const test = suite('the snapshot of a definition');

@@ -1,10 +1,10 @@
 /** The pages of a state, and the text of a call. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { callText } from '../../src/typed/call-text.js';
+import { callText } from '../../src/typed/calls/call-text.js';
 import { encodeCall, encodeFirstEntry } from '../../src/typed/format.js';
 import { readStatePage, type StatePage, type StatePageRequest, type Step } from '../../src/typed/state-pages.js';
-import { v2 } from '../support/till.js';
+import { v2 } from '../support/machines/till.js';
 
 const test = suite('typed: readable state and calls');
 

@@ -6,18 +6,18 @@ import * as assert from 'uvu/assert';
 import { decodeBatch, decodeHead, encodeBatch, encodeHead, keys } from '../../src/etcd/log/layout.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { restoreFiles } from '../upgrade/fixture.js';
-import { checkStoredBank, storedFiles, storedKeys } from '../support/stored-bank.js';
+import { checkStoredBank, storedFiles, storedKeys } from '../support/machines/stored-bank.js';
 import { digestOfLog, RECORDED } from './released-logs.js';
-import bank from '../support/bank-machine.js';
-import { everyValue } from '../support/every-value.js';
-import { v2 } from '../support/till.js';
+import bank from '../support/machines/bank-machine.js';
+import { everyValue } from '../support/machines/every-value.js';
+import { v2 } from '../support/machines/till.js';
 import { command, restoredFrom } from './replicas.js';
-import { readProjectFile } from '../support/repository.js';
+import { readProjectFile } from '../support/project/repository.js';
 
 const test = suite('the stored formats of a definition');
-const stateMachine = new URL('../support/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
 
 test('a data folder in the first format opens whole', () =>
   withDataDir((dataDir) => {

@@ -8,8 +8,8 @@ import * as assert from 'uvu/assert';
 import { startCluster } from '../../src/index.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
-import { repositoryRoot } from '../support/repository.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('a definition in TypeScript');
 

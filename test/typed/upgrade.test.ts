@@ -4,10 +4,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster } from '../../src/index.js';
 import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import impure from '../support/impure-machine.js';
-import { moduleOf, v1, v2, v3 } from '../support/till.js';
+import impure from '../support/machines/impure-machine.js';
+import { moduleOf, v1, v2, v3 } from '../support/machines/till.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite('upgrades of a definition in a cluster');
@@ -64,7 +64,7 @@ test('a cluster in memory starts at the newest version, also on a node that rest
   }));
 
 test('each command that reads the clock or a random source gets one warning with its line', async () => {
-  const stateMachine = new URL('../support/impure-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/impure-machine.js', import.meta.url);
   const names = ['now', 'date', 'text', 'random', 'uuid', 'values', 'bytes'] as const;
   const warnings = await warningsOf((soFar) =>
     withCluster('impure', { stateMachine, compareResults: false }, async (cluster) => {

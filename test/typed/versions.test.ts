@@ -8,7 +8,7 @@ import type { Replica } from '../../src/typed/definition.js';
 import { encodeCall } from '../../src/typed/format.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { createUpgradeWorkload } from '../simulation/detectors/upgrades.js';
-import { v1, v2, v2Alone, v3 } from '../support/till.js';
+import { v1, v2, v2Alone, v3 } from '../support/machines/till.js';
 import { command, query, restoredFrom } from './replicas.js';
 
 const test = suite('the versions of a definition');

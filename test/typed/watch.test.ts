@@ -4,10 +4,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { WatchedQueries, type WatchResponse } from '../../src/consensus/state-machine/watched-queries.js';
 import { withCluster } from '../support/clusters.js';
-import jobs from '../support/jobs-machine.js';
+import jobs from '../support/machines/jobs-machine.js';
 
 const test = suite('watching a query');
-const stateMachine = new URL('../support/jobs-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/jobs-machine.js', import.meta.url);
 const DONE = { value: undefined, done: true };
 
 test('it yields the present result, skips equal and missed ones, and runs no query while idle', () =>

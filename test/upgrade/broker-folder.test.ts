@@ -9,11 +9,11 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
 import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
 import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import { ask } from '../support/kafka-client.js';
-import { repositoryRoot } from '../support/repository.js';
-import { askRegistry, register } from '../support/registry.js';
+import { ask } from '../support/kafka/kafka-client.js';
+import { repositoryRoot } from '../support/project/repository.js';
+import { askRegistry, register } from '../support/registry/registry.js';
 import { AGED, restoreFiles, SCHEMAS, type FolderFixture } from './fixture.js';
 
 const test = suite('a data folder with brokers');

@@ -8,8 +8,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { recover } from '../../src/index.js';
 import { equalState, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
-import { repositoryRoot } from '../support/repository.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { repositoryRoot } from '../support/project/repository.js';
 import { restoreFiles, type ClearedFixture } from './fixture.js';
 
 const test = suite('a data folder that was cleared');

@@ -23,7 +23,7 @@ import { NEWEST_RULES } from '../../src/versions/rules.js';
 import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
 import { codeOf, withCluster } from '../support/clusters.js';
 import { runCommand } from '../support/cli/command.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { withDeadline } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { onEtcd } from '../support/etcd/stores-in-etcd.js';

@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { TopicInfo } from '../../src/metadata/model.js';
-import { repositoryRoot } from '../support/repository.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 /** Logs are preallocated, so files end in many zeros. The fixture stores only how many. */
 interface KeptFile {

@@ -17,7 +17,7 @@ import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.
 import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { readSnapshotContent } from '../../src/consensus/storage/snapshot-files.js';
 import { codeOf, equalState, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { readEtcdFixture, readFolderFixture, restoreFiles, type KeptAnswer, type Replayed } from './fixture.js';
 import { replayBatches, replayFolder, type Program } from './replay.js';
 

@@ -9,10 +9,10 @@ import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import kafkajs from 'kafkajs';
 import type { startCluster } from '../../src/index.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import { PartitionClient } from '../support/partition-client.js';
-import { askRegistry, register } from '../support/registry.js';
+import { PartitionClient } from '../support/kafka/partition-client.js';
+import { askRegistry, register } from '../support/registry/registry.js';
 import { AGED, keepFiles, SCHEMAS } from './fixture.js';
 
 const [clone = '', file = ''] = process.argv.slice(2);

@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { startCluster } from '../../src/index.js';
-import { withDataDir } from '../support/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
 import { keepFiles, type ClearedFixture } from './fixture.js';
 
 const realNow = Date.now;

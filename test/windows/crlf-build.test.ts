@@ -7,10 +7,10 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { runProgram } from '../support/installed-package.js';
-import { listTrackedFiles, repositoryRoot } from '../support/repository.js';
+import { runProgram } from '../support/project/installed-package.js';
+import { listTrackedFiles, repositoryRoot } from '../support/project/repository.js';
 import { succeeded } from '../support/windows/commands.js';
-import { runInWine, runNode, windowsSuite } from '../support/wine.js';
+import { runInWine, runNode, windowsSuite } from '../support/windows/wine.js';
 
 const root = fileURLToPath(repositoryRoot);
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { casesOf } from '../support/in-full.js';
 import { succeeded } from '../support/windows/commands.js';
 import type { Scenario } from '../support/windows/storage-program.js';
-import { runNode, toWindowsPath, windowsSuite } from '../support/wine.js';
+import { runNode, toWindowsPath, windowsSuite } from '../support/windows/wine.js';
 
 const PROGRAM = toWindowsPath(fileURLToPath(new URL('../support/windows/storage-program.js', import.meta.url)));
 const SCENARIOS: Readonly<Record<Scenario, string>> = {

@@ -6,8 +6,8 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { inRepository, prepareGo, prepareJava, preparePython, READ, writeSchemas } from '../launchers/programs.js';
-import { download } from '../support/downloads.js';
-import { packed, runProgram } from '../support/installed-package.js';
+import { download } from '../support/project/downloads.js';
+import { packed, runProgram } from '../support/project/installed-package.js';
 import {
   runInWine,
   runNode,
@@ -17,7 +17,7 @@ import {
   windowsPython,
   windowsSuite,
   type WineResult,
-} from '../support/wine.js';
+} from '../support/windows/wine.js';
 
 const FOREIGN = { NODE_OPTIONS: '--require "./no & agent.cjs" --no-such-flag' };
 const PRINT_OPTIONS = ['run', '--brokers=1', '--', 'cmd.exe', '/c', 'set', 'NODE_OPTIONS'];

@@ -5,11 +5,11 @@
  */
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { damageLog } from '../support/data-dirs.js';
+import { damageLog } from '../support/storage/data-dirs.js';
 import { conclaveIn, succeeded } from '../support/windows/commands.js';
-import { runNode, windowsSuite, WITHOUT_KEEP_ALIVE } from '../support/wine.js';
+import { runNode, windowsSuite, WITHOUT_KEEP_ALIVE } from '../support/windows/wine.js';
 import { fileURLToPath } from 'node:url';
-import { repositoryRoot } from '../support/repository.js';
+import { repositoryRoot } from '../support/project/repository.js';
 
 const TOPICS = 'kind: KafkaTopic\nmetadata:\n  name: orders\nspec:\n  partitions: 1\n  replicas: 1\n';
 

@@ -9,10 +9,10 @@ import { fileURLToPath } from 'node:url';
 import { unzipSync } from 'fflate';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { download } from '../support/downloads.js';
-import { packed, runProgram } from '../support/installed-package.js';
-import { repositoryRoot } from '../support/repository.js';
-import { runInWine, toWindowsPath, windowsJava, windowsNode, windowsSuite } from '../support/wine.js';
+import { download } from '../support/project/downloads.js';
+import { packed, runProgram } from '../support/project/installed-package.js';
+import { repositoryRoot } from '../support/project/repository.js';
+import { runInWine, toWindowsPath, windowsJava, windowsNode, windowsSuite } from '../support/windows/wine.js';
 
 const MAVEN = '3.9.11';
 const LOADER = 'plexus-classworlds-2.9.0.jar';

@@ -6,12 +6,19 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { installWithPip } from '../support/downloads.js';
-import { packed, runProgram } from '../support/installed-package.js';
-import { readCodeBlocks } from '../support/pages.js';
-import { readProjectFile } from '../support/repository.js';
+import { installWithPip } from '../support/project/downloads.js';
+import { packed, runProgram } from '../support/project/installed-package.js';
+import { readCodeBlocks } from '../support/project/pages.js';
+import { readProjectFile } from '../support/project/repository.js';
 import { conclaveIn, succeeded } from '../support/windows/commands.js';
-import { runInWine, runNode, toWindowsPath, windowsPython, windowsSuite, WITHOUT_KEEP_ALIVE } from '../support/wine.js';
+import {
+  runInWine,
+  runNode,
+  toWindowsPath,
+  windowsPython,
+  windowsSuite,
+  WITHOUT_KEEP_ALIVE,
+} from '../support/windows/wine.js';
 
 const blocks = readCodeBlocks(must(readProjectFile('README.md'), 'the README'));
 const examplesIn = (wanted: string): string[] =>

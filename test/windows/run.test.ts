@@ -9,7 +9,14 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import type { DrillReport } from '../../src/index.js';
 import { commandLine } from '../../src/platform/shell.js';
-import { CONCLAVE, runInWine, runNode, toWindowsPath, windowsSuite, WITHOUT_KEEP_ALIVE } from '../support/wine.js';
+import {
+  CONCLAVE,
+  runInWine,
+  runNode,
+  toWindowsPath,
+  windowsSuite,
+  WITHOUT_KEEP_ALIVE,
+} from '../support/windows/wine.js';
 
 const { test, run } = windowsSuite('run and drill on Windows');
 

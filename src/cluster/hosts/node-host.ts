@@ -358,7 +358,7 @@ export class NodeHost {
     const { raft, record } = this.running();
     if (record?.isDefinition !== true) return null;
     const [entry] = (await raft.entries(index, index)).entries;
-    const { callText } = await import('../../typed/call-text.js');
+    const { callText } = await import('../../typed/calls/call-text.js');
     const text = entry && callText(Buffer.from(contentOf(entry.payload).bytes ?? '', 'base64'));
     return text?.split('(', 1)[0] ?? null;
   }

@@ -98,7 +98,7 @@ export class Verification {
     const ofHashes = { index, groups: groups.map(idsOf), path: null };
     if (!this.#host.runsDefinition) return ofHashes;
     // Loaded only now, since other clusters do not need the serializer.
-    const states = new (await import('../../typed/state-groups.js')).StateGroups();
+    const states = new (await import('../../typed/snapshots/state-groups.js')).StateGroups();
     for (const group of groups) {
       const snapshot = await group[0]?.read('bytes').catch(() => undefined);
       checkDeadline(this.#options.deadline);

@@ -6,7 +6,7 @@ import { nodeCalls, nodeWaits } from './node.js';
 import { pythonCalls } from './python.js';
 
 export const GO_FILE = 'src/launchers/go/api.go';
-export const NODE_FILE = 'src/launchers/node/api.ts';
+export const NODE_FILE = 'src/launchers/node/client/api.ts';
 
 /** By path. */
 export function generatedFiles(): Record<string, string> {
@@ -15,7 +15,7 @@ export function generatedFiles(): Record<string, string> {
     'src/launchers/python/conclave/api.py': pythonCalls(handles),
     'src/launchers/jvm/src/main/java/conclave/Api.java': javaCalls(handles),
     [NODE_FILE]: nodeCalls(handles),
-    'src/launchers/node/default-waits.ts': nodeWaits(handles),
+    'src/launchers/node/client/default-waits.ts': nodeWaits(handles),
     [GO_FILE]: goCalls(handles),
   };
 }

@@ -41,7 +41,7 @@ const LIBRARY_OPTIONS: Readonly<Record<string, string>> = {
 
 export function nodeCalls(handles: readonly Handle[]): string {
   const head = `/** ${NOTICE} */
-import type { RequestFault } from '../../index.js';
+import type { RequestFault } from '../../../index.js';
 import { checkArguments, fromLibrary } from './arguments.js';
 import { hideOwnFrames } from './caller-stack.js';
 import type { Client } from './client.js';`;

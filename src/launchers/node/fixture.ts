@@ -1,18 +1,18 @@
 /** Manages a cluster's lifecycle across the tests of a file, whichever runner calls the hooks. */
 import { ClusterError } from '../../errors/errors.js';
 import { warnWithFrames } from '../../errors/user-frames.js';
-import { blameCallerOf } from './caller-stack.js';
-import { Isolation, type Hooks } from './isolation.js';
-import { KafkaCluster } from './kafka-cluster.js';
+import { blameCallerOf } from './client/caller-stack.js';
+import { Isolation, type Hooks } from './isolation/isolation.js';
+import { KafkaCluster } from './clusters/kafka-cluster.js';
 import {
   MachineCluster,
   type FixtureName,
   type MachineTestClusterOptions,
   type TestStoreOptions,
-} from './machine-cluster.js';
-import type { ClusterOwner, ManagedCluster } from './managed-cluster.js';
-import type { StartingCluster, TestClusterOptions } from './test-cluster.js';
-import { WaitLimit } from './wait-limit.js';
+} from './clusters/machine-cluster.js';
+import type { ClusterOwner, ManagedCluster } from './clusters/managed-cluster.js';
+import type { StartingCluster, TestClusterOptions } from './client/test-cluster.js';
+import { WaitLimit } from './client/wait-limit.js';
 
 export type FixtureOptions = TestClusterOptions | MachineTestClusterOptions | TestStoreOptions;
 

@@ -1,7 +1,7 @@
 /** `conclave/jest`. Jest runs hooks in the order of their declaration, so this puts ours around those of the file. */
 import { relative } from 'node:path';
 import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
-import { encloseConcurrentTests } from './jest-concurrent.js';
+import { encloseConcurrentTests } from './runners/jest-concurrent.js';
 import {
   blocksIn,
   check,
@@ -12,16 +12,16 @@ import {
   type CircusState,
   type Hook,
   type Work,
-} from './jest-state.js';
+} from './runners/jest-state.js';
 import type {
   FixtureName,
   MachineTestCluster,
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from './machine-cluster.js';
-import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
-import type { EitherCluster, UntypedCluster, UntypedOptions } from './untyped-options.js';
+} from './clusters/machine-cluster.js';
+import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
+import type { EitherCluster, UntypedCluster, UntypedOptions } from './clusters/untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.

@@ -10,7 +10,7 @@ import type {
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from './machine-cluster.js';
+} from './clusters/machine-cluster.js';
 import {
   check,
   delayLaterSetUps,
@@ -20,10 +20,10 @@ import {
   isInside,
   watchHooks,
   type Group,
-} from './node-test-state.js';
-import { warnOfOtherRunner } from './other-runner.js';
-import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
-import type { EitherCluster, UntypedCluster, UntypedOptions } from './untyped-options.js';
+} from './runners/node-test-state.js';
+import { warnOfOtherRunner } from './runners/other-runner.js';
+import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
+import type { EitherCluster, UntypedCluster, UntypedOptions } from './clusters/untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.

@@ -1,11 +1,11 @@
 /** `conclave/testcontainers`: takes the place of the `KafkaContainer` of `@testcontainers/kafka`, without Docker. */
 import { randomUUID } from 'node:crypto';
 import { invalid } from '../../errors/errors.js';
-import { blameCallerOf, hideOwnFrames } from './caller-stack.js';
-import { Client } from './client.js';
-import { optionsOfContainer } from './container-options.js';
-import { launchHere } from './launch.js';
-import { TestCluster } from './test-cluster.js';
+import { blameCallerOf, hideOwnFrames } from './client/caller-stack.js';
+import { Client } from './client/client.js';
+import { optionsOfContainer } from './client/container-options.js';
+import { launchHere } from './client/launch.js';
+import { TestCluster } from './client/test-cluster.js';
 
 type Port = number | string | { readonly container: number; readonly host: number };
 /** The argument of the lifecycle hooks. */

@@ -9,11 +9,11 @@ import type {
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from './machine-cluster.js';
-import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
-import { printableError } from './uvu-errors.js';
-import { hasRunBegun, runGuarded } from './uvu-failures.js';
-import type { EitherCluster, UntypedCluster, UntypedOptions } from './untyped-options.js';
+} from './clusters/machine-cluster.js';
+import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
+import { printableError } from './runners/uvu-errors.js';
+import { hasRunBegun, runGuarded } from './runners/uvu-failures.js';
+import type { EitherCluster, UntypedCluster, UntypedOptions } from './clusters/untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.

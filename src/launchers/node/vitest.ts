@@ -10,11 +10,11 @@ import type {
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from './machine-cluster.js';
-import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
+} from './clusters/machine-cluster.js';
+import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
 import { check, checkEndedTasks, expectEnd, expectEvent, hasCustomRunner, noteEvent } from './vitest-events.js';
 import { checkScopedFixtures, watchScopedFixtures, type Collector } from './vitest-fixtures.js';
-import type { EitherCluster, UntypedCluster, UntypedOptions } from './untyped-options.js';
+import type { EitherCluster, UntypedCluster, UntypedOptions } from './clusters/untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.

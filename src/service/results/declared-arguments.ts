@@ -1,7 +1,7 @@
 /** The `args` of a definition as plain data, for the command, the console and the OpenAPI document. */
 import { isObject } from '../../input/objects.js';
 import { jsonTypeOf, type DeclaredArgument, type DeclaredArguments } from '../../text/call-arguments.js';
-import { findProblem } from '../../typed/arguments.js';
+import { findProblem } from '../../typed/calls/arguments.js';
 import type { ArgumentOptions, StandardSchema } from '../../typed/definition.js';
 
 /** The extension "Standard JSON Schema", which a library may lack. */

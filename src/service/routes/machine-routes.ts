@@ -1,7 +1,7 @@
 /** The routes of a user's definition: its calls, and the pages of its state. */
 import { ClusterError } from '../../index.js';
 import { readArgument, type DeclaredArguments } from '../../text/call-arguments.js';
-import { formatOf } from '../../typed/methods.js';
+import { formatOf } from '../../typed/calls/methods.js';
 import type { Step } from '../../typed/state-pages.js';
 import type { CommonParts } from '../parts.js';
 import { readInteger, readOf, waitOf } from '../requests/body.js';

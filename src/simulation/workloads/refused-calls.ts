@@ -1,5 +1,5 @@
 /** Applies a definition's `args` to simulated calls, on the caller's side. A refusal counts as a throw. */
-import { findRefusal } from '../../typed/arguments.js';
+import { findRefusal } from '../../typed/calls/arguments.js';
 import type { ArgumentOptions } from '../../typed/definition.js';
 import { decodeRecord } from '../../typed/format.js';
 import type { CallOutcomes } from './call-outcomes.js';

@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import type { Replica } from '../../typed/definition.js';
 import { decodeRecord, decodeValue, type Outcome } from '../../typed/format.js';
-import { compareSnapshots } from '../../typed/snapshot.js';
+import { compareSnapshots } from '../../typed/snapshots/snapshot.js';
 import { minimize } from '../shrink.js';
 import { createSkewedDate, withReplaced } from './user-globals.js';
 

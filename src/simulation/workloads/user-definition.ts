@@ -14,7 +14,7 @@ import {
   type Failure,
   type Outcome,
 } from '../../typed/format.js';
-import { createMethods } from '../../typed/methods.js';
+import { createMethods } from '../../typed/calls/methods.js';
 import { DefinedReplica } from '../../typed/replica.js';
 import { describeFailure, Violation } from '../checks/violation.js';
 import { digestValue } from '../digest.js';

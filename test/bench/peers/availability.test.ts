@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { isMet, reachedText } from '../../../bench/report/figure.js';
 import { findProgram, importInstalled, notInstalled } from '../../../bench/peers/availability.js';
 import { measureEtcd } from '../../../bench/peers/etcd.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const availability = suite('availability of peers');
 

@@ -4,8 +4,8 @@ import * as assert from 'uvu/assert';
 import { readTransactions } from '../../../src/broker/apis/shared/transactions.js';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { within } from '../../support/pause.js';
-import { ask, batchOf, endTxn, ErrorCode, initProducerId, NO_UUID, produce } from '../../support/kafka-client.js';
+import { within } from '../../support/runtime/pause.js';
+import { ask, batchOf, endTxn, ErrorCode, initProducerId, NO_UUID, produce } from '../../support/kafka/kafka-client.js';
 import { BrokerNetwork } from '../broker-network.js';
 
 const WAIT = { timeoutMs: 30_000 };

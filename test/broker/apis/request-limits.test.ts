@@ -16,7 +16,7 @@ import { describeGroups, offsetCommit, offsetFetch } from '../../../src/kafka/pr
 import { initProducerId } from '../../../src/kafka/protocol/schemas/records.js';
 import { endTxn, txnOffsetCommit } from '../../../src/kafka/protocol/schemas/transactions.js';
 import { withCluster } from '../../support/clusters.js';
-import { ask } from '../../support/kafka-client.js';
+import { ask } from '../../support/kafka/kafka-client.js';
 import { BrokerNetwork } from '../broker-network.js';
 
 const test = suite('requests that ask for much');

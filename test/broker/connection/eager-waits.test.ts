@@ -17,7 +17,7 @@ import {
   NO_UUID,
   syncGroup,
   writeRequest,
-} from '../../support/kafka-client.js';
+} from '../../support/kafka/kafka-client.js';
 import { BrokerNetwork } from '../broker-network.js';
 import { servingOf, transportOf } from './fake-socket.js';
 

@@ -5,7 +5,7 @@ import { SaslSession } from '../../../src/broker/connection/sasl-session.js';
 import { beginExchange } from '../../../src/broker/security/sasl-exchange.js';
 import { SaslUsers, verifiedUsersOf } from '../../../src/broker/security/sasl-users.js';
 import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
-import { bearer } from '../../support/logins.js';
+import { bearer } from '../../support/kafka/logins.js';
 
 const test = suite('the login of Amazon MSK');
 

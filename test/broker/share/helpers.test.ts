@@ -8,7 +8,7 @@ import { readStartOffsets, setStartOffsets } from '../../../src/kafka/client/sha
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 
 const { ErrorCode } = kafka;
 const test = suite('helpers for share groups');

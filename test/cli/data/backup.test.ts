@@ -13,10 +13,10 @@ import { copySnapshot } from '../../../src/offline/copy-snapshot.js';
 import { makeCluster, type FirstState } from '../../../src/offline/make-cluster.js';
 import { printed, runCommand, startCommand } from '../../support/cli/command.js';
 import { withCluster } from '../../support/clusters.js';
-import { crashShop, SHOP_MODULE } from '../../support/crashed-shop.js';
-import { withDataDir } from '../../support/data-dirs.js';
-import shop from '../../support/shop-machine.js';
-import { moduleOf, v1 } from '../../support/till.js';
+import { crashShop, SHOP_MODULE } from '../../support/storage/crashed-shop.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+import shop from '../../support/machines/shop-machine.js';
+import { moduleOf, v1 } from '../../support/machines/till.js';
 import { warningsOf } from '../../support/warnings.js';
 import { keepFiles } from '../../upgrade/fixture.js';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand } from '../../support/cli/command.js';
-import { incarnationOf } from '../../support/data-dirs.js';
+import { incarnationOf } from '../../support/storage/data-dirs.js';
 import { assertFailure, smallCluster, summaryOf, writeTopics, type Summary } from '../command-runs.js';
 
 const test = suite('command on data folders');

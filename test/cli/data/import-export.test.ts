@@ -11,9 +11,9 @@ import { readImportFile } from '../../../src/cli/input/import-file.js';
 import { readKafkaTopics, readKcatMetadata, readMetadata, startCluster } from '../../../src/index.js';
 import { registerBrokers } from '../../support/clusters.js';
 import { printed, runCommand, startCommand } from '../../support/cli/command.js';
-import { KCAT, topic } from '../../support/import-files.js';
+import { KCAT, topic } from '../../support/kafka/import-files.js';
 import { isInFull } from '../../support/in-full.js';
-import { MANY_TOPICS } from '../../support/many-topics.js';
+import { MANY_TOPICS } from '../../support/kafka/many-topics.js';
 
 const test = suite('import and export');
 

@@ -9,9 +9,9 @@ import * as assert from 'uvu/assert';
 import { packageVersion } from '../../../src/cli/version.js';
 import { readKcatMetadata, startCluster, type Cluster } from '../../../src/index.js';
 import { printed, runCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/data-dirs.js';
-import { KCAT, topic } from '../../support/import-files.js';
-import { withService } from '../../support/service.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+import { KCAT, topic } from '../../support/kafka/import-files.js';
+import { withService } from '../../support/service/service.js';
 
 const test = suite('import and export of a running cluster');
 

@@ -15,7 +15,7 @@ import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.js';
 import { readRequest, writeResponse } from '../../../src/kafka/protocol/frames.js';
 import { withCluster } from '../../support/clusters.js';
 import { runCommand, startCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 
 const test = suite('migration to Kafka from the command line');

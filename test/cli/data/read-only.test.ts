@@ -6,8 +6,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
 import { mainFile } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/data-dirs.js';
-import { KCAT } from '../../support/import-files.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+import { KCAT } from '../../support/kafka/import-files.js';
 
 const test = suite('read-only folders');
 

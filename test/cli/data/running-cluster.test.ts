@@ -9,10 +9,10 @@ import * as assert from 'uvu/assert';
 import { printed, runCommand, startUp } from '../../support/cli/command.js';
 import { fakeService } from '../../support/cli/fake-service.js';
 import { snapshotAll, withCluster } from '../../support/clusters.js';
-import { removeSnapshots, withDataDir } from '../../support/data-dirs.js';
+import { removeSnapshots, withDataDir } from '../../support/storage/data-dirs.js';
 import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
-import ledger, { ledgerAt } from '../../support/ledger-machine.js';
-import { withService } from '../../support/service.js';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
+import { withService } from '../../support/service/service.js';
 import { connectStateMachine } from '../../../src/index.js';
 import { eventually } from '../../support/deadline.js';
 

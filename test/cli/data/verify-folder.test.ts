@@ -15,12 +15,12 @@ import { recover } from '../../../src/index.js';
 import { verifyFolder } from '../../../src/offline/verify-folder.js';
 import { printed, runCommand } from '../../support/cli/command.js';
 import { withCluster } from '../../support/clusters.js';
-import { SHOP_MODULE } from '../../support/crashed-shop.js';
-import { damageEntries, damageSnapshot, recordsOf, rewriteSnapshot } from '../../support/damaged-files.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { SHOP_MODULE } from '../../support/storage/crashed-shop.js';
+import { damageEntries, damageSnapshot, recordsOf, rewriteSnapshot } from '../../support/storage/damaged-files.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { isInFull } from '../../support/in-full.js';
-import { repositoryRoot } from '../../support/repository.js';
-import shop from '../../support/shop-machine.js';
+import { repositoryRoot } from '../../support/project/repository.js';
+import shop from '../../support/machines/shop-machine.js';
 import { keepFiles, restoreFiles, type FolderFixture } from '../../upgrade/fixture.js';
 
 const test = suite('verify --data');
@@ -110,7 +110,7 @@ test('it accepts the folders that releases wrote', async () => {
 });
 
 async function killAfter(program: string, words: string[], writes: number): Promise<void> {
-  const file = fileURLToPath(new URL(`../../support/${program}-process.js`, import.meta.url));
+  const file = fileURLToPath(new URL(`../../support/storage/${program}-process.js`, import.meta.url));
   const child = spawn(process.execPath, [file, ...words], { stdio: ['ignore', 'pipe', 'inherit'], timeout: 120_000 });
   let count = 0;
   createInterface(child.stdout).on('line', () => {

@@ -15,7 +15,7 @@ import { SettingReader } from '../../../src/cluster/options/setting-reader.js';
 import { resolveAccess } from '../../../src/etcd/connect-options.js';
 import { readCredentials } from '../../../src/etcd/etcd-access.js';
 import { withDeadline } from '../../support/deadline.js';
-import { makeCertificates, opensslProgram } from '../../support/certificates.js';
+import { makeCertificates, opensslProgram } from '../../support/kafka/certificates.js';
 
 const test = suite('files that are read once');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-once-'));

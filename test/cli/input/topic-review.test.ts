@@ -5,7 +5,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readImportFile } from '../../../src/cli/input/import-file.js';
 import { reviewTopics, type RunningBrokers } from '../../../src/cli/input/topic-review.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('the review of a topic file');
 const ONE = { count: 1, skipsInternalTopics: false };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mainFile, runCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('the warnings of a topic file');
 const resourceOf = (name: string): string =>

@@ -8,8 +8,8 @@ import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { printed, runCommand } from '../../support/cli/command.js';
-import { hotel, HOTEL_MODULE } from '../../support/hotel-machine.js';
-import { ask, servableOf } from '../../support/service.js';
+import { hotel, HOTEL_MODULE } from '../../support/machines/hotel-machine.js';
+import { ask, servableOf } from '../../support/service/service.js';
 
 const test = suite('calls with declared arguments');
 

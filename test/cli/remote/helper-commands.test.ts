@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { printed, runCommand } from '../../support/cli/command.js';
-import { ask, metadata } from '../../support/kafka-client.js';
+import { ask, metadata } from '../../support/kafka/kafka-client.js';
 
 const test = suite('helpers on the command line');
 

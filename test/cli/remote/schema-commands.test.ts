@@ -12,7 +12,7 @@ import { describeError, exitCodeOf } from '../../../src/cli/errors.js';
 import type { RemoteRequest } from '../../../src/cli/remote/verbs.js';
 import { workRemote } from '../../../src/cli/remote/work-remote.js';
 import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
-import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../../support/schema-project.js';
+import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../../support/registry/schema-project.js';
 import { assertFailure } from '../command-runs.js';
 
 const test = suite('schemas from files');

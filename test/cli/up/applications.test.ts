@@ -10,12 +10,12 @@ import { connectStateMachine } from '../../../src/index.js';
 import { printed } from '../../support/cli/command.js';
 import { withUp } from '../../support/cli/up.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
-import { ask, codeIn, withService } from '../../support/service.js';
-import { v1 } from '../../support/till.js';
+import { ask, codeIn, withService } from '../../support/service/service.js';
+import { v1 } from '../../support/machines/till.js';
 
 const test = suite('up for applications');
 const withEtcd = onEtcd(test, 'the calls of an outdated replica', { size: 1 });
-const bank = fileURLToPath(new URL('../../support/bank-machine.js', import.meta.url));
+const bank = fileURLToPath(new URL('../../support/machines/bank-machine.js', import.meta.url));
 
 test('the variables give an application its token and its host names', () =>
   withUp(
@@ -61,7 +61,7 @@ test('flags that would not do what they say are refused', () => {
 
 withEtcd('a retry at a replica that an upgrade has ended gets 503', async ({ endpoints }) => {
   const connect = (version: string): ReturnType<typeof connectStateMachine> => {
-    const stateMachine = new URL(`../../support/versioned-till-machine.js?${version}`, import.meta.url);
+    const stateMachine = new URL(`../../support/machines/versioned-till-machine.js?${version}`, import.meta.url);
     return connectStateMachine({ engine: 'etcd', endpoints, prefix: '/till', stateMachine, proposalTimeoutMs: 60_000 });
   };
   const older = await connect('v1');

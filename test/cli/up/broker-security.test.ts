@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
 import { readSecurity, securityFiles } from '../../../src/cli/up/broker-security.js';
 import { keptFiles } from '../../../src/input/kept-files.js';
-import { makeCertificates, opensslProgram } from '../../support/certificates.js';
+import { makeCertificates, opensslProgram } from '../../support/kafka/certificates.js';
 import { startCommand } from '../../support/cli/command.js';
 
 const test = suite('security of the brokers of up');

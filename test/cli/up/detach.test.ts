@@ -12,7 +12,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mainFile, runCommand, type CommandResult } from '../../support/cli/command.js';
 import { eventually } from '../../support/deadline.js';
-import { roundTrip } from '../../support/listeners.js';
+import { roundTrip } from '../../support/kafka/listeners.js';
 
 const test = suite('up --detach and down');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-'));

@@ -6,9 +6,9 @@
 import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeCertificates, opensslProgram, type Certificates } from '../../support/certificates.js';
+import { makeCertificates, opensslProgram, type Certificates } from '../../support/kafka/certificates.js';
 import { runCommand, startCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.js';
 import { enableUsersInEtcd, refusedInEtcd } from '../../support/etcd/etcd-gateway.js';
 

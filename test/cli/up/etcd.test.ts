@@ -10,11 +10,11 @@ import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
 import type { BrokerInfo, EtcdStatus, MigrateReport, TopicInfo } from '../../../src/index.js';
 import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
-import { MANY_TOPICS as TOPICS_FILE } from '../../support/many-topics.js';
-import { ask, type Answer } from '../../support/service.js';
+import { MANY_TOPICS as TOPICS_FILE } from '../../support/kafka/many-topics.js';
+import { ask, type Answer } from '../../support/service/service.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { smallCluster } from '../command-runs.js';
 

@@ -12,12 +12,12 @@ import type { ServedHandle } from '../../../src/service/served.js';
 import { withUp } from '../../support/cli/up.js';
 import { withCluster } from '../../support/clusters.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
-import failing from '../../support/failing-machine.js';
-import { ask, codeIn } from '../../support/service.js';
+import failing from '../../support/machines/failing-machine.js';
+import { ask, codeIn } from '../../support/service/service.js';
 
 const test = suite('a state machine that fails');
 const withEtcd = onEtcd(test, 'a failing state machine on etcd', { size: 1 });
-const stateMachine = new URL('../../support/failing-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/failing-machine.js', import.meta.url);
 const MACHINE = ['--state-machine', fileURLToPath(stateMachine)];
 const options = { nodes: 3, stateMachine, proposalTimeoutMs: 60_000 };
 const headers = { 'Conclave-Timeout-Ms': 25_000 };

@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert';
 import { parseAddress } from '../../../src/broker/endpoints.js';
 import type { BrokerInfo, BrokerListener, TopicInfo } from '../../../src/index.js';
 import { runCommand, startCommand } from '../../support/cli/command.js';
-import { CONTAINER, openPort, roundTrip, type ClientOptions } from '../../support/listeners.js';
+import { CONTAINER, openPort, roundTrip, type ClientOptions } from '../../support/kafka/listeners.js';
 
 const test = suite('in place of a Kafka container');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-container-'));

@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert';
 import { printed, runCommand, startCommand, type CommandResult } from '../../support/cli/command.js';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, codeIn } from '../../support/service.js';
+import { ask, codeIn } from '../../support/service/service.js';
 
 const test = suite('up --brokers 0');
 

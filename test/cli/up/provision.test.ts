@@ -5,7 +5,7 @@ import type { WantedTopic } from '../../../src/cli/input/import-file.js';
 import { fill, type FilledStore } from '../../../src/cli/up/provision.js';
 import { ClusterError, readKafkaTopics, startCluster, type NewTopic } from '../../../src/index.js';
 import { registerBrokers } from '../../support/clusters.js';
-import { topic } from '../../support/import-files.js';
+import { topic } from '../../support/kafka/import-files.js';
 
 const test = suite('provision');
 

@@ -8,10 +8,10 @@ import { get, type IncomingMessage } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { withDeadline } from '../../support/deadline.js';
 import { runCommand, startCommand, type RunningCommand } from '../../support/cli/command.js';
-import { ask } from '../../support/service.js';
+import { ask } from '../../support/service/service.js';
 
 const test = suite('up serving');
 

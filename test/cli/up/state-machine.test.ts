@@ -12,8 +12,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startUp as up, type CommandResult } from '../../support/cli/command.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
-import { repositoryRoot } from '../../support/repository.js';
-import { ask, codeIn } from '../../support/service.js';
+import { repositoryRoot } from '../../support/project/repository.js';
+import { ask, codeIn } from '../../support/service/service.js';
 
 const test = suite('up --state-machine');
 const withEtcd = onEtcd(test, 'a state machine of the command on etcd', { size: 1 });
@@ -33,7 +33,7 @@ function write(name: string, source: string): string {
 const till = (version: string): string =>
   write(
     `${version}.mjs`,
-    `export { ${version} as default } from '${new URL('../../support/till.js', import.meta.url).href}';`,
+    `export { ${version} as default } from '${new URL('../../support/machines/till.js', import.meta.url).href}';`,
   );
 
 /** `spin`: the body of that command. */
@@ -153,7 +153,7 @@ test('a syntax error has its line', async () => {
 });
 
 test("the guide's Python client loses and repeats no write while the leader and then the process are killed", async () => {
-  const bank = fileURLToPath(new URL('../../support/bank-machine.js', import.meta.url));
+  const bank = fileURLToPath(new URL('../../support/machines/bank-machine.js', import.meta.url));
   const flags = ['--state-machine', bank, '--data', join(folder, 'bank')];
   let cluster = await up(...flags);
   const { url } = cluster;
@@ -182,7 +182,7 @@ test("the guide's Python client loses and repeats no write while the leader and 
 });
 
 test('a state machine with bytes runs without calls', async () => {
-  const counter = fileURLToPath(new URL('../../support/counter-machine.js', import.meta.url));
+  const counter = fileURLToPath(new URL('../../support/machines/counter-machine.js', import.meta.url));
   const { url, child, ended } = await up('--nodes=1', '--state-machine', counter);
   try {
     assert.match((await conclave('actors', '--url', url)).stdout, /^store +1 +running +[\d.]+% +[\d.]+ MiB$/m);

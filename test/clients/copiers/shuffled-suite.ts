@@ -9,7 +9,7 @@ import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
 import { withCluster } from '../../support/clusters.js';
-import { ask, findCoordinator } from '../../support/kafka-client.js';
+import { ask, findCoordinator } from '../../support/kafka/kafka-client.js';
 import type { Words } from '../line-process.js';
 import { startService } from '../living/service-process.js';
 

@@ -2,7 +2,7 @@
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { recordWaits } from '../../support/recorded-waits.js';
+import { recordWaits } from '../../support/runtime/recorded-waits.js';
 import type { Words } from '../line-process.js';
 import { LEFTOVERS, WAIT, type Leftover } from './leftovers.js';
 import { assertNoLastingDelay } from './lasting-delays.js';

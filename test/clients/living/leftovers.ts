@@ -1,7 +1,7 @@
 /** What a careless test leaves behind for the next one: unread messages, or a dead broker. */
 import { must } from '../../../src/errors/assert.js';
 import type { Cluster } from '../../../src/index.js';
-import { ask, findCoordinator } from '../../support/kafka-client.js';
+import { ask, findCoordinator } from '../../support/kafka/kafka-client.js';
 import type { ServiceProcess } from './service-process.js';
 
 export interface Scenario {

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { eventually } from '../../support/deadline.js';
-import { runProgram } from '../../support/installed-package.js';
+import { runProgram } from '../../support/project/installed-package.js';
 import type { Words } from '../line-process.js';
 
 export interface ServiceProcess {

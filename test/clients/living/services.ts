@@ -6,9 +6,9 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { javaArguments, SHORT_RUN } from '../../../bench/kafka/jars.js';
-import { buildWithGo, installWithPip } from '../../support/downloads.js';
-import { findKafkaJars, findStreamsJars } from '../../support/kafka-jars.js';
-import { repositoryRoot } from '../../support/repository.js';
+import { buildWithGo, installWithPip } from '../../support/project/downloads.js';
+import { findKafkaJars, findStreamsJars } from '../../support/kafka/kafka-jars.js';
+import { repositoryRoot } from '../../support/project/repository.js';
 import { FRANZ_GO, installFromPypi } from '../clients.js';
 import type { Words } from '../line-process.js';
 

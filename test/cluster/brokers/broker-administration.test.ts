@@ -6,7 +6,7 @@ import { must } from '../../../src/errors/assert.js';
 import type { Cluster, PartitionInfo } from '../../../src/index.js';
 import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 
 const { ErrorCode } = kafka;
 const test = suite('administration of brokers');

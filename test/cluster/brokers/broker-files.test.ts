@@ -3,8 +3,8 @@ import { readdirSync, rmSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
-import { countOpenHandles } from '../../support/threads.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+import { countOpenHandles } from '../../support/runtime/threads.js';
 
 const test = suite('files of brokers');
 const NAME = 'n'.repeat(249);

@@ -9,7 +9,7 @@ import { must } from '../../../src/errors/assert.js';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 
 const test = suite('bad input to a broker');
 

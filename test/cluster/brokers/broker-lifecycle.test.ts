@@ -16,7 +16,7 @@ import {
 } from '../../../src/index.js';
 import { must } from '../../../src/errors/assert.js';
 import { eventually } from '../../support/deadline.js';
-import { MANY_TOPICS } from '../../support/many-topics.js';
+import { MANY_TOPICS } from '../../support/kafka/many-topics.js';
 import { codeOf, equalState, leaderAndFollowers, withCluster } from '../../support/clusters.js';
 
 const test = suite('cluster: broker lifecycle');

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 
 const { ErrorCode, NO_UUID: topicId } = kafka;
 const test = suite('requests to a broker');

@@ -4,10 +4,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { recover, startCluster, type BrokerInfo, type Cluster, type PartitionInfo } from '../../../src/index.js';
 import { must } from '../../../src/errors/assert.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { codeOf, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, deleteRecords } from '../../support/kafka-client.js';
+import { ask, deleteRecords } from '../../support/kafka/kafka-client.js';
 
 /** The fault that this looks for showed itself in one life of five. */
 const LIVES = 20;

@@ -12,8 +12,8 @@ import * as assert from 'uvu/assert';
 import { effectiveSettingsOf, type Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
-import { clientOf } from '../../support/listeners.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
+import { clientOf } from '../../support/kafka/listeners.js';
 
 const { ErrorCode } = kafka;
 const dataDir = mkdtempSync(join(tmpdir(), 'conclave-changed-'));

@@ -7,9 +7,9 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, describeLogDirs } from '../../support/kafka-client.js';
+import { ask, describeLogDirs } from '../../support/kafka/kafka-client.js';
 
 const test = suite('compacted topics');
 const TOPIC = 'prices';

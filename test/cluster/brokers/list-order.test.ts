@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withSharedCluster } from '../../support/clusters.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 
 const test = suite('the order of lists');
 const { ask, NO_UUID } = kafka;

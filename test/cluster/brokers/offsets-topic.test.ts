@@ -7,9 +7,9 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster, withSharedCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 
 const { ErrorCode, NO_UUID } = kafka;
 const test = suite('__consumer_offsets');

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { apiVersions, ask, fetch, offsetFetch, produce } from '../../support/kafka-client.js';
+import { apiVersions, ask, fetch, offsetFetch, produce } from '../../support/kafka/kafka-client.js';
 
 const test = suite('old versions');
 

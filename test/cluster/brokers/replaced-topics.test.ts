@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { FirstEpochs, MAX_REMEMBERED_TOPICS } from '../../../src/broker/first-epochs.js';
 import { withCluster } from '../../support/clusters.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 
 const test = suite('replaced topics');
 const timeoutMs = 60_000;

@@ -7,8 +7,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as compiled from '../../../src/index.js';
 import { randomUuid } from '../../../src/random/random-uuid.js';
-import { withDataDir } from '../../support/data-dirs.js';
-import { runProgram } from '../../support/installed-package.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+import { runProgram } from '../../support/project/installed-package.js';
 
 const test = suite('cost of a start');
 const built = fileURLToPath(new URL('../../../', import.meta.url));

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
 import { startCommand } from '../../support/cli/command.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 
 const test = suite('strict brokers and findings');
 const { ask, ErrorCode, NO_UUID } = kafka;

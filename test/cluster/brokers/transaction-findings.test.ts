@@ -17,7 +17,7 @@ import {
   NO_UUID,
   produce,
   txnOffsetCommit,
-} from '../../support/kafka-client.js';
+} from '../../support/kafka/kafka-client.js';
 
 const test = suite('findings about transactions and security');
 

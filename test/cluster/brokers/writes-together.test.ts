@@ -6,7 +6,14 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { batchOf, FrameAssembler, NO_UUID, produce, readResponse, writeRequest } from '../../support/kafka-client.js';
+import {
+  batchOf,
+  FrameAssembler,
+  NO_UUID,
+  produce,
+  readResponse,
+  writeRequest,
+} from '../../support/kafka/kafka-client.js';
 
 const VERSION = 7;
 

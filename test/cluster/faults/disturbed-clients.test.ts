@@ -8,7 +8,16 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, fetch, listOffsets, metadata, NO_UUID, produce, batchOf, ErrorCode } from '../../support/kafka-client.js';
+import {
+  ask,
+  fetch,
+  listOffsets,
+  metadata,
+  NO_UUID,
+  produce,
+  batchOf,
+  ErrorCode,
+} from '../../support/kafka/kafka-client.js';
 
 const test = suite('disturbed clients');
 

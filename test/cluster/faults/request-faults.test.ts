@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster, DisturbedRequests, RequestFault } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, batchOf, fetch, metadata, NO_UUID, produce } from '../../support/kafka-client.js';
+import { ask, batchOf, fetch, metadata, NO_UUID, produce } from '../../support/kafka/kafka-client.js';
 
 const test = suite('faults of requests');
 const ONE = { nodes: 1, brokers: 1 };

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 
 const test = suite('advice');
 

@@ -7,9 +7,9 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { restoreSnapshot, saveSnapshot, type Cluster } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
-import { PartitionClient } from '../../support/partition-client.js';
+import { PartitionClient } from '../../support/kafka/partition-client.js';
 
 const test = suite('cluster: ageing');
 const HOUR = 3_600_000;

@@ -7,15 +7,15 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Baseline, Cluster } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import {
   alterUserScramCredentials,
   ask,
   describeUserScramCredentials,
   metadata,
   NO_UUID,
-} from '../../support/kafka-client.js';
-import { askRegistry, register } from '../../support/registry.js';
+} from '../../support/kafka/kafka-client.js';
+import { askRegistry, register } from '../../support/registry/registry.js';
 
 const { Kafka, logLevel, AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;
 

@@ -7,9 +7,9 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
-import { PartitionClient } from '../../support/partition-client.js';
-import { askRegistry, register } from '../../support/registry.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
+import { PartitionClient } from '../../support/kafka/partition-client.js';
+import { askRegistry, register } from '../../support/registry/registry.js';
 
 const test = suite('cluster: clear');
 

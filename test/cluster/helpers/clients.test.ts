@@ -16,7 +16,7 @@ import {
   metadata,
   NO_UUID,
   produce,
-} from '../../support/kafka-client.js';
+} from '../../support/kafka/kafka-client.js';
 
 const test = suite('clients');
 

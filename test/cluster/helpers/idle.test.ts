@@ -6,8 +6,8 @@ import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
-import { PartitionClient } from '../../support/partition-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
+import { PartitionClient } from '../../support/kafka/partition-client.js';
 
 const test = suite('cluster: idle');
 

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, metadata, NO_UUID } from '../../support/kafka-client.js';
+import { ask, metadata, NO_UUID } from '../../support/kafka/kafka-client.js';
 
 const test = suite('cluster: the report of a test');
 

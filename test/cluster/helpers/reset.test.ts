@@ -8,7 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withCluster } from '../../support/clusters.js';
-import { damageLog, withDataDir } from '../../support/data-dirs.js';
+import { damageLog, withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import {
   addOffsetsToTxn,
@@ -17,7 +17,7 @@ import {
   initProducerId,
   metadata,
   NO_UUID,
-} from '../../support/kafka-client.js';
+} from '../../support/kafka/kafka-client.js';
 
 const test = suite('cluster: reset');
 

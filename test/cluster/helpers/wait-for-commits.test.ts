@@ -6,10 +6,10 @@ import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { recordWaits } from '../../support/recorded-waits.js';
-import * as kafka from '../../support/kafka-client.js';
-import { PartitionClient } from '../../support/partition-client.js';
-import { pause } from '../../support/pause.js';
+import { recordWaits } from '../../support/runtime/recorded-waits.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
+import { PartitionClient } from '../../support/kafka/partition-client.js';
+import { pause } from '../../support/runtime/pause.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('cluster: waitForCommits');

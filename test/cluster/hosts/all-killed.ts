@@ -6,7 +6,7 @@
 import * as assert from 'uvu/assert';
 import { ClusterError, type Cluster, type ClusterOptions, type MetadataStore } from '../../../src/index.js';
 import { equalState, withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const CLIENTS = 12;
 

@@ -8,15 +8,15 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, batchOf, metadata, NO_UUID, produce, writeRequest } from '../../support/kafka-client.js';
+import { ask, batchOf, metadata, NO_UUID, produce, writeRequest } from '../../support/kafka/kafka-client.js';
 
 const test = suite('cluster: the thread of a broker');
 
 const TIMEOUT_MS = 120_000;
 const SMALL = { nodes: 1, brokers: 1, proposalTimeoutMs: TIMEOUT_MS };
-const CLIENT = fileURLToPath(new URL('../../support/blocking-client.js', import.meta.url));
+const CLIENT = fileURLToPath(new URL('../../support/kafka/blocking-client.js', import.meta.url));
 
 async function open(cluster: Cluster): Promise<Socket> {
   const [host, port] = cluster.broker(1).address.split(':');

@@ -6,8 +6,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readMetadata } from '../../../src/index.js';
-import { Container, hasContainers } from '../../support/container.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { Container, hasContainers } from '../../support/storage/container.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('containers');
 if (!hasContainers)

@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClusterError, startCluster, type Cluster } from '../../../src/index.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../../support/clusters.js';
-import { damageLog, incarnationOf, withDataDir } from '../../support/data-dirs.js';
+import { damageLog, incarnationOf, withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('damaged data folder');
 

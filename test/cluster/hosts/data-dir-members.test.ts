@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Cluster } from '../../../src/index.js';
 import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
-import { nodeFolders, withDataDir } from '../../support/data-dirs.js';
+import { nodeFolders, withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('members with files');
 

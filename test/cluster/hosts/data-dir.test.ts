@@ -8,11 +8,11 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClusterError, startCluster, type ClusterMetadata, type ClusterOptions } from '../../../src/index.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../../support/clusters.js';
-import { nodeFolders, openFilesIn, withDataDir } from '../../support/data-dirs.js';
+import { nodeFolders, openFilesIn, withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import { isInFull } from '../../support/in-full.js';
 
-const counter = new URL('../../support/counter-machine.js', import.meta.url);
+const counter = new URL('../../support/machines/counter-machine.js', import.meta.url);
 const nameless = new URL('data:text/javascript,export default () => ({})');
 
 const test = suite('data folder of a cluster');

@@ -7,12 +7,12 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster, ClusterOptions } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import { isInFull } from '../../support/in-full.js';
-import { logIn } from '../../support/logins.js';
-import { heldBytes } from '../../support/memory.js';
-import { countOpenHandles, countWorkerThreads } from '../../support/threads.js';
+import { logIn } from '../../support/kafka/logins.js';
+import { heldBytes } from '../../support/runtime/memory.js';
+import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.js';
 
 const CLUSTERS = isInFull ? 2_000 : 40;
 const SAMPLES = 10;

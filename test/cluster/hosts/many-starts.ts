@@ -2,7 +2,7 @@
 import * as assert from 'uvu/assert';
 import { startCluster } from '../../../src/index.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
-import { countOpenHandles, countWorkerThreads } from '../../support/threads.js';
+import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.js';
 
 const STARTS_AT_ONCE = 3;
 /** The handles that are open after these starts are the measure for the others. */

@@ -7,9 +7,9 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
 import { withDeadline } from '../../support/deadline.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 
-const program = fileURLToPath(new URL('../../support/writing-process.js', import.meta.url));
+const program = fileURLToPath(new URL('../../support/storage/writing-process.js', import.meta.url));
 
 interface Instance {
   readonly found: readonly string[];

@@ -1,9 +1,9 @@
 /** One node is killed and restarted from its files again and again, and no cycle leaves anything behind. */
 import type { Cluster } from '../../../src/index.js';
 import { equalState, withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
-import { heldBytes } from '../../support/memory.js';
-import { countOpenHandles, countWorkerThreads } from '../../support/threads.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+import { heldBytes } from '../../support/runtime/memory.js';
+import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.js';
 
 const WARM_UP_CYCLES = 100;
 /**

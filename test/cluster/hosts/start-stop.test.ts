@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { startCluster } from '../../../src/index.js';
 import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
-import { countWorkerThreads } from '../../support/threads.js';
+import { countWorkerThreads } from '../../support/runtime/threads.js';
 import { manyStarts, STOP_TIMEOUT_MS } from './many-starts.js';
 
 const STARTS = 30;

@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { prometheusText, type Cluster, type ClusterMetrics, type HistogramCounts } from '../../../src/index.js';
 import { must } from '../../../src/errors/assert.js';
 import { leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 
 const test = suite('metrics');

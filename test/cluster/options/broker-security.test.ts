@@ -10,7 +10,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
 import { ClusterError, startCluster, type Cluster, type LogSink } from '../../../src/index.js';
-import { makeCertificates, opensslProgram } from '../../support/certificates.js';
+import { makeCertificates, opensslProgram } from '../../support/kafka/certificates.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
 

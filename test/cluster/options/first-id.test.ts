@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectKafka } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { ask, createTopics, describeConfigs, findCoordinator, metadata } from '../../support/kafka-client.js';
+import { ask, createTopics, describeConfigs, findCoordinator, metadata } from '../../support/kafka/kafka-client.js';
 
 const THROTTLED = 'leader.replication.throttled.replicas';
 

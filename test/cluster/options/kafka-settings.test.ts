@@ -12,8 +12,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type ClusterOptions } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { ask, fetch, NO_UUID } from '../../support/kafka-client.js';
-import { clientOf } from '../../support/listeners.js';
+import { ask, fetch, NO_UUID } from '../../support/kafka/kafka-client.js';
+import { clientOf } from '../../support/kafka/listeners.js';
 
 const test = suite("Kafka's settings");
 const folder = mkdtempSync(join(tmpdir(), 'conclave-settings-'));

@@ -9,9 +9,9 @@ import { connect, type ConnectionOptions } from 'node:tls';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
-import { makeCertificates, opensslProgram } from '../../support/certificates.js';
+import { makeCertificates, opensslProgram } from '../../support/kafka/certificates.js';
 import { withCluster } from '../../support/clusters.js';
-import { clientOf, CONTAINER, openPort, roundTrip, type ClientOptions } from '../../support/listeners.js';
+import { clientOf, CONTAINER, openPort, roundTrip, type ClientOptions } from '../../support/kafka/listeners.js';
 
 const test = suite('listeners');
 const onWarning = (): void => undefined;

@@ -6,7 +6,7 @@ import { batchOf } from '../../../src/kafka/protocol/records.js';
 import { BrokerNetwork } from '../../broker/broker-network.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, ErrorCode, fetch, NO_UUID } from '../../support/kafka-client.js';
+import { ask, ErrorCode, fetch, NO_UUID } from '../../support/kafka/kafka-client.js';
 
 const test = suite('reads from followers');
 

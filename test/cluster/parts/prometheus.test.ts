@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { prometheusText, type ClusterMetrics, type HistogramCounts, type ThreadUsage } from '../../../src/index.js';
 import { createDirection } from '../../../src/consensus/transport/direction.js';
-import { readProjectFile } from '../../support/repository.js';
+import { readProjectFile } from '../../support/project/repository.js';
 
 const test = suite('prometheus text');
 

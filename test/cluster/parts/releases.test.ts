@@ -8,7 +8,7 @@ import { authenticate } from '../../../src/kafka/client/authentication.js';
 import { Release, releaseOf, RELEASES } from '../../../src/kafka/protocol/releases.js';
 import * as operators from '../../../src/kafka/protocol/schemas/operators.js';
 import { codeOf, withCluster } from '../../support/clusters.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 import { CHANGES, SETTING_CHANGES } from '../../../src/kafka/protocol/release-changes.js';
 import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
 

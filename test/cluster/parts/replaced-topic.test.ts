@@ -5,9 +5,9 @@ import { BrokerSet } from '../../../src/cluster/hosts/broker-set.js';
 import { LOOKUP_TIMEOUT_MS } from '../../../src/time/wait-durations.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { PartitionClient } from '../../support/partition-client.js';
-import { pause } from '../../support/pause.js';
-import { recordWaits } from '../../support/recorded-waits.js';
+import { PartitionClient } from '../../support/kafka/partition-client.js';
+import { pause } from '../../support/runtime/pause.js';
+import { recordWaits } from '../../support/runtime/recorded-waits.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('a clear after a replaced topic');

@@ -4,8 +4,8 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import * as kafka from '../../support/kafka-client.js';
-import { PartitionClient } from '../../support/partition-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
+import { PartitionClient } from '../../support/kafka/partition-client.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('unusual readers');

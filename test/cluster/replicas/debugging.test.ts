@@ -11,9 +11,9 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster, type ClusterOptions } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
-import { withDebugger } from '../../support/debugger.js';
+import { withDebugger } from '../../support/runtime/debugger.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('debugging a state machine');

@@ -10,10 +10,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { restoreSnapshot, startCluster, type Cluster, type ClusterOptions } from '../../../src/index.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
-import { newestSnapshotIndexIn, withDataDir } from '../../support/data-dirs.js';
+import { newestSnapshotIndexIn, withDataDir } from '../../support/storage/data-dirs.js';
 import { isInFull } from '../../support/in-full.js';
-import ledger, { ledgerAt } from '../../support/ledger-machine.js';
-import { buildRelease } from '../../support/releases.js';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
+import { buildRelease } from '../../support/project/releases.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('seeded histories of a folder');
@@ -36,8 +36,8 @@ const startPresent: Start = (options, parameters) =>
 async function loadRelease(): Promise<Start> {
   if (!isInFull) return (options, parameters) => startPresent({ ...options, compareResults: false }, parameters);
   const root = pathToFileURL(join(await buildRelease('8f973b3e'), 'dist/'));
-  const module = new URL('test/support/ledger-machine.js', root);
-  fs.copyFileSync(ledgerAt(), module);
+  const module = new URL('test/support/machines/ledger-machine.js', root);
+  fs.cpSync(ledgerAt(), module);
   const release = (await import(new URL('src/index.js', root).href)) as { startCluster: typeof startCluster };
   return (options, parameters) =>
     release.startCluster({ ...OPTIONS, ...options, stateMachine: new URL(`?${parameters}`, module) });

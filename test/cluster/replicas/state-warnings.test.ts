@@ -10,8 +10,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster, ClusterOptions } from '../../../src/index.js';
 import { snapshotAll, withCluster } from '../../support/clusters.js';
-import { newestSnapshotIndexIn, nodeFolders, removeSnapshots, withDataDir } from '../../support/data-dirs.js';
-import ledger, { ledgerAt } from '../../support/ledger-machine.js';
+import { newestSnapshotIndexIn, nodeFolders, removeSnapshots, withDataDir } from '../../support/storage/data-dirs.js';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('state warnings');

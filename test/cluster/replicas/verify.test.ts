@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { leaderAndFollowers, registerBrokers, snapshotAll, whileWriting, withCluster } from '../../support/clusters.js';
-import ledger, { ledgerAt } from '../../support/ledger-machine.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
-import till from '../../support/till-machine.js';
+import till from '../../support/machines/till-machine.js';
 
 const test = suite('verify');
 const OPTIONS = { stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 };
@@ -73,7 +73,7 @@ test('it names the nodes that it cannot compare', () =>
 
 test('a blocked node does not block it', () =>
   withDataDir((folder) => {
-    const stateMachine = new URL('../../support/till-machine.js', import.meta.url);
+    const stateMachine = new URL('../../support/machines/till-machine.js', import.meta.url);
     return withCluster('blocked', { stateMachine, nodes: 1, proposalTimeoutMs: 200 }, async (cluster) => {
       const marker = join(folder, 'hangs');
       cluster
@@ -102,7 +102,7 @@ test('the metadata is compared, also on a node that has restored a snapshot', ()
 test('a state machine with bytes is not comparable', () =>
   withCluster(
     'bytes',
-    { nodes: 1, stateMachine: new URL('../../support/counter-machine.js', import.meta.url) },
+    { nodes: 1, stateMachine: new URL('../../support/machines/counter-machine.js', import.meta.url) },
     async (cluster) => {
       const skipped = [{ node: 1, reason: 'notComparable' }];
       assert.equal(await cluster.verify(), { equal: null, index: 0, compared: [], skipped, difference: null });

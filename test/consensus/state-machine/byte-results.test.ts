@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fromJson, toJson } from '../../../src/consensus/state-machine/plain-data.js';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { measure } from '../../support/work.js';
+import { measure } from '../../support/runtime/work.js';
 
 const test = suite('byte results');
 

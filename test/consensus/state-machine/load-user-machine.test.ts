@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { loadUserMachine } from '../../../src/consensus/state-machine/load-user-machine.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite("loading a user's state machine");
 

@@ -4,7 +4,7 @@ import { mock } from 'node:test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lockKeeper, writeLockFile } from '../../../src/consensus/storage/lock-file.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 
 const test = suite('lock keeper');

@@ -1,6 +1,6 @@
 /** Drills the service of a plan, and returns each result with the ledger of the run that it describes. */
 import { drill, type Cluster, type DrillProgress, type DrillResult } from '../../../src/index.js';
-import { pause } from '../../support/pause.js';
+import { pause } from '../../support/runtime/pause.js';
 import type { Interval, Ledger } from './ledger.js';
 import { WAVES, type Plan } from './plan.js';
 import { PATIENT } from './scenario.js';

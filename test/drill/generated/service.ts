@@ -1,7 +1,7 @@
 /** The service of a plan, on kafkajs. It reads orders in the group `billing`, and keeps the ledger. */
 import { randomUUID } from 'node:crypto';
 import { Partitioners, type Consumer, type EachBatchPayload, type Producer, type Transaction } from 'kafkajs';
-import { pause } from '../../support/pause.js';
+import { pause } from '../../support/runtime/pause.js';
 import type { Ledger } from './ledger.js';
 import { dutiesOf, ORDERS, outputsOf, type Order, type Output, type Plan } from './plan.js';
 import { tapped } from './tap.js';

@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { installFromPypi } from '../../clients/clients.js';
-import { installNode, installWithNpm } from '../../support/downloads.js';
-import { repositoryRoot } from '../../support/repository.js';
+import { installNode, installWithNpm } from '../../support/project/downloads.js';
+import { repositoryRoot } from '../../support/project/repository.js';
 import { drillService } from './services.js';
 
 const test = suite('drills of Avro consumers');

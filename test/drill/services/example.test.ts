@@ -12,8 +12,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
 import { startCommand, type CommandResult } from '../../support/cli/command.js';
-import { readCodeBlocks } from '../../support/pages.js';
-import { readProjectFile, repositoryRoot } from '../../support/repository.js';
+import { readCodeBlocks } from '../../support/project/pages.js';
+import { readProjectFile, repositoryRoot } from '../../support/project/repository.js';
 
 const test = suite('the example of a drill');
 const blocks = readCodeBlocks(must(readProjectFile('src/docs/guides/drill-example.md'), 'the page'));

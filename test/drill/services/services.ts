@@ -10,9 +10,9 @@ import { SHORT_RUN } from '../../../bench/kafka/jars.js';
 import type { DrillReport } from '../../../src/index.js';
 import { installFromPypi } from '../../clients/clients.js';
 import { startCommand } from '../../support/cli/command.js';
-import { download } from '../../support/downloads.js';
-import { findStreamsJars } from '../../support/kafka-jars.js';
-import { repositoryRoot } from '../../support/repository.js';
+import { download } from '../../support/project/downloads.js';
+import { findStreamsJars } from '../../support/kafka/kafka-jars.js';
+import { repositoryRoot } from '../../support/project/repository.js';
 
 export interface Service {
   /** Also its client id. */

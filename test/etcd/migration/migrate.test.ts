@@ -25,7 +25,7 @@ import { withEtcdKeys, type EtcdKeys } from '../../../src/etcd/migration/etcd-ke
 import { importState } from '../../../src/etcd/migration/import-state.js';
 import { METADATA, readStateInEtcd } from '../../../src/etcd/migration/state-in-etcd.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
 import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';

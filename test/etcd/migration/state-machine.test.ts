@@ -10,17 +10,17 @@ import * as assert from 'uvu/assert';
 import { connectStateMachine, migrateFromEtcd, migrateToEtcd, type MigrateReport } from '../../../src/index.js';
 import { printed, runCommand } from '../../support/cli/command.js';
 import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
-import jobs from '../../support/jobs-machine.js';
-import { crashShop, SHOP_MODULE } from '../../support/crashed-shop.js';
+import jobs from '../../support/machines/jobs-machine.js';
+import { crashShop, SHOP_MODULE } from '../../support/storage/crashed-shop.js';
 import { eventually } from '../../support/deadline.js';
-import shop from '../../support/shop-machine.js';
-import { moduleOf, v2 } from '../../support/till.js';
+import shop from '../../support/machines/shop-machine.js';
+import { moduleOf, v2 } from '../../support/machines/till.js';
 
 const test = suite("moving a user's data");
 const onCluster = onEtcd(test, "moving a user's data");
-const stateMachine = new URL('../../support/jobs-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/jobs-machine.js', import.meta.url);
 const withModule = ['--state-machine', fileURLToPath(stateMachine)];
 
 onCluster('state, request ids and indexes arrive in etcd, and come back', (etcd) =>

@@ -12,8 +12,8 @@ import { initProducerId, produce } from '../../../src/kafka/protocol/schemas/rec
 import { topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';
 import { withCluster } from '../../support/clusters.js';
 import { runCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/data-dirs.js';
-import { ask } from '../../support/kafka-client.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+import { ask } from '../../support/kafka/kafka-client.js';
 
 const test = suite('completeness of a migration');
 

@@ -8,7 +8,7 @@ import { createProducer, createWriter } from '../../../src/kafka/client/writing.
 import { findRemaining } from '../../../src/kafka/migration/continuing.js';
 import { deleteRecords } from '../../../src/kafka/protocol/schemas/records.js';
 import { withCluster } from '../../support/clusters.js';
-import { ask } from '../../support/kafka-client.js';
+import { ask } from '../../support/kafka/kafka-client.js';
 
 const test = suite('continuing a migration');
 const PLACE = { topic: 'orders', partition: 0 };

@@ -10,7 +10,7 @@ import { placeBatch } from '../../../src/kafka/protocol/record-batch.js';
 import { batchOf } from '../../../src/kafka/protocol/records.js';
 import type { fetch, listOffsets } from '../../../src/kafka/protocol/schemas/records.js';
 import { findTimeIn } from '../../../src/kafka/protocol/stored-records.js';
-import { assertGrowth } from '../../support/work.js';
+import { assertGrowth } from '../../support/runtime/work.js';
 
 const test = suite('the cost of reading');
 

@@ -2,7 +2,7 @@
 import { must } from '../../../src/errors/assert.js';
 import { APIS } from '../../../src/broker/apis/handlers.js';
 import { txnOffsetCommit } from '../../../src/kafka/protocol/schemas/transactions.js';
-import { readProjectFile } from '../../support/repository.js';
+import { readProjectFile } from '../../support/project/repository.js';
 
 export type Values = Readonly<Record<string, unknown>>;
 

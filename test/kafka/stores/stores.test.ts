@@ -14,7 +14,7 @@ import { Connection, type TlsOptions } from '../../../src/kafka/client/connectio
 import { readKeystore, readTruststore } from '../../../src/kafka/client/stores/read-stores.js';
 import { UnreadableStore } from '../../../src/kafka/client/stores/store.js';
 import { withCluster } from '../../support/clusters.js';
-import { apiVersions } from '../../support/kafka-client.js';
+import { apiVersions } from '../../support/kafka/kafka-client.js';
 
 const test = suite('keystores and truststores');
 const pathOf = (name: string): string =>

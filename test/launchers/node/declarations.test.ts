@@ -6,8 +6,8 @@ import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withDataDir } from '../../support/data-dirs.js';
-import { buildTypes, runProgram } from '../../support/installed-package.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+import { buildTypes, runProgram } from '../../support/project/installed-package.js';
 import { inRepository } from '../programs.js';
 
 const test = suite('declarations of fixtures');

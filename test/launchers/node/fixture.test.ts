@@ -7,8 +7,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { DrillReport } from '../../../src/index.js';
 import { mainFile, runCommand } from '../../support/cli/command.js';
-import { runProgram } from '../../support/installed-package.js';
-import { repositoryRoot } from '../../support/repository.js';
+import { runProgram } from '../../support/project/installed-package.js';
+import { repositoryRoot } from '../../support/project/repository.js';
 import { inRepository } from '../programs.js';
 import { checkScenarios } from './expected-output.js';
 

@@ -10,8 +10,8 @@ import * as assert from 'uvu/assert';
 import { Fixture } from '../../../src/launchers/node/fixture.js';
 import { mainFile } from '../../support/cli/command.js';
 import { withDeadline } from '../../support/deadline.js';
-import { runProgram } from '../../support/installed-package.js';
-import { repositoryRoot } from '../../support/repository.js';
+import { runProgram } from '../../support/project/installed-package.js';
+import { repositoryRoot } from '../../support/project/repository.js';
 
 const test = suite("Node's launcher among tools");
 const ROOT = fileURLToPath(repositoryRoot);

@@ -1,7 +1,7 @@
 /** The default timeout of a wait follows the time that its test has left. `scenarios.cjs` shows that in the runners. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WaitLimit } from '../../../src/launchers/node/wait-limit.js';
+import { WaitLimit } from '../../../src/launchers/node/client/wait-limit.js';
 import { eventually } from '../../support/deadline.js';
 
 const test = suite('the limit of waits');

@@ -10,9 +10,9 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findBaseSetting } from '../../../src/broker/settings/catalog.js';
 import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.js';
-import { installWithNpm, installWithPip } from '../../support/downloads.js';
-import { packed, runProgram } from '../../support/installed-package.js';
-import { findJars, type Artifact } from '../../support/kafka-jars.js';
+import { installWithNpm, installWithPip } from '../../support/project/downloads.js';
+import { packed, runProgram } from '../../support/project/installed-package.js';
+import { findJars, type Artifact } from '../../support/kafka/kafka-jars.js';
 import { inRepository } from '../programs.js';
 
 const test = suite('the drop-ins beside their originals');

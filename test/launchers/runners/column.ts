@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { runProgram } from '../../support/installed-package.js';
+import { runProgram } from '../../support/project/installed-package.js';
 import { ALIVE, TABLE, type Runner, type Scenario } from './table.js';
 
 /** Runs a program in a folder, with the journal. Tests fail on purpose, so its exit code does not count. */

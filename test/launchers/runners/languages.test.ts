@@ -8,8 +8,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../../bench/peers/availability.js';
 import { mainFile } from '../../support/cli/command.js';
-import { installWithPip } from '../../support/downloads.js';
-import { packed, runProgram } from '../../support/installed-package.js';
+import { installWithPip } from '../../support/project/downloads.js';
+import { packed, runProgram } from '../../support/project/installed-package.js';
 import { inRepository } from '../programs.js';
 import { checkColumn } from './column.js';
 

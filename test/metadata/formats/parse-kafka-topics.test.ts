@@ -7,8 +7,8 @@ import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
 import { ClusterError, type RequestedTopic } from '../../../src/index.js';
 import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.js';
-import { MANY_TOPICS } from '../../support/many-topics.js';
-import { readProjectFile, repositoryRoot } from '../../support/repository.js';
+import { MANY_TOPICS } from '../../support/kafka/many-topics.js';
+import { readProjectFile, repositoryRoot } from '../../support/project/repository.js';
 
 const test = suite('parse kafka topics');
 

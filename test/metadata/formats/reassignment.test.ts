@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import fc from 'fast-check';
 import { ClusterError, detectFormat, readReassignment, writeReassignment } from '../../../src/index.js';
-import { repositoryRoot } from '../../support/repository.js';
+import { repositoryRoot } from '../../support/project/repository.js';
 
 const test = suite('reassignment');
 

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { createController } from '../../../src/metadata/controller/controller.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { ReadQueue } from '../../../src/consensus/state-machine/read-queue.js';
-import { assertGrowth } from '../../support/work.js';
+import { assertGrowth } from '../../support/runtime/work.js';
 import { encodeJson } from '../metadata-tester.js';
 
 const test = suite('large groups');

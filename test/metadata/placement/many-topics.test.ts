@@ -9,7 +9,7 @@ import * as assert from 'uvu/assert';
 import { balanceLeaders } from '../../../src/metadata/controller/elections.js';
 import { parseKafkaTopics, type RequestedTopic } from '../../../src/metadata/formats/parse-kafka-topics.js';
 import type { Operation, Strategy } from '../../../src/metadata/model.js';
-import { MANY_TOPICS } from '../../support/many-topics.js';
+import { MANY_TOPICS } from '../../support/kafka/many-topics.js';
 import type { MetadataTester } from '../metadata-tester.js';
 import { encodeJson } from '../metadata-tester.js';
 import { countsOf, createCluster, inRacks, rangeOf, usableOf } from './clusters.js';

@@ -1,6 +1,6 @@
 /** The producers and the copier of a service, with kafkajs. */
 import kafkajs, { type Transaction } from 'kafkajs';
-import { within } from '../../support/pause.js';
+import { within } from '../../support/runtime/pause.js';
 import type { ProducerPlan, ReaderPlan } from '../plan.js';
 import { BEAT_MS, COPY, WORK_MS, type Network, type Producer, type Reading } from '../stage.js';
 

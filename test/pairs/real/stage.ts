@@ -5,7 +5,7 @@
 import { connect } from 'node:net';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import type { CopierName } from '../../clients/copiers/copiers.js';
-import { pause } from '../../support/pause.js';
+import { pause } from '../../support/runtime/pause.js';
 import type { Plan } from '../plan.js';
 import { IDLE_TIMEOUT_MS, type Network, type OnStage, type Stage } from '../stage.js';
 import { startReader } from '../wire/readers.js';

@@ -1,5 +1,5 @@
 /** How a reader of one topic gets its partitions, in each protocol of groups. */
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 import { check, Refused, type FoundTopic, type Peer } from './peer.js';
 
 const SESSION_TIMEOUT_MS = 30_000;

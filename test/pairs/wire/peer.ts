@@ -1,7 +1,7 @@
 /** One Kafka client with its own connections, on any network. */
 import type { Api } from '../../../src/kafka/protocol/api.js';
 import type { Draft, Fields, Message } from '../../../src/kafka/protocol/fields.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 import type { Network, Socket } from '../stage.js';
 
 export const BACK_OFF_MS = 100;

@@ -1,5 +1,5 @@
 /** A plain, idempotent or transactional producer. Like kafkajs, it does not hide a refused sequence number. */
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 import type { ProducerPlan } from '../plan.js';
 import type { Network, Producer } from '../stage.js';
 import { check, Peer, Refused } from './peer.js';

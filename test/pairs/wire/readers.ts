@@ -1,7 +1,7 @@
 /** The readers of a service: a group that copies, a share group, and a consumer without a group. */
 import { AbortedTransactions, batchesIn, readHeader } from '../../../src/kafka/protocol/record-batch.js';
 import { readRecords } from '../../../src/kafka/protocol/records.js';
-import * as kafka from '../../support/kafka-client.js';
+import * as kafka from '../../support/kafka/kafka-client.js';
 import type { ReaderPlan } from '../plan.js';
 import { Seen } from '../service.js';
 import { BEAT_MS, COPY, WORK_MS, type Network, type Reading } from '../stage.js';

@@ -1,7 +1,7 @@
 /** The manual's references are those of the code, and its examples are those of the recipes, which other tests run. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readCodeBlocks, readPages, type Page } from '../../support/pages.js';
+import { readCodeBlocks, readPages, type Page } from '../../support/project/pages.js';
 import { hasGeneratedParts, readRecipe, withCurrentParts } from './generated-parts.js';
 
 const PART_BLOCK = /^<!-- part of recipe: (\S+) -->\n\n```\w+\n([^]*?)^```$/gm;

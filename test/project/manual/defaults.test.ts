@@ -18,7 +18,7 @@ import { startCluster } from '../../../src/index.js';
 import { readClusterSize, type ClusterSize } from '../../support/cli/cluster-size.js';
 import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
 import { withDeadline } from '../../support/deadline.js';
-import { readProjectFile } from '../../support/repository.js';
+import { readProjectFile } from '../../support/project/repository.js';
 
 interface Modes {
   strict?: boolean;

@@ -5,8 +5,8 @@
  */
 import { format } from 'oxfmt';
 import { must } from '../../../src/errors/assert.js';
-import type { Page } from '../../support/pages.js';
-import { readProjectFile } from '../../support/repository.js';
+import type { Page } from '../../support/project/pages.js';
+import { readProjectFile } from '../../support/project/repository.js';
 import { describeClusterFlags, describeCommands } from './commands.js';
 import { describeHelpers, describeLauncherOptions } from './helpers.js';
 import { describeRoutes } from './routes.js';

@@ -27,8 +27,8 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   ],
   '| a command or query with': ['store/limits maxOperationBytes', 'typed/format MAX_CALL_BYTES'],
   '| the result of a definition': ['typed/format MAX_RESULT_BYTES'],
-  "| nesting of a definition's": ['typed/values MAX_DEPTH'],
-  '| a field of a thrown error': ['typed/failure MAX_FIELD_LENGTH'],
+  "| nesting of a definition's": ['typed/values/values MAX_DEPTH'],
+  '| a field of a thrown error': ['typed/drafts/failure MAX_FIELD_LENGTH'],
   '| findings': ['findings/findings MAX_FINDINGS'],
   '| advice': ['findings/observations MAX_READ_MESSAGES'],
   '| requests': [

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
-import { listProjectFiles, readProjectFile } from '../../support/repository.js';
+import { listProjectFiles, readProjectFile } from '../../support/project/repository.js';
 import { LIMIT_CONSTANTS } from './limit-constants.js';
 
 const UNITS = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, s: 1_000, seconds: 1_000 };

@@ -15,7 +15,7 @@ import { PAGE_PATHS } from '../../../src/service/routes/page-routes.js';
 import { routesOf } from '../../../src/service/routes/routes.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { serviceLimits } from '../../../src/service/limits.js';
-import { ask } from '../../support/service.js';
+import { ask } from '../../support/service/service.js';
 import { Drain } from '../../../src/service/http/drain.js';
 
 interface Described {

@@ -10,9 +10,9 @@ import { startCluster, type Cluster } from '../../../src/index.js';
 import { OPERATIONS } from '../../../src/service/api/operations.js';
 import type { ServedMachine } from '../../../src/service/served.js';
 import type { Service } from '../../../src/service/service.js';
-import bank from '../../support/bank-machine.js';
+import bank from '../../support/machines/bank-machine.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, codeIn, withService, type Answer, type Asked } from '../../support/service.js';
+import { ask, codeIn, withService, type Answer, type Asked } from '../../support/service/service.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('service: the calls of applications');
@@ -23,7 +23,7 @@ let cluster: Cluster;
 let machine: ServedMachine;
 
 test.before(async () => {
-  const stateMachine = new URL('../../support/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
   cluster = await startCluster({ nodes: 1, stateMachine, proposalTimeoutMs: 60_000 });
   machine = { name: 'bank', definition: bank, runner: cluster };
 });

@@ -10,8 +10,8 @@ import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { createRateLimit } from '../../../src/service/http/rate-limit.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
-import { ask, codeIn, withService, type Answer } from '../../support/service.js';
-import { countOpenHandles, countWorkerThreads } from '../../support/threads.js';
+import { ask, codeIn, withService, type Answer } from '../../support/service/service.js';
+import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.js';
 
 const test = suite('guards of the service');
 

@@ -7,7 +7,7 @@ import { createRandom, type Random } from '../../../src/random/random.js';
 import type { Cluster } from '../../../src/index.js';
 import type { Service } from '../../../src/service/service.js';
 import { withDeadline } from '../../support/deadline.js';
-import { withService } from '../../support/service.js';
+import { withService } from '../../support/service/service.js';
 import { drawBytes, type MalformedBytes } from './malformed-bytes.js';
 import { drawRequest, type MalformedRequest } from './malformed-requests.js';
 

@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { registerBrokers } from '../../support/clusters.js';
-import { ask, withService } from '../../support/service.js';
+import { ask, withService } from '../../support/service/service.js';
 import { sendMalformed } from './malformed-campaign.js';
 
 const test = suite('malformed requests');

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { eventually } from '../../support/deadline.js';
-import { ask } from '../../support/service.js';
+import { ask } from '../../support/service/service.js';
 
 const test = suite('isolation over HTTP');
 

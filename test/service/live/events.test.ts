@@ -16,10 +16,10 @@ import {
   type WatchedChange,
 } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/data-dirs.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
-import { Events } from '../../support/event-reader.js';
-import { ask, codeIn, withService } from '../../support/service.js';
+import { Events } from '../../support/service/event-reader.js';
+import { ask, codeIn, withService } from '../../support/service/service.js';
 
 const test = suite('events of the service');
 

@@ -6,8 +6,8 @@ import { startCluster, topicConfigOf, type Cluster } from '../../../src/index.js
 import type { GroupRow, ServedPage, TopicRow } from '../../../src/service/routes/browse-routes.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { eventually } from '../../support/deadline.js';
-import { alterClientQuotas, ask as askBroker, batchOf, NO_UUID, produce } from '../../support/kafka-client.js';
-import { ask } from '../../support/service.js';
+import { alterClientQuotas, ask as askBroker, batchOf, NO_UUID, produce } from '../../support/kafka/kafka-client.js';
+import { ask } from '../../support/service/service.js';
 
 const test = suite('browsing and emptying');
 

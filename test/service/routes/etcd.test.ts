@@ -8,12 +8,12 @@ import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
 import { connectStore, type ClusterEvent, type ConnectedStore, type EtcdStatus } from '../../../src/index.js';
 import type { DashboardState } from '../../../src/service/live/dashboard-state.js';
-import { findChromium, follow, openBrowser, press, withPage } from '../../support/browser.js';
+import { findChromium, follow, openBrowser, press, withPage } from '../../support/service/browser.js';
 import { registerBrokers } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
-import { Events } from '../../support/event-reader.js';
-import { ask, codeIn, withService } from '../../support/service.js';
+import { Events } from '../../support/service/event-reader.js';
+import { ask, codeIn, withService } from '../../support/service/service.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 
 const test = suite('service of a store in etcd');

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from '../../support/clusters.js';
-import { ask, withService } from '../../support/service.js';
+import { ask, withService } from '../../support/service/service.js';
 
 const test = suite('health of brokers');
 

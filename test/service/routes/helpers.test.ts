@@ -4,8 +4,8 @@ import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import type { ServedMessage } from '../../../src/service/results/served-messages.js';
 import { startService, type Service } from '../../../src/service/service.js';
-import { ask as askBroker, ErrorCode, initProducerId } from '../../support/kafka-client.js';
-import { ask } from '../../support/service.js';
+import { ask as askBroker, ErrorCode, initProducerId } from '../../support/kafka/kafka-client.js';
+import { ask } from '../../support/service/service.js';
 
 const test = suite('helpers over HTTP');
 

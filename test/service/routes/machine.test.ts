@@ -7,9 +7,9 @@ import type { ActorRow } from '../../../src/service/results/actors.js';
 import type { ServedMachine } from '../../../src/service/served.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import type { StatePage } from '../../../src/typed/state-pages.js';
-import bank from '../../support/bank-machine.js';
+import bank from '../../support/machines/bank-machine.js';
 import { withCluster } from '../../support/clusters.js';
-import { ask, codeIn, servableOf, withService, type Answer } from '../../support/service.js';
+import { ask, codeIn, servableOf, withService, type Answer } from '../../support/service/service.js';
 
 const test = suite('service: a state machine');
 
@@ -18,7 +18,7 @@ let machine: ServedMachine;
 let service: Service;
 
 test.before(async () => {
-  const stateMachine = new URL('../../support/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
   cluster = await startCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
   machine = { name: 'bank', definition: bank, runner: cluster };
   service = await startService(servableOf(machine), {

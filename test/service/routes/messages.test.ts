@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster, type TracedMessage } from '../../../src/index.js';
 import type { ServedMessage as Served } from '../../../src/service/results/served-messages.js';
-import { ask, codeIn, withService, type Answer } from '../../support/service.js';
+import { ask, codeIn, withService, type Answer } from '../../support/service/service.js';
 
 const test = suite('messages over HTTP');
 

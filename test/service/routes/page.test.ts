@@ -7,8 +7,8 @@ import { latencyBetween } from '../../../src/service/live/latency.js';
 import type { DashboardState } from '../../../src/service/live/dashboard-state.js';
 import { registerBrokers } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { Events } from '../../support/event-reader.js';
-import { ask, codeIn, withService } from '../../support/service.js';
+import { Events } from '../../support/service/event-reader.js';
+import { ask, codeIn, withService } from '../../support/service/service.js';
 
 const test = suite('service for the live page');
 

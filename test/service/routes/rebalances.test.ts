@@ -6,8 +6,8 @@ import { packageVersion } from '../../../src/cli/version.js';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { printed } from '../../support/cli/command.js';
-import { ask, joinGroup, leaveGroup } from '../../support/kafka-client.js';
-import { ask as askService } from '../../support/service.js';
+import { ask, joinGroup, leaveGroup } from '../../support/kafka/kafka-client.js';
+import { ask as askService } from '../../support/service/service.js';
 
 const test = suite('rebalances');
 

@@ -6,7 +6,7 @@ import { ClusterError, startCluster, type Cluster } from '../../../src/index.js'
 import { errorBody } from '../../../src/service/requests/error-response.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { eventually } from '../../support/deadline.js';
-import { ask, codeIn, type Answer } from '../../support/service.js';
+import { ask, codeIn, type Answer } from '../../support/service/service.js';
 
 const test = suite('routes of the service');
 

@@ -14,7 +14,7 @@ import type { ServedSetting, ServedTopic } from '../../../src/service/results/se
 import { startService, type Service } from '../../../src/service/service.js';
 import { parseVerb } from '../../support/cli/canned-remote.js';
 import { eventually } from '../../support/deadline.js';
-import { ask } from '../../support/service.js';
+import { ask } from '../../support/service/service.js';
 
 const test = suite('what is shown holds');
 const version = '1.2.3';

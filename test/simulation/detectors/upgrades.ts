@@ -10,7 +10,7 @@ import { demand } from '../../../src/simulation/checks/violation.js';
 import type { Workload } from '../../../src/simulation/workloads/workload.js';
 import type { Replica } from '../../../src/typed/definition.js';
 import { decodeValue, encodeCall } from '../../../src/typed/format.js';
-import { v1, v2, v3 } from '../../support/till.js';
+import { v1, v2, v3 } from '../../support/machines/till.js';
 
 const UPGRADE_RATE = 0.03;
 

@@ -4,13 +4,13 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { connectStateMachine, type ClusterError, type ConnectOptions } from '../../../src/index.js';
-import bank from '../bank-machine.js';
+import bank from '../machines/bank-machine.js';
 
 const CLIENTS = 8;
 const [name = '', options = ''] = process.argv.slice(2);
 process.on('disconnect', () => process.exit());
 
-const stateMachine = new URL('../bank-machine.js', import.meta.url);
+const stateMachine = new URL('../machines/bank-machine.js', import.meta.url);
 const replica = await connectStateMachine({ ...(JSON.parse(options) as ConnectOptions), stateMachine });
 let count = 0;
 

@@ -5,8 +5,8 @@
 import { createHash } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { download } from '../../support/downloads.js';
-import { runProgram } from '../../support/installed-package.js';
+import { download } from '../../support/project/downloads.js';
+import { runProgram } from '../../support/project/installed-package.js';
 import type { TableReport } from './run-table.js';
 
 const RUNNER = fileURLToPath(new URL('run-table.js', import.meta.url));

@@ -3,7 +3,7 @@
  * @proof It takes minutes, and depends on what the libraries have published.
  */
 import { suite } from 'uvu';
-import { installNode } from '../../support/downloads.js';
+import { installNode } from '../../support/project/downloads.js';
 import { checkTable } from './check-table.js';
 
 const test = suite('the table of idioms');

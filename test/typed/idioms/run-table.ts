@@ -12,7 +12,7 @@ import { hostUserMachine } from '../../../src/consensus/state-machine/user-machi
 import { decodeValue, encodeCall, type Outcome } from '../../../src/typed/format.js';
 import { NondeterminismCheck } from '../../../src/typed/nondeterminism.js';
 import type * as Conclave from '../../../src/typed/state-machine.js';
-import { repositoryRoot } from '../../support/repository.js';
+import { repositoryRoot } from '../../support/project/repository.js';
 import { show } from '../random-commands.js';
 
 type Module = Record<string, unknown>;

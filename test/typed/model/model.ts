@@ -5,7 +5,7 @@
 import * as assert from 'uvu/assert';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { defineStateMachine } from '../../../src/typed/state-machine.js';
-import { copyValue, rootPath } from '../../../src/typed/values.js';
+import { copyValue, rootPath } from '../../../src/typed/values/values.js';
 import { change, initial, show, type MoreSteps } from '../random-commands.js';
 import { command, query, restoredFrom } from '../replicas.js';
 

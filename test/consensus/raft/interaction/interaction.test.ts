@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { repositoryRoot } from '../../../support/repository.js';
+import { repositoryRoot } from '../../../support/project/repository.js';
 import { performCommand } from './commands.js';
 import { createStage } from './stage.js';
 import { retrace, titleOf } from './trace.js';

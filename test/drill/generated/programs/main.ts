@@ -2,7 +2,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Partitioners } from 'kafkajs';
-import { pause } from '../../../support/pause.js';
+import { pause } from '../../../support/runtime/pause.js';
 import { GROUP, ORDERS, type ProgramPlan } from './plan.js';
 import { connect, startService } from './service.js';
 

@@ -1,7 +1,7 @@
 /** The service of a plan, on kafkajs. It saves one result for each order, and prints if its worker dies. */
 import { appendFileSync } from 'node:fs';
 import { Kafka, logLevel, Partitioners, type EachBatchPayload, type KafkaMessage } from 'kafkajs';
-import { pause } from '../../../support/pause.js';
+import { pause } from '../../../support/runtime/pause.js';
 import { CLIENT, GROUP, type ProgramPlan } from './plan.js';
 
 const PAUSE_MS = 100;

@@ -6,10 +6,10 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withDataDir } from '../../../support/data-dirs.js';
-import { installWithNpm } from '../../../support/downloads.js';
+import { withDataDir } from '../../../support/storage/data-dirs.js';
+import { installWithNpm } from '../../../support/project/downloads.js';
 import { casesOf } from '../../../support/in-full.js';
-import { runProgram } from '../../../support/installed-package.js';
+import { runProgram } from '../../../support/project/installed-package.js';
 import { inRepository } from '../../programs.js';
 
 interface Runner {

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Fixture } from '../../../../src/launchers/node/fixture.js';
-import type { StartingMachineCluster } from '../../../../src/launchers/node/machine-cluster.js';
+import type { StartingMachineCluster } from '../../../../src/launchers/node/clusters/machine-cluster.js';
 import { warningsOf } from '../../../support/warnings.js';
 import { inRepository } from '../../programs.js';
 import { checkRaftScenarios } from '../expected-output.js';

@@ -3,11 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MachineTestCluster, TestStoreOptions } from '../../../../src/launchers/node/machine-cluster.js';
+import type { MachineTestCluster, TestStoreOptions } from '../../../../src/launchers/node/clusters/machine-cluster.js';
 import { Fixture } from '../../../../src/launchers/node/fixture.js';
-import bank from '../../../support/bank-machine.js';
+import bank from '../../../support/machines/bank-machine.js';
 import { runAsTest, withTestStore, type StoreFixture } from '../../../support/fixtures.js';
-import * as kafka from '../../../support/kafka-client.js';
+import * as kafka from '../../../support/kafka/kafka-client.js';
 import { warningsOf } from '../../../support/warnings.js';
 import { inRepository } from '../../programs.js';
 
@@ -62,7 +62,7 @@ test('a spy can replace a method of such a view', async () => {
 });
 
 test("an open watch of a user's query gets the warning too", async () => {
-  const stateMachine = pathToFileURL(inRepository('dist/test/support/bank-machine.js'));
+  const stateMachine = pathToFileURL(inRepository('dist/test/support/machines/bank-machine.js'));
   const fixture: StoreFixture = new Fixture({ stateMachine, nodes: 1, proposalTimeoutMs: 60_000 }, () => undefined);
   const run = () => runSetUps(fixture, (cluster) => cluster.watch(bank).balance('ann'));
   assert.match((await warningsOf(run).finally(() => fixture.stop())).join('\n'), WATCH);

@@ -7,7 +7,7 @@ import { Fixture } from '../../../../src/launchers/node/fixture.js';
 import { GroupCalls } from '../../../../src/store/group-calls.js';
 import { RoutedStore } from '../../../../src/store/routed-store.js';
 import { runAsTest, withTestStore } from '../../../support/fixtures.js';
-import * as kafka from '../../../support/kafka-client.js';
+import * as kafka from '../../../support/kafka/kafka-client.js';
 import { warningsOf } from '../../../support/warnings.js';
 
 const test = suite('testStore()');

@@ -8,7 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventually } from '../../../support/deadline.js';
 import { asOneTest } from '../../../support/fixtures.js';
-import stamps from '../../../support/stamping-machine.js';
+import stamps from '../../../support/machines/stamping-machine.js';
 import { warningsOf } from '../../../support/warnings.js';
 import { inRepository } from '../../programs.js';
 
@@ -75,7 +75,10 @@ test('a rejected call counts only if it reports the crash', async () => {
 });
 
 test("a definition's states are compared, also after a restore, and the error has the path", async () => {
-  const options = { ...OPTIONS, stateMachine: new URL('../../../support/stamping-machine.js', import.meta.url) };
+  const options = {
+    ...OPTIONS,
+    stateMachine: new URL('../../../support/machines/stamping-machine.js', import.meta.url),
+  };
   const run = (isDeterministic: boolean) =>
     asOneTest(options, async (cluster) => {
       await cluster.client(stamps).add('a', true);
@@ -91,7 +94,10 @@ test("a definition's states are compared, also after a restore, and the error ha
 });
 
 test('a difference of states that verify() has shown passes', async () => {
-  const options = { ...OPTIONS, stateMachine: new URL('../../../support/stamping-machine.js', import.meta.url) };
+  const options = {
+    ...OPTIONS,
+    stateMachine: new URL('../../../support/machines/stamping-machine.js', import.meta.url),
+  };
   await asOneTest(options, async (cluster) => {
     await cluster.client(stamps).add('a', false);
     assert.is((await cluster.verify?.())?.equal, false);
@@ -99,7 +105,10 @@ test('a difference of states that verify() has shown passes', async () => {
 });
 
 test('a comparison of states that leaves out a node warns, unless two others stand in for a paused one', async () => {
-  const options = { ...OPTIONS, stateMachine: new URL('../../../support/stamping-machine.js', import.meta.url) };
+  const options = {
+    ...OPTIONS,
+    stateMachine: new URL('../../../support/machines/stamping-machine.js', import.meta.url),
+  };
   const warningsWith = (paused: number) =>
     warningsOf(() =>
       asOneTest(options, async (cluster) => {

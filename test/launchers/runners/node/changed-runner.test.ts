@@ -3,7 +3,7 @@
  * @proof Each change is a run of the runner.
  */
 import { suite } from 'uvu';
-import { installNode, installWithNpm, NODE_VERSIONS } from '../../../support/downloads.js';
+import { installNode, installWithNpm, NODE_VERSIONS } from '../../../support/project/downloads.js';
 import { checkRenamings, type Renaming } from './changed-runner.js';
 
 const test = suite('a runner that has changed');

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { runProgram } from '../../../support/installed-package.js';
+import { runProgram } from '../../../support/project/installed-package.js';
 import { inRepository } from '../../programs.js';
 
 export interface RunnerUnderTest {

@@ -1,7 +1,7 @@
 /** Runs the scenarios of this folder in a project that has Conclave and one of Node's runners. */
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { installWithNpm } from '../../../support/downloads.js';
+import { installWithNpm } from '../../../support/project/downloads.js';
 import { inRepository } from '../../programs.js';
 import { checkColumn } from '../column.js';
 

@@ -3,7 +3,7 @@
  * @proof npm downloads the runners and Nodes once.
  */
 import { suite } from 'uvu';
-import { installNode, NODE_VERSIONS } from '../../../support/downloads.js';
+import { installNode, NODE_VERSIONS } from '../../../support/project/downloads.js';
 import { checkJest, checkNodeTest, checkVitest } from './columns.js';
 
 const test = suite("the table in other versions of Node's runners");

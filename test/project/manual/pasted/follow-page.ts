@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { must } from '../../../../src/errors/assert.js';
 import { eventually, withDeadline } from '../../../support/deadline.js';
 import { isInFull } from '../../../support/in-full.js';
-import { readProjectFile } from '../../../support/repository.js';
+import { readProjectFile } from '../../../support/project/repository.js';
 import { readPageCommands } from './page-commands.js';
 import { notesFor } from './page-notes.js';
 import { pytestFileFor, writeReaderProject } from './reader-project.js';

@@ -6,8 +6,8 @@ import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { mainFile } from '../../../support/cli/command.js';
-import { repositoryRoot } from '../../../support/repository.js';
-import { readBank } from '../../../support/pages.js';
+import { repositoryRoot } from '../../../support/project/repository.js';
+import { readBank } from '../../../support/project/pages.js';
 
 const root = fileURLToPath(repositoryRoot);
 const script = (...lines: string[]): string => ['#!/bin/sh -e', ...lines, ''].join('\n');

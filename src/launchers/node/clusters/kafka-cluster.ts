@@ -1,0 +1,217 @@
+/** The cluster of `testCluster()` with Kafka's metadata. It lasts for all tests, and its service empties it. */
+import { mkdir, writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Acquired } from '../../../cli/launch/acquire.js';
+import { errorAdvice } from '../../../cluster/error-advice.js';
+import { must } from '../../../errors/assert.js';
+import { invalid, messageOf } from '../../../errors/errors.js';
+import type { MetadataStore } from '../../../index.js';
+import { clearTimeout, setTimeout } from '../../../time/real-time.js';
+import { Client } from '../client/client.js';
+import type { Hooks } from '../isolation/isolation.js';
+import { launchHere } from '../client/launch.js';
+import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
+import { needsTracking, RegisteredBrokers } from './registered-brokers.js';
+import { TestCluster, type TestClusterOptions } from '../client/test-cluster.js';
+
+const REPORT_TIMEOUT_MS = 20_000;
+const NOT_STARTED =
+  'The cluster has not started yet. Read its addresses in a test or a hook, or write: const cluster = await testCluster()';
+
+const BROKER_EXISTS_ADVICE =
+  'It is from before this test, since testCluster() keeps brokers between tests. Use testStore(), where each test begins without any.';
+
+export class KafkaCluster implements ManagedCluster {
+  readonly #options: TestClusterOptions;
+  readonly #traces: string;
+  /** For the calls of tests. */
+  readonly #client = new Client(
+    async () => {
+      this.#owner.noteUse();
+      await this.#owner.catchUp();
+      this.#wasUsed = true;
+      return this.start();
+    },
+    () => this.#owner.longestWaitMs(),
+  );
+  /** For the fixture's own calls, which are part of the start or of a step between tests. */
+  readonly #ownClient = new Client(() => Promise.resolve(must(this.#acquired, 'the cluster has started')));
+  readonly #owner: ClusterOwner;
+  #acquiring: Promise<Acquired> | null = null;
+  #acquired: Acquired | null = null;
+  #store: MetadataStore | null = null;
+  #registered: RegisteredBrokers | null = null;
+  /** Whether a test has made a call, or has accessed `inProcess`. */
+  #wasUsed = false;
+  #formerVariables: NodeJS.ProcessEnv = {};
+  /** The names of the running tests that were announced to `conclave run` or `drill`. */
+  readonly #announced = new Map<object, string>();
+
+  constructor(options: TestClusterOptions, owner: ClusterOwner) {
+    this.#options = options;
+    this.#traces = options.traces ?? process.env['CONCLAVE_TRACES'] ?? '';
+    this.#owner = owner;
+  }
+
+  createHandle(): TestCluster {
+    const running = (): Acquired => {
+      this.#owner.noteUse();
+      if (this.#acquired === null) throw invalid(NOT_STARTED);
+      return this.#acquired;
+    };
+    const noteUse = (): void => void (this.#wasUsed = true);
+    return new TestCluster(this.#client, running, noteUse);
+  }
+
+  start(): Promise<Acquired> {
+    this.#acquiring ??= this.#launch().catch(this.#owner.blame);
+    return this.#acquiring;
+  }
+
+  async empty(): Promise<void> {
+    await this.#removeLeftovers();
+    // Without a clear, a fault may keep the store from responding.
+    if (this.#wasUsed && this.#options.betweenTests !== 'keep')
+      await this.#adviseOnKeptBrokers().catch(() => undefined);
+  }
+
+  /** Adds advice to the error of a test that registers a broker which it has inherited. */
+  async #adviseOnKeptBrokers(): Promise<void> {
+    const cluster = this.#acquired?.cluster ?? null;
+    if (cluster === null) return;
+    this.#store ??= cluster.store();
+    const kept = (await this.#store.listBrokers()).filter(({ id }) => !cluster.brokerIds.includes(id));
+    errorAdvice
+      .get(cluster)
+      ?.set('BrokerExists', ({ message }) =>
+        kept.some(({ id }) => message.startsWith(`Broker ${id} `)) ? BROKER_EXISTS_ADVICE : undefined,
+      );
+  }
+
+  async #removeLeftovers(): Promise<void> {
+    const { betweenTests = 'clear', keepRegisteredBrokers } = this.#options;
+    if (this.#isUntouched()) return this.#mark('keep');
+    const emptied = this.#mark(betweenTests);
+    if (this.#registered !== null && keepRegisteredBrokers === false) {
+      // The first round brings the Raft nodes back. The set-up's topics may need their brokers, and so a second one.
+      await emptied.catch(() => undefined);
+      if (await this.#registered.restore()) return this.#mark(betweenTests);
+    }
+    await emptied;
+    if (keepRegisteredBrokers === undefined) await this.#registered?.warnOfLeftovers();
+  }
+
+  async watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
+    if (this.#options.betweenTests === 'keep') return () => Promise.resolve();
+    const keepBrokers = await this.#registered?.watchChanges(hooks).catch(() => undefined);
+    const begun = await this.#ownClient.call<{ id: number }>('POST /v1/set-ups', [], {}).catch(() => null);
+    const end = async (): Promise<void> => {
+      if (this.#isUntouched()) return;
+      await keepBrokers?.();
+      if (begun !== null)
+        await this.#ownClient.call('POST /v1/set-ups/{}/end', [begun.id], { isTeardown: hooks === 'teardown' });
+      // An older command lacks the route.
+      else if (hooks === 'set-up') await this.#ownClient.call('POST /v1/baseline', [], {});
+    };
+    return hooks === 'set-up' ? end : () => end().catch(() => undefined);
+  }
+
+  async announceTest(test: object, name: string): Promise<void> {
+    if (this.#acquired?.launched.isGiven !== true) return;
+    this.#announced.set(test, name);
+    await this.#announce({ name });
+  }
+
+  async announceEnd(test: object): Promise<void> {
+    const name = this.#announced.get(test);
+    this.#announced.delete(test);
+    if (name !== undefined) await this.#announce({ name, hasEnded: true });
+  }
+
+  async explain(name: string): Promise<string[]> {
+    if (this.#acquired === null) return [];
+    const lines = await this.#askInTime<{ lines: string[] }>('GET /v1/tests/report', {}).then(
+      (report) => report.lines,
+      (error: unknown) => [`Conclave cannot report on this test: ${messageOf(error)}`],
+    );
+    if (this.#traces === '') return lines;
+    const place = await this.#keepTrace(name).catch((error: unknown) => `was not written: ${messageOf(error)}`);
+    return [...lines, `  Trace    ${place}`];
+  }
+
+  async stop(reason: Error): Promise<void> {
+    await this.#acquiring?.catch(() => null);
+    this.#acquiring = Promise.reject(reason);
+    this.#acquiring.catch(() => undefined);
+    setVariables(this.#formerVariables);
+    this.#formerVariables = {};
+    await this.#acquired?.release();
+  }
+
+  /** Whether the cluster is still as it started, so that there is nothing to keep and nothing to remove. */
+  #isUntouched(): boolean {
+    return !this.#wasUsed && this.#acquired?.mayHaveClients() === false;
+  }
+
+  async #launch(): Promise<Acquired> {
+    const { betweenTests = 'clear', keepRegisteredBrokers: _, ...options } = this.#options;
+    const tracksBrokers = needsTracking(this.#options);
+    checkBetweenTests(betweenTests);
+    if (betweenTests === 'reset' && (options.keptTopics?.length ?? 0) > 0)
+      throw invalid("A reset also empties keptTopics. Set betweenTests to 'clear', or pass them to waitForIdle().");
+    const acquired = await launchHere(options);
+    this.#formerVariables = setVariables(acquired.launched.variables);
+    this.#acquired = acquired;
+    if (tracksBrokers && acquired.cluster !== null) this.#registered = new RegisteredBrokers(acquired.cluster.store());
+    // A failed `beforeAll` gets a report too.
+    await this.#mark('keep');
+    this.#owner.noteStart(await this.watchChanges('set-up'));
+    return acquired;
+  }
+
+  /** The report and the trace begin here. */
+  async #mark(betweenTests: string): Promise<void> {
+    const fields = { betweenTests, clearOption: "betweenTests to 'clear'", keepsTrace: this.#traces !== '' };
+    const { notes } = await this.#ownClient.call<{ notes: string[] }>('POST /v1/tests', [], fields);
+    for (const note of notes) process.stderr.write(`${note}\n`);
+  }
+
+  /** Errors are ignored: an older command lacks the route, and the test's own calls report a broken cluster. */
+  async #announce(mark: { name: string; hasEnded?: boolean }): Promise<void> {
+    await this.#ownClient.call('POST /v1/tests/marks', [], mark).catch(() => undefined);
+  }
+
+  /** Calls with a time limit: a hung cluster must not keep the runner from showing the test's own error. */
+  async #askInTime<Result>(route: string, fields: object): Promise<Result> {
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(), REPORT_TIMEOUT_MS);
+    try {
+      return await this.#ownClient.call<Result>(route, [], { ...fields, signal: late.signal });
+    } catch (error) {
+      throw late.signal.aborted
+        ? new Error(`The cluster did not respond within ${REPORT_TIMEOUT_MS / 1_000} s.`)
+        : error;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  async #keepTrace(name: string): Promise<string> {
+    const { file, html } = await this.#askInTime<{ file: string; html: string }>('GET /v1/tests/trace', { name });
+    const path = resolve(this.#traces, file);
+    await mkdir(this.#traces, { recursive: true });
+    await writeFile(path, html);
+    return path;
+  }
+}
+
+/** Sets environment variables, and returns their previous values. */
+function setVariables(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const former: NodeJS.ProcessEnv = {};
+  for (const [name, value] of Object.entries(variables)) {
+    former[name] = process.env[name];
+    if (value === undefined) Reflect.deleteProperty(process.env, name);
+    else process.env[name] = value;
+  }
+  return former;
+}

@@ -1,0 +1,298 @@
+/**
+ * The cluster of `testStore()` and of `testCluster({ stateMachine })`. No operation can undo all that a test does to a
+ * state machine, so each test gets a new cluster, behind a handle that stays the same.
+ */
+import { errorAdvice } from '../../../cluster/error-advice.js';
+import type { CheckedCluster } from '../../../cluster/start-cluster.js';
+import { invalid, messageOf } from '../../../errors/errors.js';
+import { warnWithFrames } from '../../../errors/user-frames.js';
+import { warn } from '../../../errors/warn.js';
+import type { Cluster, ClusterOptions, ClusterStatus, MetadataStore } from '../../../index.js';
+import { NODE_EACH_TEST_HOOK, SetUpFaults } from '../../../service/isolation/set-up-faults.js';
+import { clearTimeout, setTimeout } from '../../../time/real-time.js';
+import { createMethods, handlersOf, queriesOf } from '../../../typed/calls/methods.js';
+import { ConcurrentTests } from '../isolation/concurrent-tests.js';
+import { DiscardedSetUp } from '../isolation/discarded-set-up.js';
+import { createFollowingStore } from './following-store.js';
+import type { Hooks } from '../isolation/isolation.js';
+import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
+import { UnseenFailures } from './unseen-failures.js';
+
+export interface MachineTestClusterOptions extends Omit<
+  ClusterOptions,
+  'dataDir' | 'durability' | 'schemaRegistry' | 'brokerSessionTimeoutMs'
+> {
+  /** The module whose default export creates your state machine. */
+  stateMachine: URL;
+  /** Brokers cannot run on your own state machine. */
+  brokers?: 0;
+  /** With clear or reset, each test gets a new cluster. With keep, all tests share one. Default: clear. */
+  betweenTests?: 'clear' | 'reset' | 'keep';
+}
+
+export interface TestStoreOptions extends Omit<
+  ClusterOptions,
+  'dataDir' | 'durability' | 'stateMachine' | 'compareResults'
+> {
+  /** With clear or reset, each test gets a new cluster. With keep, all tests share one. Default: clear. */
+  betweenTests?: 'clear' | 'reset' | 'keep';
+}
+
+/** The function that a test file has called. */
+export type FixtureName = 'testCluster' | 'testStore';
+
+/** The cluster of whichever test is running. Its nodes, links and event streams last for one test. */
+export interface MachineTestCluster extends Cluster {
+  /** The same cluster, as in a test cluster with brokers. */
+  readonly inProcess: Cluster;
+}
+
+/** A cluster that starts before the first test. If you need its nodes earlier, await it. */
+export type StartingMachineCluster = MachineTestCluster & PromiseLike<MachineTestCluster>;
+
+/** The methods that return a promise, and so can wait for the start. */
+const ASYNC_METHODS = new Set<PropertyKey>([
+  'propose',
+  'query',
+  'status',
+  'metrics',
+  'waitForLeader',
+  'waitForHealthy',
+  'partition',
+  'heal',
+  'addNode',
+  'removeNode',
+  'transferLeadership',
+  'verify',
+  'saveSnapshot',
+] satisfies (keyof Cluster)[]);
+/** Limited, so that a test that waits for nothing at all still ends its process. */
+const KEEP_ALIVE_MS = 120_000;
+/** What a client of the brokers or of the schema registry is created from. */
+const ADDRESSES = new Set<PropertyKey>(['bootstrapServers', 'schemaRegistryUrl'] satisfies (keyof Cluster)[]);
+const ENDED_WITH_TEST = 'Each test gets a new cluster, and this call belongs to an earlier test.';
+
+interface Started extends CheckedCluster {
+  readonly unseen: UnseenFailures;
+  readonly faults: SetUpFaults;
+}
+
+export class MachineCluster implements ManagedCluster {
+  readonly concurrentTests = new ConcurrentTests();
+  readonly #options: MachineTestClusterOptions | TestStoreOptions;
+  readonly #owner: ClusterOwner;
+  readonly #name: FixtureName;
+  #starting: Promise<void> | null = null;
+  /** Never rejects. */
+  #replacing: Promise<unknown> = Promise.resolve();
+  /** During a replacement this is still the old cluster, so that late calls of a test do not reach the next one. */
+  #started: Started | null = null;
+  #wasUsed = false;
+  readonly #setUp = new DiscardedSetUp();
+  #hasWarnedOfSharing = false;
+  /** Whether a test has created a client of a definition. */
+  #hasClient = false;
+  readonly #keepAliveTimers = new Map<object, NodeJS.Timeout>();
+
+  constructor(options: MachineTestClusterOptions | TestStoreOptions, owner: ClusterOwner, name: FixtureName) {
+    this.#name = name;
+    this.#options = options;
+    this.#owner = owner;
+  }
+
+  createHandle(): object {
+    const get = (own: object, name: PropertyKey): unknown => {
+      if (name in own || name === 'then') return Reflect.get(own, name);
+      if (name === 'inProcess') return this.createHandle();
+      if (name === 'client') return (...given: unknown[]) => this.#createClient(given);
+      if (name === 'watch') return (...given: unknown[]) => this.#createWatcher(given);
+      if (name === 'store' && this.#name === 'testStore') return (...given: unknown[]) => this.#createStore(given);
+      if (ASYNC_METHODS.has(name)) return (...given: unknown[]) => this.#whenStarted(() => this.#call(name, given));
+      return this.#read(name);
+    };
+    return new Proxy({}, { get });
+  }
+
+  start(): Promise<void> {
+    this.#starting ??= this.#replace().then(async () => this.#owner.noteStart(await this.watchChanges('set-up')));
+    return this.#starting;
+  }
+
+  async empty(): Promise<void> {
+    this.concurrentTests.reset();
+    if (!this.#mustBeReplaced()) return;
+    this.#setUp.warn();
+    for (const note of await this.#current().faults.takeNotes(NODE_EACH_TEST_HOOK)) warn(note);
+    errorAdvice.get(this.#current().cluster)?.set('Stopped', () => ENDED_WITH_TEST);
+    await this.#replace();
+  }
+
+  /** There is no baseline, so this only notes what a set-up will lose. */
+  async watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
+    const { cluster, countWrites, faults } = this.#current();
+    const before = countWrites();
+    const hadClients = cluster.hasHadClients();
+    this.#setUp.isRunning = hooks === 'set-up';
+    const mayLoseFaults = (): boolean => hooks === 'set-up' && this.#mustBeReplaced();
+    const faultsBefore = mayLoseFaults() ? await faults.list() : [];
+    return async () => {
+      if (countWrites() > before) this.#setUp.note('write');
+      if (!hadClients && cluster.hasHadClients()) this.#setUp.note('client');
+      this.#setUp.isRunning = false;
+      if (mayLoseFaults()) await faults.noteSetUp(faultsBefore);
+    };
+  }
+
+  /** The cluster does not keep the process alive, but a test may wait for nothing but its events. */
+  announceTest(test: object): void {
+    this.#keepAliveTimers.set(
+      test,
+      setTimeout(() => undefined, KEEP_ALIVE_MS),
+    );
+  }
+
+  announceEnd(test: object): void {
+    clearTimeout(this.#keepAliveTimers.get(test));
+    this.#keepAliveTimers.delete(test);
+    if (this.#hasWarnedOfSharing || !this.#mustBeReplaced()) return;
+    if (!this.concurrentTests.mayShare(this.#current().cluster.hasHadClients())) return;
+    this.#hasWarnedOfSharing = true;
+    warn(
+      `Concurrent tests share one cluster of ${this.#name}(), so each sees the writes and faults of the others. ` +
+        "Run them one after another, or let each call startCluster(). To share it on purpose, pass betweenTests: 'keep'.",
+    );
+  }
+
+  async takeFailure(): Promise<Error | undefined> {
+    const started = this.#started;
+    await started?.check(this.#hasClient);
+    return started?.unseen.take()?.toError();
+  }
+
+  async explain(): Promise<string[]> {
+    if (this.#started === null) return [];
+    return this.#started.cluster
+      .status()
+      .then(reportOf, (error: unknown) => [`Conclave cannot report on this test: ${messageOf(error)}`]);
+  }
+
+  async stop(reason: Error): Promise<void> {
+    this.#starting = Promise.reject(reason);
+    this.#starting.catch(() => undefined);
+    for (const timer of this.#keepAliveTimers.values()) clearTimeout(timer);
+    await this.#replacing;
+    await this.#stopCurrent();
+  }
+
+  /** Each call goes to the cluster of the running test, so a file can create its client once. */
+  #createClient(given: unknown[]): object {
+    const current = (): Record<string, (...args: unknown[]) => unknown> => this.#call('client', given) as never;
+    const call = (name: string, args: unknown[]): unknown =>
+      this.#current().unseen.observe('client', current()[name]?.(...args));
+    const handlers = handlersOf(given[0]);
+    this.#hasClient = true;
+    return createMethods(handlers, (name, args) => this.#whenStarted(() => call(name, args)));
+  }
+
+  /** Like a client, a watcher serves all tests. Each of its watches ends with the test that began it. */
+  #createWatcher(given: unknown[]): object {
+    const current = (): Record<string, (...args: unknown[]) => unknown> => this.#call('watch', given) as never;
+    return createMethods(queriesOf(given[0]), (name, args) => this.#setUp.follow(current()[name]?.(...args) as object));
+  }
+
+  /** The store of a test ends with it, so that a loop which the test has left running cannot write into the next. */
+  #createStore(given: unknown[]): MetadataStore {
+    const create = (): MetadataStore => this.#call('store', given) as MetadataStore;
+    if (this.#keepAliveTimers.size > 0) return create();
+    const stores = new WeakMap<Started, MetadataStore>();
+    const current = (): MetadataStore => {
+      const store = stores.get(this.#current()) ?? create();
+      stores.set(this.#current(), store);
+      return store;
+    };
+    return createFollowingStore(current, (call) => this.#whenStarted(call), this.#setUp);
+  }
+
+  /** Clients of the brokers and of the schema registry bypass the handle. */
+  #mustBeReplaced(): boolean {
+    if (this.#options.betweenTests === 'keep') return false;
+    const cluster = this.#started?.cluster;
+    return this.#wasUsed || cluster?.hasHadClients() === true || cluster?.schemaRegistryUrl !== undefined;
+  }
+
+  #current(): Started {
+    if (this.#started !== null) return this.#started;
+    throw invalid(
+      `The cluster has not started yet. Use it in a test or a hook, or write: const cluster = await ${this.#name}(options)`,
+    );
+  }
+
+  /** A field of the present cluster, or a method that calls whichever cluster is present then. */
+  #read(name: PropertyKey): unknown {
+    this.#owner.noteUse();
+    const value: unknown = Reflect.get(this.#current().cluster, name);
+    if (name === 'events') return (...given: unknown[]) => this.#setUp.follow(this.#call(name, given) as object);
+    if (ADDRESSES.has(name) && (value as string | string[] | undefined)?.length) this.#setUp.note('address');
+    return typeof value === 'function' ? (...given: unknown[]) => this.#call(name, given) : value;
+  }
+
+  #call(name: PropertyKey, given: unknown[]): unknown {
+    this.#owner.noteUse();
+    const { cluster, unseen } = this.#current();
+    this.#wasUsed = true;
+    return unseen.observe(name, Reflect.apply(Reflect.get(cluster, name) as () => unknown, cluster, given));
+  }
+
+  /** Calls synchronously if it can, since the caller may reuse the bytes of an entry. */
+  async #whenStarted(call: () => unknown): Promise<unknown> {
+    this.#owner.noteUse();
+    const pending = this.#started === null ? this.start() : this.#owner.catchUp();
+    if (pending !== null) await pending;
+    return await call();
+  }
+
+  /** A crash in a set-up or a teardown has no test to fail. */
+  async #stopCurrent(): Promise<void> {
+    await this.#started?.cluster.stop();
+    const failure = this.#started?.unseen.take();
+    if (failure !== undefined && failure.node !== null) warnWithFrames(failure.toError());
+  }
+
+  #replace(): Promise<void> {
+    const replaced = this.#startNext().catch(this.#owner.blame);
+    this.#replacing = replaced.catch(() => undefined);
+    return replaced;
+  }
+
+  async #startNext(): Promise<void> {
+    const { betweenTests = 'clear', ...options } = this.#options;
+    checkBetweenTests(betweenTests);
+    const { dataDir, stateMachine } = options as ClusterOptions;
+    if (dataDir !== undefined)
+      throw invalid(`${this.#name}() takes no dataDir, since each test starts empty. Use startCluster() to keep data.`);
+    if (stateMachine !== undefined && this.#name === 'testStore')
+      throw invalid('testStore() runs the metadata, and takes no stateMachine. Use testCluster({ stateMachine }).');
+    const { startCheckedCluster } = await import('../../../cluster/start-cluster.js');
+    // The old machines end first, since they may hold files or ports.
+    await this.#stopCurrent();
+    const checked = await startCheckedCluster({ reuseThreads: true, ...options });
+    checked.cluster.unref();
+    this.#started = {
+      ...checked,
+      unseen: new UnseenFailures(checked.listFailures),
+      faults: new SetUpFaults(checked.cluster),
+    };
+    this.#wasUsed = false;
+  }
+}
+
+function reportOf({ nodes, problems }: ClusterStatus): string[] {
+  return [
+    'Conclave: the Raft nodes at the end of this test',
+    ...nodes.map(({ id, role, term, commitIndex, appliedIndex }) => {
+      const progress = role === 'stopped' ? '' : ` in term ${term}, committed ${commitIndex}, applied ${appliedIndex}`;
+      return `  Node ${id}   ${role}${progress}`;
+    }),
+    ...problems.map((problem) => `  Problem  ${problem}`),
+  ];
+}

@@ -1,0 +1,109 @@
+/** Checks a definition's `args`, and a call's arguments against them. Only callers run a schema. */
+import { invalid, messageOf } from '../../errors/errors.js';
+import { unknownName } from '../../input/known-names.js';
+import { isObject } from '../../input/objects.js';
+import { asSentence, counted } from '../../text/words.js';
+import { findConversion } from './conversion.js';
+import type { AnyDefinition, ArgumentOptions, SchemaIssue, StandardSchema } from '../definition.js';
+import { childPath, copyValue, formatPath, rootPath, type Path } from '../values/values.js';
+
+export interface ArgumentRefusal {
+  readonly message: string;
+  /** Null if the call has too many arguments. */
+  readonly argument: string | null;
+}
+
+/** The newest version comes first. Null: it accepts the call. */
+export type RefusalsByVersion = ReadonlyMap<number, ArgumentRefusal | null>;
+
+/** Throws `InvalidArgument`. */
+export function checkDeclaredArguments({ args = {}, commands, queries }: AnyDefinition): void {
+  if (!isObject(args)) throw invalid('args must be an object, as in: { deposit: { amount: z.number() } }');
+  const calls = Object.keys({ ...commands, ...queries });
+  for (const [call, schemas] of Object.entries(args)) {
+    if (!calls.includes(call)) throw invalid(`args: ${unknownName(call, calls, 'command or query')}`);
+    if (!isObject(schemas) || isSchema(schemas))
+      throw invalid(`args.${call} must be an object with a schema for each argument, as in: { amount: z.number() }`);
+    for (const [name, schema] of Object.entries(schemas)) {
+      if (/^\d+$/.test(name))
+        throw invalid(
+          `args.${call} cannot name an argument "${name}", since objects reorder integer keys. Use a word.`,
+        );
+      if (!isSchema(schema))
+        throw invalid(`args.${call}.${name} must be a Standard Schema, such as one of zod, valibot or ArkType.`);
+    }
+  }
+}
+
+function isSchema(value: unknown): boolean {
+  return typeof (value as Partial<StandardSchema> | null)?.['~standard']?.validate === 'function';
+}
+
+/** Null if the call may be sent. */
+export function findRefusal(
+  { args }: ArgumentOptions,
+  call: string,
+  values: readonly unknown[],
+): ArgumentRefusal | null {
+  if (args === undefined || !Object.hasOwn(args, call)) return null;
+  const schemas = Object.entries(args[call] ?? {});
+  const refuse = (argument: string | null, problem: string): ArgumentRefusal => {
+    const names = schemas.map(([name]) => name).join(', ');
+    return { argument, message: `Cannot call ${call}(${names}): ${asSentence(problem)}` };
+  };
+  if (values.length > schemas.length)
+    return refuse(null, `it takes ${counted(schemas.length, 'argument')}, but got ${values.length}`);
+  for (const [position, [name, schema]] of schemas.entries()) {
+    const problem = findProblem(name, schema, values[position]);
+    if (problem !== null) return refuse(name, problem);
+  }
+  return null;
+}
+
+/**
+ * The refusals of a call, by version, from the definition's back to `oldestVersion`. On etcd, an earlier version runs
+ * the calls until the upgrade, so its `args` apply. Null if all of them accept the call.
+ */
+export function findRefusals(
+  definition: AnyDefinition,
+  oldestVersion: number,
+  call: string,
+  values: readonly unknown[],
+): RefusalsByVersion | null {
+  const versions = [definition];
+  for (let { previous } = definition; previous && (previous.version ?? 1) >= oldestVersion; { previous } = previous)
+    versions.push(previous);
+  const refusals = versions.map((each) => [each.version ?? 1, findRefusal(each, call, values)] as const);
+  return refusals.some(([, refusal]) => refusal !== null) ? new Map(refusals) : null;
+}
+
+/** A clause on why the argument cannot have this value, or null. */
+export function findProblem(name: string, schema: StandardSchema, value: unknown): string | null {
+  const path = rootPath(name);
+  let result;
+  try {
+    // A schema may change its input in place.
+    result = schema['~standard'].validate(copyValue(value, path));
+  } catch (error) {
+    return `the check of ${name} has thrown: ${messageOf(error)}`;
+  }
+  if ('then' in result) {
+    // zod also returns a promise if a transform or a refinement throws. Its rejection must not end the process.
+    result.then(undefined, () => undefined);
+    return `the schema of ${name} is async, or has thrown. It must return its result synchronously`;
+  }
+  if (result.issues) return describeIssue(path, value, result.issues[0]);
+  const conversion = findConversion(value, result.value, path);
+  if (conversion === null) return null;
+  return `the schema ${conversion}, but schemas only check. Defaults and conversions belong in the handler`;
+}
+
+function describeIssue(root: Path, value: unknown, issue: SchemaIssue | undefined): string {
+  let path = root;
+  for (const step of issue?.path ?? []) {
+    const key = isObject(step) ? step['key'] : step;
+    path = childPath(path, typeof key === 'number' ? [] : {}, key);
+  }
+  const reason = issue === undefined ? '' : `: ${issue.message}`;
+  return `${formatPath(path)} is ${value === undefined ? 'missing' : 'invalid'}${reason}`;
+}

@@ -1,0 +1,52 @@
+/** Builds the objects that have one method for each command or query of a definition. */
+import { ADVICE } from '../../errors/advice.js';
+import { invalid } from '../../errors/errors.js';
+import type { StateMachineDefinition } from '../definition.js';
+import type { Description, Format } from '../format.js';
+
+/**
+ * The property in which a definition brings its `Format`, so that other clusters do not load the serializer. The symbol
+ * is registered, since a test runner may load this package twice.
+ */
+export const FORMAT = Symbol.for('conclave.format');
+
+export function isDefinition(value: unknown): value is StateMachineDefinition {
+  return typeof value === 'function' && FORMAT in value;
+}
+
+/** The name in stored data. A definition cannot read the entries of a state machine with bytes that had its name. */
+export function storedNameOf({ name }: StateMachineDefinition): string {
+  return `${name} (typed)`;
+}
+
+export function formatOf(definition: StateMachineDefinition): Format {
+  return Reflect.get(definition, FORMAT) as Format;
+}
+
+/** The commands and queries of a client's definition. */
+export function handlersOf(definition: unknown): object {
+  if (isDefinition(definition)) return { ...definition.commands, ...definition.queries };
+  throw invalid("client() takes the result of defineStateMachine(), which is your module's default export.");
+}
+
+export function queriesOf(definition: unknown): object {
+  if (isDefinition(definition)) return definition.queries;
+  throw invalid("watch() takes the result of defineStateMachine(), which is your module's default export.");
+}
+
+export function createMethods(handlers: object, call: (name: string, args: unknown[]) => unknown): object {
+  return Object.fromEntries(Object.keys(handlers).map((name) => [name, (...args: unknown[]) => call(name, args)]));
+}
+
+/** The refusal of a call that the version in force lacks. It is a logged result too, so it names nothing local. */
+export function notInVersion(
+  { name, version, limitedBy }: Pick<Description, 'name' | 'version' | 'limitedBy'>,
+  kind: 'command' | 'query',
+  method: string,
+): string {
+  const inForce = `Version ${version} of the state machine "${name}" is in force`;
+  if (limitedBy === 'missingPrevious')
+    return `${inForce}, and this process lacks it, so it cannot run the ${kind} "${method}". ${ADVICE.upgrade}, or pass version ${version} as previous.`;
+  const remedy = kind === 'query' ? `${ADVICE.upgrade}, or add the query to previous too.` : ADVICE.upgradeForCommand;
+  return `${inForce}, and has no ${kind} "${method}". ${remedy}`;
+}

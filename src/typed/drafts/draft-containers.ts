@@ -1,0 +1,36 @@
+/** Finds the container of a draft. No library can list or copy the link between them. */
+import type { Container } from './containers.js';
+import { isPrimitive } from '../values/values.js';
+
+/** A proxy returns its container as this property, which is not among its keys. */
+export const CONTAINER = Symbol('container');
+
+/** Its constructor returns its argument, so that a subclass adds its private field to that object. */
+const Existing = function (object: object): object {
+  return object;
+} as unknown as new (object: object) => object;
+
+/** A private field is several times as fast to add as a hidden property, or as an entry of a `WeakMap`. */
+export class CollectionLink extends Existing {
+  readonly #container: Container;
+
+  /** Returns `draft` itself. */
+  constructor(draft: object, container: Container) {
+    super(draft);
+    this.#container = container;
+  }
+
+  /** Undefined unless the value is the draft of a real `Map` or `Set`. */
+  static get(value: object): Container | undefined {
+    return #container in value ? value.#container : undefined;
+  }
+}
+
+/** Undefined if the value is no draft. Throws if its call has returned. */
+export function containerOf(value: unknown): Container | undefined {
+  if (isPrimitive(value) || typeof value === 'symbol') return undefined;
+  const container = (value as { [CONTAINER]?: Container })[CONTAINER] ?? CollectionLink.get(value);
+  if (container === undefined || container.draft !== value) return undefined;
+  container.transaction.checkOpen(container);
+  return container;
+}

@@ -1,0 +1,106 @@
+/** Holds one state, a tree of plain values, and runs commands and queries on drafts of it. */
+import { isPromise } from 'node:util/types';
+import type { Warn } from '../../consensus/state-machine/state-machine.js';
+import { CollectionDrafts } from './collections.js';
+import { CollectionContainer, type ArrayContainer, type Container, type ObjectContainer } from './containers.js';
+import type { QueryContext } from '../definition.js';
+import { toFailure } from './failure.js';
+import { FORMAT_RULES, type FormatRules } from '../format-rules.js';
+import { encodeResult, encodeValue, NEWEST_FORMAT, type Outcome } from '../format.js';
+import { History, type Moment } from '../snapshots/history.js';
+import { withCloneableDrafts } from './libraries.js';
+import { warnOfField } from '../values/lost-fields.js';
+import { createProxy } from './proxies.js';
+import { copyDrafts, Transaction } from './transaction.js';
+import { copyValue, rootPath } from '../values/values.js';
+
+export type Handler = (this: QueryContext, state: object, ...args: unknown[]) => unknown;
+
+export interface Call {
+  readonly handler: Handler;
+  readonly context: QueryContext;
+  readonly args: readonly unknown[];
+  /** Returns the arguments as they were sent, since the handler may change them. */
+  readonly decodeArgs: () => readonly unknown[];
+  readonly warn: Warn;
+}
+
+const STATE = rootPath('state');
+const RESULT = rootPath('result');
+
+export class Engine {
+  /** Only this class may change it. */
+  readonly state: object;
+  readonly #history = new History();
+
+  /** Takes the state over. It must come from `copyValue` or from a snapshot. */
+  constructor(state: object) {
+    this.state = state;
+  }
+
+  command(call: Call, rules: FormatRules): Outcome {
+    return this.#run(call, rules, this.#history);
+  }
+
+  query(call: Call): Outcome {
+    return this.#run(call, FORMAT_RULES[NEWEST_FORMAT], null);
+  }
+
+  /** A deep copy of the state. */
+  copy(): object {
+    return copyValue(this.state, STATE) as object;
+  }
+
+  /** Through the result, the present state can be read after later commands too. */
+  capture(): Moment {
+    return this.#history.capture();
+  }
+
+  /**
+   * A collection takes no field: the assignment throws in strict mode, and is ignored in sloppy mode. No hook reports
+   * either. So the drafts first accept fields, and a call that has added one is undone, and run again on drafts that
+   * refuse them.
+   */
+  #run(call: Call, rules: FormatRules, history: History | null, acceptsFields = true): Outcome {
+    const { warn } = call;
+    const collections = new CollectionDrafts(acceptsFields);
+    const createDraft = (container: Container): object =>
+      container instanceof CollectionContainer
+        ? collections.create(container)
+        : createProxy(container as ObjectContainer | ArrayContainer);
+    const transaction = new Transaction(this.state, { rules, history, warn, createDraft });
+    const first = attempt(transaction, () => {
+      const result = callDefinedHandler(call, transaction.root);
+      if (collections.findField() !== null) throw new TypeError('A collection has got a field.');
+      const encoded = (rules.hasJsonResults ? encodeResult : encodeValue)(copyDrafts(result, RESULT));
+      if (history !== null) transaction.commit();
+      return encoded;
+    });
+    const field = typeof first === 'string' ? null : collections.findField();
+    if (field === null) return first;
+    const second = this.#run({ ...call, args: call.decodeArgs() }, rules, history, false);
+    if (typeof second === 'string') warnOfField(field.container, field.name, warn);
+    return second;
+  }
+}
+
+function attempt(transaction: Transaction, work: () => string): Outcome {
+  const { rules } = transaction;
+  try {
+    return rules.clonesDrafts ? withCloneableDrafts(work) : work();
+  } catch (thrown) {
+    const failure = toFailure(thrown, rules);
+    transaction.undo();
+    return failure;
+  } finally {
+    transaction.end();
+  }
+}
+
+/** Its name marks where the user's frames end in a stack. */
+function callDefinedHandler({ handler, context, args }: Call, state: object): unknown {
+  const result = handler.call(context, state, ...args);
+  // A promise is refused as a result. Its rejection must not end the thread as well.
+  if (isPromise(result)) result.catch(() => undefined);
+  return result;
+}

@@ -1,0 +1,263 @@
+/**
+ * One call's access to the state, which a command changes in place. An undo log takes the changes back after a throw.
+ * Only the written values are checked and copied when the command returns.
+ */
+import type { Warn } from '../../consensus/state-machine/state-machine.js';
+import {
+  ArrayContainer,
+  CollectionContainer,
+  hasPrimitiveKeys,
+  ObjectContainer,
+  Write,
+  type Collection,
+  type Container,
+  type StateAccess,
+  type Undo,
+} from './containers.js';
+import { containerOf } from './draft-containers.js';
+import type { FormatRules } from '../format-rules.js';
+import type { History } from '../snapshots/history.js';
+import { hasItems } from '../values/items.js';
+import { copyToStore, warnOfLostFields } from '../values/lost-fields.js';
+import { childPath, copyValue, isPrimitive, valueError, type Path } from '../values/values.js';
+import { InheritedFunctions } from './inherited-functions.js';
+
+const NO_CONTAINERS = new Map<unknown, Container>();
+
+export interface TransactionOptions {
+  readonly rules: FormatRules;
+  /** Null for a query, which changes nothing. */
+  readonly history: History | null;
+  readonly warn: Warn;
+  readonly createDraft: (container: Container) => object;
+}
+
+export class Transaction implements StateAccess {
+  readonly rules: FormatRules;
+  readonly warn: Warn;
+  readonly root: object;
+  readonly #history: History | null;
+  readonly #createDraft: TransactionOptions['createDraft'];
+  /** By their content. */
+  #containers = new Map<unknown, Container>();
+  /** The copies that a query has got of dates, bytes, and collections with objects as keys. */
+  #copies: Map<object, unknown> | null = null;
+  #inherited: InheritedFunctions | null = null;
+  #changed: Container[] = [];
+  #writes: Write[] = [];
+  #undoLog: Undo[] = [];
+  #writeCount = 0;
+  #hasEnded = false;
+
+  constructor(state: object, { rules, history, warn, createDraft }: TransactionOptions) {
+    this.rules = rules;
+    this.warn = warn;
+    this.#history = history;
+    this.#createDraft = createDraft;
+    this.root = this.#open(state, null, 'state');
+  }
+
+  /** The value at a key, as the user's code gets it. */
+  read(container: Container, key: unknown): unknown {
+    const stored = container.peek(key);
+    if (typeof stored !== 'object' || stored === null) return stored;
+    if (stored instanceof Write) return stored.value;
+    const known = this.#containers.get(stored);
+    if (known !== undefined) return known.draft;
+    return isDraftable(stored) ? this.#open(stored, container, key) : this.#readCopy(container, key, stored);
+  }
+
+  /** Records that the user's code has got a function from the prototype of a container. */
+  noteInherited(container: Container, key: string | symbol, inherited: object): void {
+    if (this.#history !== null) (this.#inherited ??= new InheritedFunctions()).noteRead(container, key, inherited);
+  }
+
+  /** Whether `read` would copy the value. */
+  needsCopy(container: Container, key: unknown): boolean {
+    const stored = container.peek(key);
+    if (isPrimitive(stored) || stored instanceof Write) return false;
+    return !this.#containers.has(stored) && !isDraftable(stored);
+  }
+
+  write(container: Container, key: unknown, value: unknown): void {
+    this.#beforeChange(container);
+    this.#writeCount += 1;
+    if (this.#writeCount > this.rules.maxWrites) throw new RangeError('Map maximum size exceeded');
+    const before = container.peek(key);
+    const isRewritten = container instanceof CollectionContainer && container.rewrite !== null;
+    if (before instanceof Write && !isRewritten) {
+      before.value = value;
+      before.order = this.#writeCount;
+      return;
+    }
+    this.#noteRemoval(before);
+    const write = new Write(container, key, value, this.#writeCount);
+    container.track(write);
+    this.#undoLog.push(container.put(key, write));
+    if (!isRewritten) this.#writes.push(write);
+  }
+
+  /** Sets an entry of a `Map`, or adds an element to a `Set`. */
+  insert(container: CollectionContainer, key: unknown, value: unknown): void {
+    if (!isPrimitive(key) && container.rewrite === null) this.#rewrite(container);
+    if (container.content instanceof Map) this.write(container, key, value);
+    else if (!container.has(key)) {
+      this.#beforeChange(container);
+      this.#undoLog.push(container.put(key, null));
+    }
+  }
+
+  remove(container: ObjectContainer | CollectionContainer, key: unknown): boolean {
+    if (!container.has(key)) return false;
+    this.#beforeChange(container);
+    this.#noteRemoval(container.peek(key));
+    container.remove(key);
+    return true;
+  }
+
+  clear(container: CollectionContainer): void {
+    this.#beforeChange(container);
+    for (const key of container.keys()) this.remove(container, key);
+  }
+
+  splice(container: ArrayContainer, start: number, count: number, added: readonly unknown[]): void {
+    if (count + added.length === 0) return;
+    this.#beforeChange(container);
+    for (let index = start; index < start + count; index += 1) this.#noteRemoval(container.peek(index));
+    this.#undoLog.push(container.splice(start, count, added.length));
+    for (const [offset, value] of added.entries()) this.write(container, start + offset, value);
+  }
+
+  onUndo(undo: Undo): void {
+    this.#undoLog.push(undo);
+  }
+
+  checkOpen(path: Path): void {
+    if (this.#hasEnded) throw valueError(path, 'was used after its command or query had returned.');
+  }
+
+  /** Stores each write that is still in its place. If a value is wrong, it throws before it has stored any. */
+  commit(): void {
+    if (this.rules.checksByLastWrite) this.#writes.sort((one, other) => one.order - other.order);
+    const checked: Write[] = [];
+    // The list grows meanwhile, since the check of a draft reads its dates and bytes.
+    for (const write of this.#writes) {
+      if (!write.isAlwaysChecked && !isInPlace(write)) continue;
+      write.checked = this.#check(write);
+      checked.push(write);
+    }
+    for (const write of checked) write.container.store(write);
+    for (const container of this.#changed) container.finish();
+  }
+
+  undo(): void {
+    for (const undo of this.#undoLog.reverse()) undo();
+  }
+
+  /** A draft that the user's code has kept must not keep all the others alive. */
+  end(): void {
+    this.#hasEnded = true;
+    this.#inherited?.warnOfWrites(this.warn);
+    this.#inherited = null;
+    this.#containers = NO_CONTAINERS;
+    this.#copies = null;
+    this.#changed = [];
+    this.#writes = [];
+    this.#undoLog = [];
+  }
+
+  #open(content: object, parent: Container | null, key: unknown): object {
+    let container: Container;
+    if (Array.isArray(content)) container = new ArrayContainer(this, content, parent, key);
+    else if (isCollection(content)) container = new CollectionContainer(this, content, parent, key);
+    else container = new ObjectContainer(this, content as Record<string, unknown>, parent, key);
+    this.#containers.set(content, container);
+    return (container.draft = this.#createDraft(container));
+  }
+
+  /** No draft sees a change to such a value, so a command's copy counts as written. */
+  #readCopy(container: Container, key: unknown, stored: object): unknown {
+    const copy = this.#copies?.get(stored) ?? copyValue(stored, childPath(container, container.content, key));
+    if (this.#history !== null) this.write(container, key, copy);
+    else (this.#copies ??= new Map()).set(stored, copy);
+    container.noteDifference();
+    return copy;
+  }
+
+  #beforeChange(container: Container): void {
+    this.checkOpen(container);
+    if (container.isChanged) return;
+    if (this.#history === null) throw valueError(container, 'cannot be changed by a query. Copy it, or use a command.');
+    this.#history.save(container.content);
+    this.#changed.push(container);
+    container.isChanged = true;
+    container.noteDifference();
+  }
+
+  #rewrite(container: CollectionContainer): void {
+    this.#beforeChange(container);
+    this.#writeCount += 1;
+    container.status = 'pinned';
+    container.rewrite = new Write(container, null, container.draft, this.#writeCount);
+    this.#writes.push(container.rewrite);
+    if (!this.rules.checksRemovedEntries) return;
+    for (const key of container.keys()) {
+      const stored = container.peek(key);
+      if (stored instanceof Write) stored.isAlwaysChecked = true;
+    }
+  }
+
+  #noteRemoval(stored: unknown): void {
+    const container = typeof stored === 'object' ? this.#containers.get(stored) : undefined;
+    if (container !== undefined) container.isInPlace = false;
+  }
+
+  #check(write: Write): unknown {
+    const { container, value } = write;
+    if (isPrimitive(value)) return value;
+    if (isRewrite(write)) return copyToStore(value, container, this.warn);
+    return this.#moveOrCopy(value, childPath(container, container.content, container.keyOf(write)));
+  }
+
+  /** A part of the state that has left its place needs no copy, unless its greater depth must be checked. */
+  #moveOrCopy(value: unknown, path: Path): unknown {
+    const container = containerOf(value);
+    if (container === undefined) warnOfLostFields(value, path, this.warn);
+    const isMovable = container?.transaction === this && container.status === 'movable';
+    if (!isMovable || path.depth > container.depth || !detach(container))
+      return copyValue(value, path, (child, place) => this.#moveOrCopy(child, place));
+    container.status = 'moved';
+    return container.content;
+  }
+}
+
+/** Like `copyValue`, but bypasses the drafts where it can. */
+export function copyDrafts(value: unknown, path: Path): unknown {
+  const container = containerOf(value);
+  return container?.isPristine === true ? copyValue(container.content, path) : copyValue(value, path, copyDrafts);
+}
+
+/** Whether the state no longer contains the container. If so, the ancestors that still hold it can no longer move. */
+function detach({ parent, isInPlace }: Container): boolean {
+  if (!isInPlace) return true;
+  if (parent === null || parent.status === 'moved' || !detach(parent)) return false;
+  parent.status = 'pinned';
+  return true;
+}
+
+function isRewrite(write: Write): boolean {
+  return write.container instanceof CollectionContainer && write.container.rewrite === write;
+}
+
+function isInPlace(write: Write): boolean {
+  const { container } = write;
+  return isRewrite(write) ? container.isInPlace : container.peek(container.keyOf(write)) === write;
+}
+
+function isCollection(stored: object): stored is Collection {
+  return stored instanceof Map || stored instanceof Set;
+}
+
+function isDraftable(stored: object): boolean {
+  return isCollection(stored) ? hasPrimitiveKeys(stored) : hasItems(stored);
+}

@@ -1,0 +1,73 @@
+/**
+ * The snapshot of a definition, in one of two encodings:
+ *
+ * - one record of format 1 with `[declared fields, state]`, which a process that knows only format 1 can read;
+ * - the line `conclave/2 snapshot`, and then `[in force, declared fields, state]` as the lines of `chunks.ts`.
+ */
+import { constants } from 'node:buffer';
+import type { DeclaredFields } from '../versions/added-fields.js';
+import { decodeLines, encodeLines } from './chunks.js';
+import { findDifference } from '../values/difference.js';
+import { FORMAT_RULES } from '../format-rules.js';
+import { decodeRecord, encodeRecord, unlessTooLong } from '../format.js';
+import type { Moment } from './history.js';
+import { rootPath } from '../values/values.js';
+import { FIRST_IN_FORCE, type InForce } from '../versions/versions.js';
+import { findLineDifference } from './line-difference.js';
+
+export interface Snapshot {
+  readonly inForce: InForce;
+  readonly declared: DeclaredFields;
+  /** Null if the log has no command yet, and the definition lacks version 1. */
+  readonly state: object | null;
+}
+
+const PREFIX = Buffer.from('conclave/');
+const CHUNKED_HEADER = Buffer.from('conclave/2 snapshot\n');
+
+/** Makes each slice on demand. All of them show the state at `moment`. */
+export function* encodeSnapshot(snapshot: Snapshot, moment: Moment): Generator<Uint8Array, void, void> {
+  const { inForce, declared, state } = snapshot;
+  const isChunked = FORMAT_RULES[inForce.format].hasChunkedSnapshots || state === null;
+  const record = isChunked ? null : encodeInOneString([declared, moment.read(state)]);
+  if (record !== null) {
+    yield record;
+    return;
+  }
+  const { format, version, commands } = inForce;
+  yield CHUNKED_HEADER;
+  for (const line of encodeLines([{ format, version, commands }, declared, state], moment))
+    yield Buffer.from(`${line}\n`);
+}
+
+/** Null if the values are too large for that, so that no release could read them in format 1. */
+function encodeInOneString(values: readonly unknown[]): Uint8Array | null {
+  const record = unlessTooLong(() => encodeRecord(values, 0, 1));
+  return record !== null && record.length <= constants.MAX_STRING_LENGTH ? record : null;
+}
+
+export function decodeSnapshot(bytes: Uint8Array): Snapshot {
+  const [inForce, declared, state] = startsWith(bytes, CHUNKED_HEADER)
+    ? decodeLines(bytes.subarray(CHUNKED_HEADER.length))
+    : [FIRST_IN_FORCE, ...decodeRecord(bytes).values];
+  if (state === undefined) throw new Error('The snapshot has no state.');
+  return { inForce, declared, state } as Snapshot;
+}
+
+/** The path at which two snapshots first differ. Null if their states are equal, or if no definition wrote them. */
+export function compareSnapshots(one: Uint8Array, other: Uint8Array): string | null {
+  const steps = compareSnapshotsInSteps(one, other);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+}
+
+/** Like `compareSnapshots`, but yields between short steps. Format 1 is one step. */
+export function* compareSnapshotsInSteps(one: Uint8Array, other: Uint8Array): Generator<void, string | null, void> {
+  if (!startsWith(one, PREFIX) || Buffer.compare(one, other) === 0) return null;
+  if (startsWith(one, CHUNKED_HEADER) && startsWith(other, CHUNKED_HEADER))
+    return yield* findLineDifference(one.subarray(CHUNKED_HEADER.length), other.subarray(CHUNKED_HEADER.length));
+  return findDifference(decodeSnapshot(one).state, decodeSnapshot(other).state, rootPath('state'));
+}
+
+function startsWith(bytes: Uint8Array, start: Buffer): boolean {
+  return start.equals(bytes.subarray(0, start.length));
+}

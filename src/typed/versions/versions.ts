@@ -1,0 +1,106 @@
+/** The versions of a definition: which one runs an entry, and how an upgrade leads from one to another. */
+import { UnsupportedVersion, type Warn } from '../../consensus/state-machine/state-machine.js';
+import { declaredFields, withAddedFields, type DeclaredFields } from './added-fields.js';
+import type { AnyDefinition } from '../definition.js';
+import { FORMAT_RULES, type FormatVersion } from '../format-rules.js';
+import { copyToStore } from '../values/lost-fields.js';
+import { copyValue, isPrimitive, kindOf, rootPath } from '../values/values.js';
+
+/** What the log has put in force. It is replicated, and stored in snapshots as JSON. */
+export interface InForce {
+  readonly format: FormatVersion;
+  readonly version: number;
+  /** The names of the version's commands. Null until a definition with `version` has recorded them. */
+  readonly commands: readonly string[] | null;
+}
+
+/** The argument of the entry that switches the version. */
+export interface Upgrade {
+  /** The version that must be in force, or the entry has no effect. Null: the log is new, and starts at `to`. */
+  readonly from: number | null;
+  /** The versions between `from` and `to`, whose migrations run too. */
+  readonly through: readonly number[];
+  readonly to: number;
+  readonly commands: InForce['commands'];
+}
+
+/** A state as plain values, with the fields that its definition declares. */
+export interface DeclaredState {
+  readonly declared: DeclaredFields;
+  readonly state: object;
+}
+
+/** Before the first upgrade. Logs that were written without versions stay here. */
+export const FIRST_IN_FORCE: InForce = { format: 1, version: 1, commands: null };
+
+const STATE = rootPath('state');
+
+export function versionOf({ version = 1 }: Pick<AnyDefinition, 'version'>): number {
+  return version;
+}
+
+/** Searches the definition and its chain of `previous`. */
+export function findVersion(definition: AnyDefinition | undefined, version: number): AnyDefinition | undefined {
+  if (definition === undefined || versionOf(definition) === version) return definition;
+  return findVersion(definition.previous, version);
+}
+
+export function requireVersion(definition: AnyDefinition, version: number): AnyDefinition {
+  const found = findVersion(definition, version);
+  if (found === undefined) throw missingVersion(definition, version);
+  return found;
+}
+
+export function missingVersion(definition: AnyDefinition, version: number): UnsupportedVersion {
+  const own = versionOf(definition);
+  return new UnsupportedVersion(
+    version > own
+      ? `The state machine "${definition.name}" was upgraded to version ${version}, but this definition has version ${own}. Run version ${version} or a later one.`
+      : `The state machine "${definition.name}" still needs version ${version}, but this definition has version ${own} and lacks it. Pass version ${version} as previous.`,
+  );
+}
+
+export function initialState(definition: AnyDefinition, warn?: Warn): DeclaredState {
+  const initial: unknown = definition.state();
+  if (isPrimitive(initial) || kindOf(initial, STATE) !== 'Object')
+    throw new TypeError('state() must return a plain object, as in: state: () => ({ items: new Map() })');
+  const state = warn === undefined ? copyValue(initial, STATE) : copyToStore(initial, STATE, warn);
+  return { declared: declaredFields(initial), state: state as object };
+}
+
+/** Gives a stored state the top-level fields that its definition has gained. */
+export function adopt(definition: AnyDefinition, stored: DeclaredState): DeclaredState {
+  const { declared, state } = initialState(definition);
+  return { declared, state: withAddedFields(stored.state, stored.declared, state) as object };
+}
+
+/** The first entry of a new log. */
+export function firstUpgrade(definition: AnyDefinition): Upgrade {
+  const commands = definition.version === undefined ? null : Object.keys(definition.commands);
+  return { from: null, through: [], to: versionOf(definition), commands };
+}
+
+/** Null if the definition's version, its commands and the newest format are in force. */
+export function planUpgrade(definition: AnyDefinition, { format, version, commands }: InForce): Upgrade | null {
+  const upgrade = { ...firstUpgrade(definition), from: version, through: versionsBetween(version, definition) };
+  const recordsCommands = commands === null && upgrade.commands !== null;
+  return upgrade.to > version || recordsCommands || !FORMAT_RULES[format].hasUpgrades ? upgrade : null;
+}
+
+/** Each `migrate` must get a state of the version that it was written for. */
+function versionsBetween(from: number, definition: AnyDefinition): number[] {
+  const versions: number[] = [];
+  for (let step = definition; versionOf(step) > from;) {
+    const { previous } = step;
+    const before = previous === undefined ? versionOf(step) - 1 : versionOf(previous);
+    if (before === from) break;
+    if (previous === undefined || before < from)
+      throw new UnsupportedVersion(
+        `The state machine "${definition.name}" is at version ${from}, but version ${versionOf(step)} follows version ${before}. ` +
+          `Let the chain of previous lead back to version ${from}.`,
+      );
+    versions.unshift(before);
+    step = previous;
+  }
+  return versions;
+}

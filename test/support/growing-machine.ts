@@ -1,8 +1,0 @@
-/** A definition whose state can fill its thread's heap. */
-import { defineStateMachine } from '../../src/typed/state-machine.js';
-
-export default defineStateMachine({
-  name: 'growing',
-  state: () => ({ blocks: [] as number[][] }),
-  commands: { addMegabyte: ({ blocks }) => blocks.push(Array.from({ length: 125_000 }, (_, index) => index)) },
-});

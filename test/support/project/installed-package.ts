@@ -1,0 +1,115 @@
+/** The packages as a user gets them: packed once per test run, and installed by npm into an empty folder. */
+import { execFile } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { eventually } from '../deadline.js';
+import { repositoryRoot } from './repository.js';
+import { CERTIFICATES, makePackagesFolder, PACKAGES } from '../runner/test-process.js';
+
+export interface InstalledPackage {
+  /** The folder has its own package.json and node_modules. */
+  folder: string;
+  tarball: string;
+  /** Paths in the package. */
+  files: readonly string[];
+  remove(): void;
+}
+
+export interface Output {
+  stdout: string;
+  stderr: string;
+}
+
+const PACKER = 'dist/src/build/package/main.js';
+const TIMEOUT_MS = 300_000;
+const limits = { killSignal: 'SIGKILL', maxBuffer: 1 << 26 } as const;
+/** What the tests build with Go or Maven runs for seconds, so optimising it would cost more than it saves. */
+const QUICK_BUILDS = {
+  GOFLAGS: `${process.env['GOFLAGS'] ?? ''} -buildvcs=false '-gcflags=all=-N -l -dwarf=false' -ldflags=-w`,
+  GOGC: '400',
+  CGO_ENABLED: '0',
+  MAVEN_OPTS: `${process.env['MAVEN_OPTS'] ?? ''} -XX:TieredStopAtLevel=1`,
+};
+const execute = promisify(execFile);
+
+/** Rejects with the output if the program fails. */
+export async function runProgram(
+  folder: string,
+  program: string,
+  words: readonly string[],
+  timeout = TIMEOUT_MS,
+): Promise<Output> {
+  const { FORCE_COLOR: _force, NODE_OPTIONS: _options, [CERTIFICATES]: certificates, ...environment } = process.env;
+  if (certificates !== undefined) environment['NODE_EXTRA_CA_CERTS'] = certificates;
+  try {
+    return await execute(program, words, { ...limits, timeout, cwd: folder, env: { ...environment, ...QUICK_BUILDS } });
+  } catch (error) {
+    const { stdout = '', stderr = '', message } = error as Error & Partial<Output>;
+    throw new Error(`${message.split('\n', 1)[0] ?? ''}\n${stdout}${stderr}`, { cause: error });
+  }
+}
+
+/** Runs a script of the project once per test run. The first test file that asks runs it, and the others wait. */
+async function runOnce(name: string, nodeArguments: (folder: string) => string[]): Promise<string> {
+  const folder = join((process.env[PACKAGES] ??= makePackagesFolder()), name);
+  const written = `${folder}.written`;
+  const failed = `${folder}.failed`;
+  const isFirst = await mkdir(folder).then(
+    () => true,
+    () => false,
+  );
+  if (isFirst) {
+    try {
+      await runProgram(fileURLToPath(repositoryRoot), process.execPath, nodeArguments(folder));
+      writeFileSync(written, '');
+    } catch (error) {
+      writeFileSync(failed, '');
+      throw error;
+    }
+  }
+  await eventually(() => existsSync(written) || existsSync(failed), `the ${name} is written`, TIMEOUT_MS);
+  if (existsSync(failed)) throw new Error(`Could not write the ${name}: the test that first asked for it says why.`);
+  return folder;
+}
+
+/** Packages contain the declaration files, which `npm test` does not build. */
+export async function buildTypes(): Promise<void> {
+  await runOnce('types', () => ['src/build/build.js', '--types']);
+}
+
+/** Resolves to the path of a package that `npm run package` has written. */
+export async function packed(name: string): Promise<string> {
+  await buildTypes();
+  const folder = await runOnce(name, (out) => [PACKER, '--out', out, name]);
+  return join(folder, ...readdirSync(folder));
+}
+
+/** The portable packages. A test that needs only one is quicker with `packed`. */
+export async function packages(): Promise<{ tarball: string; wheel: string; jar: string }> {
+  const [tarball, wheel, jar] = await Promise.all([packed('tarball'), packed('wheel'), packed('jar')]);
+  return { tarball, wheel, jar };
+}
+
+/** The paths of the files below a folder, in order. */
+export function listFiles(folder: string): string[] {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return files.map(({ parentPath, name }) => relative(folder, join(parentPath, name))).sort();
+}
+
+export async function installPackage(): Promise<InstalledPackage> {
+  const tarball = await packed('tarball');
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-package-'));
+  const remove = (): void => rmSync(folder, { recursive: true, force: true });
+  try {
+    writeFileSync(join(folder, 'package.json'), '{ "private": true }');
+    await runProgram(folder, 'npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', tarball]);
+    return { folder, tarball, files: listFiles(join(folder, 'node_modules/conclave')), remove };
+  } catch (error) {
+    remove();
+    throw error;
+  }
+}

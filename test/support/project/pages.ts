@@ -1,0 +1,61 @@
+/** The pages of the documentation, every Markdown file of the repository, and what tests need to read from them. */
+import { must } from '../../../src/errors/assert.js';
+import { listProjectFiles, readProjectFile } from './repository.js';
+
+export interface Page {
+  /** From the root of the repository. */
+  path: string;
+  text: string;
+}
+
+export interface CodeBlock {
+  language: string;
+  code: string;
+  /** Of the opening fence, from 1. */
+  line: number;
+  /** What a comment before the block says: that it is a whole recipe, or a part of one. */
+  quotes: 'recipe' | 'part of recipe' | null;
+}
+
+export function readPages(): Page[] {
+  return listProjectFiles()
+    .filter((path) => path.endsWith('.md'))
+    .map((path) => ({ path, text: must(readProjectFile(path), `${path} was listed`) }));
+}
+
+export function readCodeBlocks(markdown: string): CodeBlock[] {
+  return [...markdown.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map((match) => {
+    const linesBefore = markdown.slice(0, match.index).split('\n');
+    const quotes = /^<!-- (recipe|part of recipe): /.exec(linesBefore.at(-3) ?? '')?.[1] ?? null;
+    return { language: match[1] ?? '', code: match[2] ?? '', line: linesBefore.length, quotes } as CodeBlock;
+  });
+}
+
+const withoutBlocks = (markdown: string): string => markdown.replace(/^```[\s\S]*?^```$/gm, '');
+
+/** Targets of links and images, in Markdown and in HTML. Those with a scheme, such as `https:`, are left out. */
+export function readLinks(markdown: string): string[] {
+  const text = withoutBlocks(markdown).replace(/`[^`\n]*`/g, 'code');
+  const targets = [...text.matchAll(/\]\(([^)\s]+)\)|(?:src|srcset|href)="([^"]+)"/g)];
+  return targets.map((match) => match[1] ?? match[2] ?? '').filter((target) => !/^[a-z]+:/i.test(target));
+}
+
+/** The anchors that GitHub gives to the headings: `## What it is` is `what-it-is`, a second one `what-it-is-1`. */
+export function readAnchors(markdown: string): string[] {
+  const seen = new Map<string, number>();
+  return [...withoutBlocks(markdown).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => {
+    const anchor = heading
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N}_\- ]/gu, '')
+      .replaceAll(' ', '-');
+    const before = seen.get(anchor) ?? 0;
+    seen.set(anchor, before + 1);
+    return before === 0 ? anchor : `${anchor}-${before}`;
+  });
+}
+
+/** The manual's only `bank.js`, on which several pages build. */
+export function readBank(): string {
+  const blocks = readCodeBlocks(readProjectFile('src/docs/guides/state-machine.md') ?? '');
+  return blocks.find(({ code }) => code.startsWith('// bank.js\n'))?.code ?? '';
+}
