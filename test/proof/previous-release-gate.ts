@@ -2,9 +2,10 @@
  * Runs the previous release's launcher tests and recipes, unchanged, in a copy of this checkout, so that they get its
  * packages. A file that fails for an intended change runs again with that edit, which checks its other assertions.
  */
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { must } from '../../src/errors/assert.js';
 import { IN_FULL } from '../support/in-full.js';
@@ -16,7 +17,7 @@ import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
 
-const PREVIOUS_RELEASE = 'e3119a39';
+const PREVIOUS_RELEASE = '8f973b3e';
 const FOLDERS = ['test/launchers/', 'test/recipes/'];
 const TIMEOUT_MS = 20 * 60_000;
 const root = fileURLToPath(repositoryRoot);
@@ -67,8 +68,28 @@ async function fillCopy(copy: string): Promise<void> {
   const archive = join(copy, 'previous.tar');
   await runProgram(root, 'git', ['archive', `--output=${archive}`, PREVIOUS_RELEASE, ...FOLDERS]);
   await runProgram(copy, 'tar', ['-xf', archive]);
+  followMoves(copy);
   // A user who upgrades changes the version in a build file too.
   await runProgram(copy, process.execPath, ['dist/src/build/package/named-versions.js', '--write']);
+}
+
+/** The release's tests import internal files, some of which have since moved into a subfolder. */
+function followMoves(copy: string): void {
+  const git = (...words: string[]): string[] => execFileSync('git', words, { cwd: root, encoding: 'utf8' }).split('\n');
+  const changed = (kind: 'A' | 'D'): string[] =>
+    git('diff', '--name-only', '--no-renames', `--diff-filter=${kind}`, PREVIOUS_RELEASE);
+  const asImported = (path: string): string => path.replace(/^\w+(.*)\.ts$/, '$1.js');
+  const deleted = changed('D');
+  const moves = changed('A')
+    .map((to) => ({ from: join(dirname(to), '..', basename(to)), to }))
+    .filter(({ from }) => deleted.includes(from));
+  for (const path of git('ls-tree', '-r', '--name-only', PREVIOUS_RELEASE, ...FOLDERS).filter((each) =>
+    /\.[cm]?[jt]s$/.test(each),
+  )) {
+    let text = readFileSync(join(copy, path), 'utf8');
+    for (const { from, to } of moves) text = text.replaceAll(asImported(from), asImported(to));
+    writeFileSync(join(copy, path), text);
+  }
 }
 
 async function runFiles(copy: string, files: readonly string[], { tell }: GateOptions): Promise<Reports> {
