@@ -259,16 +259,19 @@ export class NodeStore {
       this.#tracer?.resultsSent(results);
       this.#postResults(toResultRuns(results));
     }
-    this.#consumedBytes += bytesOf(runs);
-    if (this.#consumedBytes >= this.#pullAgainBytes) {
-      this.#shell.postNode({ kind: 'pull', bytes: this.#consumedBytes, appliedIndex: this.#state.appliedIndex });
-      this.#consumedBytes = 0;
-    }
+    this.#pullAgain(bytesOf(runs));
     // A replay is no write, so that a start with the wrong code does not make its state permanent.
     const writeIndex = this.#machine.definition?.lastWriteIndex() ?? 0;
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
     for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();
+  }
+
+  #pullAgain(appliedBytes: number): void {
+    this.#consumedBytes += appliedBytes;
+    if (this.#consumedBytes < this.#pullAgainBytes) return;
+    this.#shell.postNode({ kind: 'pull', bytes: this.#consumedBytes, appliedIndex: this.#state.appliedIndex });
+    this.#consumedBytes = 0;
   }
 
   #openReplayCheck(file: ResultFile | undefined): ReplayCheck | null {

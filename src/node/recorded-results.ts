@@ -27,14 +27,14 @@ export class RecordedResults {
     const executed = executedAmong(runs, results);
     const { firstIndex, count } = spanOf(executed);
     if (count === 0) return;
-    const slots = Buffer.allocUnsafe(count * SLOT_BYTES).fill(0);
+    const slots = new DataView(new ArrayBuffer(count * SLOT_BYTES));
     for (const each of executed) {
       const offset = (each.index - firstIndex) * SLOT_BYTES;
       const hash = this.#hashOf(each);
-      slots.writeInt32LE(hash, offset);
-      slots.writeInt32LE(this.#checksumOf(each, hash), offset + CHECKSUM_OFFSET);
+      slots.setInt32(offset, hash, true);
+      slots.setInt32(offset + CHECKSUM_OFFSET, this.#checksumOf(each, hash), true);
     }
-    this.#file.write(firstIndex, slots);
+    this.#file.write(firstIndex, new Uint8Array(slots.buffer));
   }
 
   /** The first result that differs from the recorded one. It writes nothing. */
@@ -42,12 +42,12 @@ export class RecordedResults {
     const executed = executedAmong(runs, results);
     const { firstIndex, count } = spanOf(executed);
     if (count === 0) return null;
-    const slots = Buffer.from(this.#file.read(firstIndex, count).buffer);
+    const slots = new DataView(this.#file.read(firstIndex, count).buffer);
     for (const each of executed) {
       const { index } = each;
       const offset = (index - firstIndex) * SLOT_BYTES;
-      const hash = slots.readInt32LE(offset);
-      const isRecorded = slots.readInt32LE(offset + CHECKSUM_OFFSET) === this.#checksumOf(each, hash);
+      const hash = slots.getInt32(offset, true);
+      const isRecorded = slots.getInt32(offset + CHECKSUM_OFFSET, true) === this.#checksumOf(each, hash);
       if (isRecorded && hash !== this.#hashOf(each))
         return { index, command: this.#isMigration(index) ? 'migrate' : commandAt(runs, index, this.#definition) };
     }

@@ -1,6 +1,7 @@
 /**
  * Seeded histories of one data folder: correct code gets no warning, and a changed result of a recorded command does.
- * In full, some runs use the release 1.0.0. Otherwise `compareResults: false` stands in for it, and records nothing too.
+ * In full, some runs use the release 1.0.0. Otherwise `compareResults: false` stands in for it, and records nothing
+ * too.
  * @long Each seed starts five clusters.
  */
 import fs from 'node:fs';

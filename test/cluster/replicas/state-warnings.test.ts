@@ -66,6 +66,18 @@ test("a replay overwrites no hash, and a caller's command makes its state perman
     assert.is(await run({ dataDir }, has([1, 3, 4])), '');
   }));
 
+test('no snapshot is taken in a long replay before its difference shows', () =>
+  withDataDir(async (dataDir) => {
+    await run({ dataDir, nodes: 1 }, async (cluster) => {
+      // A store gets these entries in several batches.
+      for (let count = 0; count < 24; count += 1) await cluster.client(ledger).explain('word', 'a'.repeat(400_000));
+      await cluster.client(ledger).add(2);
+    });
+    removeSnapshots(dataDir);
+    assert.match(await run({ dataDir, stateMachine: ledgerAt('refused=2'), snapshotEntries: 5 }), 'replayDiffers');
+    assert.is(newestSnapshotIndexIn(dataDir), 0);
+  }));
+
 test('a changed migration warns, and two unchanged ones in one replay do not', () =>
   withDataDir(async (dataDir) => {
     await writeLog(dataDir, 1);
