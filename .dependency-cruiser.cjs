@@ -87,6 +87,7 @@ const parts = {
     may: [
       'cluster/faults/faults-in-force',
       'cluster/broker-health',
+      'cluster/faults/move-leader',
       'cluster/isolation/members',
       'cluster/isolation/baseline',
       'cluster/own-registry',
@@ -114,6 +115,7 @@ const parts = {
   cli: {
     may: [
       'cluster/faults/faults-in-force',
+      'cluster/backup-warning',
       'cluster/machine-name',
       'consensus/state-machine/state-difference',
       'offline/receive-snapshot',
@@ -148,6 +150,7 @@ const parts = {
       'cluster/helpers',
       'cluster/replicas/machine-failures',
       'cluster/start-cluster',
+      'service/isolation/set-up-faults',
       'store/method-forms',
       'typed/calls/methods',
     ],
@@ -177,7 +180,11 @@ function rulesOf([part, { may = [], types = [] }], place) {
   if (cyclic !== undefined) throw new Error(`${part} cannot import ${cyclic}, which comes later in the table`);
   const from = pathOf(part);
   const imports = only({ name: `imports-of-${part}`, from, may: [...may, ...types].map(pathOf) });
-  const to = { path: types.map(pathOf), dependencyTypesNot: ['type-only'] };
+  const to = {
+    path: types.map(pathOf),
+    ...(may.length > 0 && { pathNot: may.map(pathOf) }),
+    dependencyTypesNot: ['type-only'],
+  };
   return types.length === 0 ? [imports] : [imports, { name: `types-of-${part}`, from: { path: from }, to }];
 }
 

@@ -9,6 +9,9 @@ import { performance } from '../time/real-time.js';
 import { withCode } from './handles.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import { NodeCapture } from './replicas/node-capture.js';
+import { warn } from '../errors/warn.js';
+import { findBackupWarning } from './backup-warning.js';
+import type { NodeInstance } from './hosts/node-host.js';
 
 /** How long a store may be silent. A state machine with bytes makes its whole snapshot in one step. */
 const STEP_MS = 60_000;
@@ -18,6 +21,8 @@ export function saveRunningCluster(host: ClusterHost, file: string, deadline: De
   return replaceFile(file, async (folder) => {
     const path = `${folder}/snapshot`;
     const report = await host.changes.until(() => attempt(host, path, deadline), deadline);
+    const warning = host.replicas === null ? null : findBackupWarning(await host.status(false, 0), report.node);
+    if (warning !== null) warn(warning);
     return { path, report };
   });
 }
@@ -32,7 +37,7 @@ async function attempt(host: ClusterHost, path: string, deadline: Deadline): Pro
   });
   const node = host.nodes.get(router.leader()?.id ?? 0);
   if (node?.paused !== false || node.instance === null) return null;
-  const { ended } = node.instance;
+  const { instance } = node;
   const identity = { clusterId, member: node.member };
   const capture = new NodeCapture(node, Math.max(STEP_MS, options.proposalTimeoutMs), deadline);
   try {
@@ -42,13 +47,17 @@ async function attempt(host: ClusterHost, path: string, deadline: Deadline): Pro
     return { node: node.id, index: description.index };
   } catch (error) {
     checkDeadline(deadline);
-    const hasEnded = error instanceof ClusterError && error.code === 'Stopped';
-    // If the snapshot itself has crashed the node, it would also crash the next one.
-    if ((hasEnded && (await ended).kind !== 'crashed') || host.nodes.get(node.id)?.paused === true) return null;
+    if (await wasInterrupted(capture, instance, error)) return null;
     throw error;
   } finally {
     capture.release();
   }
+}
+
+/** A crash does not count: if the snapshot has caused it, the next node would crash too. */
+async function wasInterrupted({ node }: NodeCapture, { ended }: NodeInstance, error: unknown): Promise<boolean> {
+  const hasEnded = error instanceof ClusterError && error.code === 'Stopped';
+  return hasEnded ? (await ended).kind !== 'crashed' : node.paused;
 }
 
 async function* encode(header: SnapshotHeader, slices: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

@@ -73,7 +73,10 @@ export interface ClusterStatus {
   brokers?: { started: readonly number[]; serving: readonly number[] };
   /** The version in force of your definition. Absent for other state machines. */
   version?: number;
-  /** What the checks of a definition's state have found since the start. They do not affect `healthy`. Absent if there are none. */
+  /**
+   * What the checks of a definition's state have found since the start. They do not affect `healthy`. Absent if there
+   * are none.
+   */
   stateWarnings?: StateWarning[];
   nodes: NodeStatus[];
   links: LinkStatus[];

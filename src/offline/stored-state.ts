@@ -54,8 +54,8 @@ export interface ReplayOptions {
 }
 
 /**
- * Reads the node with the most advanced log. Rejects with `InvalidArgument` if the folder belongs to another state machine or
- * a majority of the nodes has no files, and `CorruptLog` if a majority is damaged.
+ * Reads the node with the most advanced log. Rejects with `InvalidArgument` if the folder belongs to another state
+ * machine or a majority of the nodes has no files, and `CorruptLog` if a majority is damaged.
  */
 export async function readStoredState(dataDir: string, options: ReplayOptions = {}): Promise<StoredState> {
   // Loaded only for a definition, since the others do not need the serializer.

@@ -22,7 +22,8 @@ test('under load and leader kills, it has every earlier write and its request id
       'source',
       OPTIONS,
       async (cluster) => {
-        const [file, dataDir] = [join(folder, 'backup'), join(folder, 'copy')];
+        const file = join(folder, 'backup');
+        const dataDir = join(folder, 'copy');
         const client = cluster.client(ledger);
         await client.fill(3_000);
         const acknowledged: number[] = [];
@@ -65,7 +66,8 @@ test('under load and leader kills, it has every earlier write and its request id
 test('the metadata is saved for its owner only, and a failure leaves the earlier file', () =>
   withDataDir((folder) =>
     withCluster('metadata', { proposalTimeoutMs: 60_000 }, async (cluster) => {
-      const [file, dataDir] = [join(folder, 'backup'), join(folder, 'copy')];
+      const file = join(folder, 'backup');
+      const dataDir = join(folder, 'copy');
       fs.writeFileSync(file, 'earlier', { mode: 0o644 });
       await registerBrokers(cluster.store(), 2);
       await cluster.saveSnapshot(file);
@@ -84,7 +86,8 @@ test('the metadata is saved for its owner only, and a failure leaves the earlier
 
 test('a state machine with bytes needs no query method, and survives a snapshot() that throws', () =>
   withDataDir(async (folder) => {
-    const [file, dataDir] = [join(folder, 'backup'), join(folder, 'copy')];
+    const file = join(folder, 'backup');
+    const dataDir = join(folder, 'copy');
     const source = `export const name = 'sum';
       export default (sum = 0) => ({
         apply: ([amount]) => (sum += amount),

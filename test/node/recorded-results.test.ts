@@ -64,7 +64,7 @@ test(
 );
 
 test(
-  'a slot as 1.1.0 stores it is still read',
+  'the stored form of a slot does not change',
   withRecord((recorded, path) => {
     fs.writeFileSync(path, Buffer.from('0000000000000000cd516a536b796913', 'hex'));
     assert.equal(

@@ -194,6 +194,10 @@ function addSourceOptions(command: Command): Command {
     '--timeout <duration>',
     'for a running cluster: seconds, or 500ms, 30s, 2m (default: none)',
   );
+  // A folder needs no address, so a wrong CONCLAVE_URL or CONCLAVE_TOKEN must not refuse it.
+  command.on('option:data', () => {
+    for (const option of command.options) delete option.envVar;
+  });
   return command
     .option('--data <folder>', 'folder of a stopped cluster (default: the cluster at --url)')
     .addOption(urlOption())

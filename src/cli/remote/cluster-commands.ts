@@ -15,6 +15,7 @@ import { NODE_COLUMNS } from './node-commands.js';
 import { refusalIn, Unreachable, type Remote } from './remote.js';
 import { countsText, factLines, listing } from '../output/tables.js';
 import { readingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { warningInCommandTerms } from '../rewording.js';
 
 interface Fault {
   text: string;
@@ -150,7 +151,7 @@ function statusResponse(url: string, response: Status, faults: readonly Fault[])
           ['cluster', `${url}, conclave ${version}, up ${upText(upMs)}${readOnly ? ', read-only' : ''}`],
           ['health', status.healthy && problems.length === 0 ? 'healthy' : `unhealthy: ${problems.join('; ')}`],
           ...faults.map(({ text }, index) => [index === 0 ? 'faults' : '', text] as const),
-          ...(status.stateWarnings ?? []).map(({ message }) => ['warning', message] as const),
+          ...(status.stateWarnings ?? []).map(({ message }) => ['warning', warningInCommandTerms(message)] as const),
           ...leadFacts(status),
           contentFact(response),
           ...(metadata?.problems ?? []).map(({ detail }) => ['', detail] as const),
@@ -195,7 +196,7 @@ function healthResponse(response: Health): VerbResult {
         ...[
           ...details,
           ...brokerProblems,
-          ...stateWarnings.map(({ message }) => message),
+          ...stateWarnings.map(({ message }) => warningInCommandTerms(message)),
           ...faults.map(({ text }) => `fault: ${text}`),
         ].map((line) => printable(`! ${line}`)),
       ].join('\n');

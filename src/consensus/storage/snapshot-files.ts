@@ -132,7 +132,9 @@ export function createSnapshotWriter(disk: Disk, folder: string, header: Snapsho
   };
 }
 
-/** Passes the header and the blocks of a snapshot file to `emit`, in order. The bytes are valid only during that call. */
+/**
+ * Passes the header and the blocks of a snapshot file to `emit`, in order. The bytes are valid only during that call.
+ */
 export function createSnapshotEncoder(
   header: SnapshotHeader,
   emit: (bytes: Uint8Array, offset: number) => void,

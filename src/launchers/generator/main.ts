@@ -1,4 +1,6 @@
-/** `npm run generate`: writes the calls of the launchers again. It needs `gofmt` only if the calls for Go have changed. */
+/**
+ * `npm run generate`: writes the calls of the launchers again. It needs `gofmt` only if the calls for Go have changed.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { generatedFiles, GO_FILE, NODE_FILE } from './files.js';

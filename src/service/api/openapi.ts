@@ -6,12 +6,27 @@ import type { ErrorBody } from '../requests/error-response.js';
 import { describeArguments } from '../results/declared-arguments.js';
 import { argumentsSchema, type ArgumentsSchema } from './argument-schemas.js';
 import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
-import { boolean, object, record, recordsIn, string, described, int32, type Fields, type Shape } from './shape.js';
+import {
+  boolean,
+  object,
+  record,
+  recordsIn,
+  string,
+  described,
+  int32,
+  string,
+  type Fields,
+  type Shape,
+} from './shape.js';
 
 const FAILURE = record<ErrorBody>('Failure', {
   error: record<ErrorBody['error']>('Error', { code: string, message: string, retryable: boolean, details: object }),
 });
 const TIMEOUT = { 'Conclave-Timeout-Ms': described(int32, 'How long the client waits for the response.') };
+
+const CALL_HEADERS = {
+  'Idempotency-Key': described(string, 'With up --idempotency-key, the request id of a call whose body has none.'),
+};
 
 const PLAIN = {
   string: { type: 'string' },
@@ -97,6 +112,7 @@ function withDescription(path: string, operation: Operation): object {
       ...parameters(parametersOf(path), 'path'),
       ...parameters(query, 'query'),
       ...parameters(waits ? TIMEOUT : {}, 'header'),
+      ...parameters(path.startsWith('/v1/calls/') ? CALL_HEADERS : {}, 'header'),
     ],
     ...(body && {
       requestBody: {

@@ -1,6 +1,6 @@
 /**
- * Sends a snapshot of the running cluster. It is saved in a temporary file first, since a change of the leader makes the
- * cluster start over, and since a slow client must not keep a captured state in memory.
+ * Sends a snapshot of the running cluster. It is saved in a temporary file first, since a change of the leader makes
+ * the cluster start over, and since a slow client must not keep a captured state in memory.
  */
 import { createReadStream } from 'node:fs';
 import { mkdtemp, stat } from 'node:fs/promises';

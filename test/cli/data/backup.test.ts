@@ -68,6 +68,16 @@ test('a replay with other results warns, and so does a copy of the snapshot alon
     );
   }));
 
+test('later results that agree do not hide a difference', () =>
+  withDataDir(async (folder) => {
+    const dataDir = `${folder}/data`;
+    await crashShop(dataDir);
+    await withCluster('restarted', { stateMachine: SHOP_MODULE, dataDir }, (cluster) => cluster.client(shop).sales());
+    const save = ['snapshot', 'save', `${folder}/backup`, '--data', dataDir];
+    const { stdout } = await runCommand([...save, '--state-machine', fileURLToPath(SHOP_MODULE)], { SHOP: 'closed' });
+    assert.match(stdout, 'differs from the acknowledged results');
+  }));
+
 test('Ctrl-C ends a replay that is stuck, and the earlier backup stays', () =>
   withShop(async (folder, save) => {
     fs.writeFileSync(`${folder}/backup`, 'earlier');

@@ -12,7 +12,7 @@ import { snapshotAll, withCluster } from '../../support/clusters.js';
 import { removeSnapshots, withDataDir } from '../../support/storage/data-dirs.js';
 import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
-import { withService } from '../../support/service/service.js';
+import { ask, withService } from '../../support/service/service.js';
 import { connectStateMachine } from '../../../src/index.js';
 import { eventually } from '../../support/deadline.js';
 
@@ -48,10 +48,15 @@ test('diverged nodes are shown, and recover gives all the state of the chosen on
       const { exitCode, stdout } = await runCommand(['verify', ...at]);
       assert.is(exitCode, 1);
       assert.match(stdout, /state\.pages\.get\(7\) differs .* nodes 1 and 3 versus node 2\n.*recover --data/);
+      assert.match(
+        (await runCommand(['snapshot', 'save', join(folder, 'backup'), ...at])).stderr,
+        'reports snapshotsDiffer',
+      );
       assert.match(await printed('status', ...at), /warning +The nodes' snapshots have diverged/);
       assert.match(await printed('health', '--exit-when-healthy', ...at), "! The nodes' snapshots have diverged");
     });
     await printed('recover', `--data=${dataDir}`, '--from-node=2', '--accept-data-loss');
+    assert.is((await runCommand(['verify', `--data=${dataDir}`], { CONCLAVE_URL: '' })).exitCode, 0);
     const stderr = await whileUp(flags, async (...at) => {
       assert.match(await printed('verify', ...at), /^nodes 1, 2 and 3 have equal states/);
       assert.match(await printed('call', 'page', '7', ...at), 'secret');
@@ -96,6 +101,13 @@ test('snapshot save downloads a private file, unless the service is read-only or
       assert.equal([exitCode, fs.readdirSync(folder), whole.equals(fs.readFileSync(file))], [1, ['backup'], true]);
     }
   }));
+
+test('a finished download makes room for the next one', () =>
+  withCluster('source', { nodes: 1, proposalTimeoutMs: 60_000 }, (cluster) =>
+    withService(cluster, { limits: { longAnswers: 2 } }, async (service) => {
+      for (let count = 0; count < 3; count += 1) assert.is((await ask(service, 'POST /v1/snapshot')).status, 200);
+    }),
+  ));
 
 withEtcd('on etcd, the status has the warnings, and both commands name what exists there', (etcd) =>
   withDataDir(async (folder) => {

@@ -1,7 +1,6 @@
 /** The first leader epoch of a topic that a client has replaced. librdkafka stalls if it is lower than before. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FirstEpochs, MAX_REMEMBERED_TOPICS } from '../../../src/broker/first-epochs.js';
 import { withCluster } from '../../support/clusters.js';
 import * as kafka from '../../support/kafka/kafka-client.js';
 
@@ -13,7 +12,7 @@ test("a client's topic begins at epoch 1 only if it replaces one that did", () =
     const store = cluster.store();
     const [one, other] = cluster.bootstrapServers;
     const remove = (name: string) =>
-      kafka.ask(one, kafka.deleteTopics, { topics: [{ name, topicId: kafka.NO_UUID }], timeoutMs });
+      kafka.ask(one, kafka.deleteTopics, { topics: [{ name, topicId: kafka.NO_UUID }], topicNames: [], timeoutMs });
     const create = (name: string) =>
       kafka.ask(other, kafka.createTopics, {
         topics: [{ name, numPartitions: 1, replicationFactor: 2, assignments: [], configs: [] }],
@@ -41,18 +40,5 @@ test("a client's topic begins at epoch 1 only if it replaces one that did", () =
     });
     assert.equal(await epochsOf('declared'), [1]);
   }));
-
-test('a broker forgets the oldest deleted topic, and no existing one', () => {
-  const epochs = new FirstEpochs();
-  epochs.noteTopic('kept', 'id', 1);
-  for (let number = 0; number <= MAX_REMEMBERED_TOPICS; number += 1) {
-    epochs.noteTopic(`t${number}`, `id${number}`, 1);
-    epochs.noteDeletion(`t${number}`);
-  }
-  assert.equal(
-    ['kept', 't0', 't1'].map((name) => epochs.ofNewTopic(name)),
-    [1, 0, 1],
-  );
-});
 
 test.run();

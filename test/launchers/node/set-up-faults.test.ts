@@ -53,6 +53,10 @@ for (const name of ['testStore', 'testCluster'] as const) {
   for (const [text, inject] of casesOf(FAULTS, 'node 2 is stopped; node 3 is stopped', 'broker 1 was killed'))
     test(`${name}: ${text}`, async () => assert.equal(await notesOf(fixture, [inject]), [text]));
 
+  test(`${name}: a later set-up keeps the note of an earlier one`, async () => {
+    assert.equal(await notesOf(fixture, [kill, () => undefined]), ['node 3 was killed']);
+  });
+
   test(`${name}: a fault that a set-up has ended gets no note, and neither does that of a test`, async () => {
     assert.equal(await notesOf(fixture, [kill, (cluster) => cluster.node(3).restart()], kill), []);
   });

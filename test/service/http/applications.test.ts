@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../src/index.js';
+import { ClusterError, startCluster, type Cluster } from '../../../src/index.js';
 import { OPERATIONS } from '../../../src/service/api/operations.js';
 import type { ServedMachine } from '../../../src/service/served.js';
 import type { Service } from '../../../src/service/service.js';
@@ -91,6 +91,15 @@ test('the refusal of a request id says why', () =>
     assert.match(await note('order', { b: 2, a: 1 }), /has had its effect.* same order/);
     assert.match(await note(`${randomUUID()}:1`, {}), 'form UUID:NUMBER');
   }));
+
+test('a failure of the storage gets 503, also while the handle runs', () => {
+  const client = () => ({ note: () => Promise.reject(new ClusterError('StorageFailed', 'The disk is full.')) });
+  const runner = { nodeIds: [1], ended: cluster.ended, client } as unknown as Cluster;
+  return withService({ ...machine, runner }, {}, async (service) => {
+    const answer = await ask(service, 'POST /v1/calls/note');
+    assert.equal([answer.status, codeIn(answer)], [503, 'StorageFailed']);
+  });
+});
 
 /** Runs `body` while a command waits for the paused node. */
 async function withPendingCall(

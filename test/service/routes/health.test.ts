@@ -42,6 +42,15 @@ test('the checks fail once no broker serves, and on request until all brokers ar
     }),
   ));
 
+test('a paused follower leaves the service ready', () =>
+  withCluster('follower', { nodes: 3, electionTimeoutMs: 2_000 }, (cluster) =>
+    withService(cluster, {}, async (service) => {
+      await cluster.node(((await cluster.waitForLeader()).id % 3) + 1).pause();
+      await cluster.waitForLeader();
+      assert.is((await ask(service, 'GET /readyz')).text, 'ok');
+    }),
+  ));
+
 test('probes work under the name of a container, and with a token so does the rest', () =>
   withCluster('health', { nodes: 1 }, async (cluster) => {
     const expected = [

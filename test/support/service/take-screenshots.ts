@@ -1,7 +1,7 @@
 /**
  * Takes the pictures in `src/page/screenshots`, of a real cluster with clients: `node
- * dist/test/support/service/take-screenshots.js`. With a folder as its argument, it fills that instead with pictures to look
- * through: each view, light and dark, wide and narrow, of an empty cluster, a busy one, and one with 5,000 topics.
+ * dist/test/support/service/take-screenshots.js`. With a folder as its argument, it fills that instead with pictures to
+ * look through: each view, light and dark, wide and narrow, of an empty cluster, a busy one, and one with 5,000 topics.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
