@@ -6,18 +6,7 @@ import type { ErrorBody } from '../requests/error-response.js';
 import { describeArguments } from '../results/declared-arguments.js';
 import { argumentsSchema, type ArgumentsSchema } from './argument-schemas.js';
 import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
-import {
-  boolean,
-  object,
-  record,
-  recordsIn,
-  string,
-  described,
-  int32,
-  string,
-  type Fields,
-  type Shape,
-} from './shape.js';
+import { boolean, object, record, recordsIn, string, described, int32, type Fields, type Shape } from './shape.js';
 
 const FAILURE = record<ErrorBody>('Failure', {
   error: record<ErrorBody['error']>('Error', { code: string, message: string, retryable: boolean, details: object }),
