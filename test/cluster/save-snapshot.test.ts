@@ -84,6 +84,19 @@ test('the metadata is saved for its owner only, and a failure leaves the earlier
     }),
   ));
 
+test('its read of the commit index can share a batch with other reads', () =>
+  withDataDir((folder) =>
+    withCluster('reads', { nodes: 1, proposalTimeoutMs: 20_000 }, async (cluster) => {
+      const store = cluster.store();
+      await registerBrokers(store, 1);
+      await whileWriting(
+        () => store.getBroker(1),
+        () => Promise.all(Array.from({ length: 20 }, (_, name) => cluster.saveSnapshot(join(folder, String(name))))),
+      );
+      assert.ok((await cluster.status()).healthy);
+    }),
+  ));
+
 test('a state machine with bytes needs no query method, and survives a snapshot() that throws', () =>
   withDataDir(async (folder) => {
     const file = join(folder, 'backup');

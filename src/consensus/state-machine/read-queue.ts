@@ -118,7 +118,7 @@ export class ReadQueue {
     const index = this.#options.appliedIndex();
     for (const request of requests) {
       if (request === INDEX_REQUEST) {
-        values.push(null);
+        values.push(undefined);
         continue;
       }
       const position = values.length;
