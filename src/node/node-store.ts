@@ -234,7 +234,17 @@ export class NodeStore {
       }
     }
     if (this.#resultCheck !== null && !committed.answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
+    this.snapshots.suspend(this.#isReplayInDoubt(committed.replayEnd));
     this.snapshots.applied(bytesOf(committed.runs));
+  }
+
+  /**
+   * A snapshot would keep a start with the right code from replaying these entries. The replay must end first, since
+   * only a late result may show what an early command has changed.
+   */
+  #isReplayInDoubt(replayEnd: number): boolean {
+    const isCompared = this.#machine.definition !== undefined && (this.#replayCheck ?? this.#resultCheck) !== null;
+    return (isCompared && this.#state.appliedIndex < replayEnd) || this.#replayCheck?.hasDiffered === true;
   }
 
   /**
@@ -281,7 +291,6 @@ export class NodeStore {
       file,
       definition,
       warn: (...warning) => this.#shell.warn(...warning),
-      suspendSnapshots: (areSuspended) => this.snapshots.suspend(areSuspended),
     });
   }
 

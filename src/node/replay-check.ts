@@ -1,33 +1,31 @@
-/**
- * Compares the replay of a definition's data folder with what was acknowledged. Automatic snapshots wait for its end,
- * since only a late result may show an early change. After a difference they wait for a caller's command, so that a
- * start with the right code can still replay those entries.
- */
-import { lastIndexOf, type EntryRun } from '../consensus/raft/entries.js';
+/** Compares the replay of a definition's data folder with what was acknowledged. */
+import type { EntryRun } from '../consensus/raft/entries.js';
 import type { Result } from '../consensus/state-machine/envelope.js';
 import { explainReplayDifference } from '../consensus/state-machine/result-difference.js';
 import type { DefinedMachine, Warn } from '../consensus/state-machine/state-machine.js';
 import type { ResultFile } from '../consensus/storage/result-file.js';
 import { commandAt, executedAmong } from './executed-results.js';
 import { RecordedResults } from './recorded-results.js';
-import { must } from '../errors/assert.js';
 
 export interface ReplayCheckOptions {
   readonly file: ResultFile;
   readonly definition: DefinedMachine;
   readonly warn: Warn;
-  readonly suspendSnapshots: (areSuspended: boolean) => void;
 }
 
 export class ReplayCheck {
   readonly #options: ReplayCheckOptions;
   readonly #recorded: RecordedResults;
-  /** From a difference until a caller's command. */
   #hasDiffered = false;
 
   constructor(options: ReplayCheckOptions) {
     this.#options = options;
     this.#recorded = new RecordedResults(options.file, options.definition);
+  }
+
+  /** True from a difference until a caller's command, which builds on the changed state. */
+  get hasDiffered(): boolean {
+    return this.#hasDiffered;
   }
 
   /** `isOwn`: this node acknowledges these entries, which are therefore no replay. */
@@ -39,7 +37,6 @@ export class ReplayCheck {
         results.filter(({ index }) => index <= replayEnd),
       );
     if (this.#hasDiffered && this.#hasCommandAfter(replayEnd, runs, results)) this.#hasDiffered = false;
-    this.#options.suspendSnapshots(this.#hasDiffered || lastIndexOf(must(runs.at(-1), 'a run')) <= replayEnd);
     // The hash of a migration from the wrong state would accuse a later start with the right code.
     if (isOwn && !this.#hasDiffered) this.#recorded.record(runs, results);
   }

@@ -303,6 +303,15 @@ test("a caller's snapshot that fails rejects its call, and the store goes on", a
   assert.is(await take(), 1);
 });
 
+test('a replay whose results are compared gets no snapshot before its end', () => {
+  const bench = new Bench({ ...SHARED, snapshotEntries: 1, checksResults: true });
+  bench.replayEnd = 2;
+  bench.apply({ answer: false });
+  assert.equal(bench.capturedAt, []);
+  bench.apply({ answer: false });
+  assert.equal(bench.capturedAt, [0]);
+});
+
 test("a snapshot leaves only after the hash of another process's result, or a second without it", () => {
   const kindsAfter = (then: (bench: Bench) => void): string[] => {
     const bench = new Bench({ ...SHARED, snapshotEntries: 1, checksResults: true });
