@@ -353,7 +353,7 @@ test('--help and --version print and start nothing', () => {
 });
 
 test('the help describes the product, and says how clients connect', () => {
-  assert.match(parse('--help').printed, /^Usage: .*\n\nA Raft cluster/);
+  assert.match(parse('--help').printed, /^Conclave is a Raft cluster/);
   assert.match(parse('up --help').printed, 'bootstrap.servers');
 });
 

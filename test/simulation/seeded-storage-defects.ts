@@ -72,12 +72,12 @@ export const STORAGE_DEFECTS: readonly SeededDefect[] = [
     row: 21,
     name: 'the snapshot before is removed before the new one is there',
     file: file.snapshots,
-    text: `            flush(true);
+    text: `            encoder.finish();
             file.sync();
             close();
 `,
     replacement: `            for (const name of snapshotNames(disk, folder)) disk.remove(\`\${folder}/\${name}\`);
-            flush(true);
+            encoder.finish();
             file.sync();
             close();
 `,

@@ -162,7 +162,8 @@ function saveCommand(ask: Ask): Command {
       const source = locationFor(options.data, options, command);
       if ('data' in source)
         ask({ command: 'snapshot save', file, ...source, output, ...(stateMachine && { stateMachine }) });
-      else ask(onRunningCluster(options, saveRunning(file)));
+      else if (stateMachine === undefined) ask(onRunningCluster(options, saveRunning(file)));
+      else throw usageError('--state-machine needs --data. To save the running cluster, leave out both.');
     });
 }
 

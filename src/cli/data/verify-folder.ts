@@ -17,7 +17,10 @@ export async function verifyData({ data, output }: VerifyFolderRequest, terminal
     .catch(withRemedy)
     .finally(() => progress.stop());
   const problems = problemsOf(report, data);
-  const lines = [...report.nodes.map(nodeText), ...(problems.length === 0 ? [`no damage found in ${data}`] : [])];
+  const lines = [
+    ...report.nodes.map(nodeText),
+    ...(problems.length === 0 ? [`no damage found in the Raft nodes' files in ${data}`] : []),
+  ];
   stdout.write(`${output === 'json' ? printableJson(report) : lines.map((line) => printable(line)).join('\n')}\n`);
   if (problems.length > 0) throw new CommandError(problems.join(' '), ExitCode.failure);
   return ExitCode.ok;
