@@ -14,8 +14,6 @@ import { closingOnFailure } from '../consensus/storage/disk.js';
 import { StateGroups } from '../typed/snapshots/state-groups.js';
 import type { StoredCluster } from './stored-cluster.js';
 
-const PART_BYTES = 1 << 20;
-
 export interface SnapshotDifference extends StateDifference {
   /** Whole sentences, with the remedy. */
   readonly message: string;
@@ -63,13 +61,15 @@ function compareAt(index: number, all: readonly MachinePart[]): StateDifference 
   return groups.differenceAt(index);
 }
 
+/** Needs no checksums: bytes that differ are read again with them. */
 function haveSameBytes(first: MachinePart, others: readonly MachinePart[]): boolean {
   if (others.some(({ length }) => length !== first.length)) return false;
-  for (let start = 0; others.length > 0 && start < first.length; start += PART_BYTES) {
+  for (let start = 0; others.length > 0 && start < first.length;) {
     const read = ({ file, offset, length }: MachinePart): Uint8Array =>
-      file.read(offset + start, Math.min(PART_BYTES, length - start));
+      file.readUnverified(offset + start, offset + length);
     const bytes = read(first);
-    if (others.some((other) => Buffer.compare(bytes, read(other)) !== 0)) return false;
+    if (bytes.length === 0 || others.some((other) => Buffer.compare(bytes, read(other)) !== 0)) return false;
+    start += bytes.length;
   }
   return true;
 }

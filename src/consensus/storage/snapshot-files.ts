@@ -169,6 +169,8 @@ export interface SnapshotFile {
   readonly contentBytes: number;
   /** Returns fewer bytes at the end of the content. Throws `CorruptLog` if the content was changed. */
   read(offset: number, length: number): Uint8Array;
+  /** The content from `offset` up to `end`, or up to the end of its block. It is faster, since it checks nothing. */
+  readUnverified(offset: number, end: number): Uint8Array;
   close(): void;
 }
 
@@ -195,6 +197,11 @@ export function openSnapshotFile(disk: Disk, path: string): SnapshotFile {
           at += part.length;
         }
         return bytes;
+      },
+      readUnverified(offset, end) {
+        const blockStart = HEADER_BYTES + Math.floor(offset / CONTENT_BYTES) * BLOCK_BYTES;
+        const inBlock = offset % CONTENT_BYTES;
+        return file.read(blockStart + BLOCK_HEAD_BYTES + inBlock, Math.min(CONTENT_BYTES - inBlock, end - offset));
       },
       close() {
         file.close();
