@@ -60,7 +60,7 @@ function addParameters(app: App, { limits }: CommonParts): void {
     const route = matchedRoutes(context).at(-1);
     // A handler for all methods is not part of the API, and checks its own parameters.
     if (route !== undefined && route.method !== 'ALL') {
-      checkQuery(route, context.req.queries());
+      if (context.req.url.includes('?')) checkQuery(route, context.req.queries());
       const body = await readBody(context, limits);
       checkFields(route, body);
       context.set('body', body);
