@@ -21,7 +21,7 @@ export function hashDefinedResult(result: unknown): number {
   return hashResult(typeof result === 'object' ? { ...result, message: undefined, fields: undefined } : result);
 }
 
-/** Null if the runs lack that entry, or if it is no command of the definition. */
+/** Null if the runs lack that entry, or if it is not a command of the definition. */
 export function commandAt(runs: readonly EntryRun[], index: number, definition?: DefinedMachine): string | null {
   const run = runs.find((each) => each.firstIndex <= index && index <= lastIndexOf(each));
   const envelope = run === undefined ? null : openEnvelope(payloadAt(run, index - run.firstIndex));

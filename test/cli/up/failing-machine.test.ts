@@ -97,7 +97,7 @@ withEtcd('--exit-when-unready ends each kind of up with the reason', async ({ en
   );
 });
 
-test('the limit counts only after the first readiness, and anew after each recovery', async () => {
+test('the limit counts only after the first readiness, and again after each recovery', async () => {
   const leaders = [null, null, null, 1, null, 1, null, null, 1];
   const status = (): Promise<object> =>
     Promise.resolve({ leader: leaders.shift(), reasons: [], problems: ['no leader'] });
