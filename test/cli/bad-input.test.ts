@@ -89,6 +89,7 @@ const REMOTE: Readonly<Record<string, string>> = {
   'schema disturb': '--status 503',
   'schema heal': '1',
   'node list': '',
+  'snapshot force': '--accept-data-loss',
   'node add': '',
   'node remove': '3',
   'node restart': '2',

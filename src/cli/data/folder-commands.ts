@@ -173,11 +173,12 @@ function forceCommand(ask: Ask): Command {
     return done(report, `the prefix now has the state of ${remote.url} at entry ${report.index}`);
   };
   return verb('force', 'on etcd, after a divergence: make the state of the only running process that of its prefix')
-    .requiredOption(
-      '--accept-data-loss',
-      'accept that the results which other processes have acknowledged no longer count',
-    )
-    .action((options: ParsedRemoteOptions) => ask(remoteRequest(options, work)));
+    .option('--accept-data-loss', 'accept that the results which other processes have acknowledged no longer count')
+    .action((options: ParsedRemoteOptions & { acceptDataLoss?: true }) => {
+      if (options.acceptDataLoss !== true)
+        throw usageError('Forcing discards the states of all other processes. To accept that, add --accept-data-loss.');
+      ask(remoteRequest(options, work));
+    });
 }
 
 function verifyCommand(ask: Ask): Command {

@@ -138,7 +138,8 @@ withEtcd('on etcd, a diverged process recovers by a restart with the right code,
         await writer.client(ledger).add(amount);
         await writer.close();
         await eventually(async () => (await printed('status', ...at)).includes('have diverged'), 'the divergence');
-        if (amount === 6) await printed('snapshot', 'force', '--accept-data-loss', ...at);
+        if (amount === 5) assert.is((await runCommand(['snapshot', 'force', ...at])).exitCode, 2);
+        else await printed('snapshot', 'force', '--accept-data-loss', ...at);
       });
     }
     await using restarted = await connectStateMachine(options);
