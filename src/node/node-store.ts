@@ -234,7 +234,6 @@ export class NodeStore {
       }
     }
     if (this.#resultCheck !== null && !committed.answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
-    this.snapshots.suspend(this.#isReplayInDoubt(committed.replayEnd));
     this.snapshots.applied(bytesOf(committed.runs));
   }
 
@@ -270,6 +269,7 @@ export class NodeStore {
       this.#postResults(toResultRuns(results));
     }
     this.#pullAgain(bytesOf(runs));
+    this.snapshots.suspend(this.#isReplayInDoubt(replayEnd));
     // A replay is no write, so that a start with the wrong code does not make its state permanent.
     const writeIndex = this.#machine.definition?.lastWriteIndex() ?? 0;
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);

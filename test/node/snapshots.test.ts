@@ -312,6 +312,16 @@ test('a replay whose results are compared gets no snapshot before its end', () =
   assert.equal(bench.capturedAt, [0]);
 });
 
+test('the first write after such a replay is saved', () => {
+  const bench = new Bench({ ...SHARED, checksResults: true });
+  bench.replayEnd = Infinity;
+  bench.apply({ answer: false });
+  bench.replayEnd = 1;
+  bench.apply();
+  bench.shell.wait(1_000);
+  assert.equal(bench.submitted, [2]);
+});
+
 test("a snapshot leaves only after the hash of another process's result, or a second without it", () => {
   const kindsAfter = (then: (bench: Bench) => void): string[] => {
     const bench = new Bench({ ...SHARED, snapshotEntries: 1, checksResults: true });
