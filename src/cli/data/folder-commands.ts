@@ -53,6 +53,7 @@ export type OfflineRequest =
 
 export interface SaveFolderRequest extends ParsedSnapshotOptions {
   command: 'snapshot save';
+  timeoutMs?: number;
   file: string;
   output: OutputFormat;
 }
@@ -156,12 +157,20 @@ export function folderCommands(ask: Ask): Command[] {
 function saveCommand(ask: Ask): Command {
   return addSourceOptions(new Command('save').argument('<file>'))
     .description('write the state of a running cluster, or of a data folder, to a file (read-only)')
+    .addOption(optionalTimeout('for the whole command'))
     .addOption(stateMachineOption())
     .action((file: string, options: ParsedSource & { stateMachine?: URL }, command: Command) => {
-      const { output, stateMachine } = options;
+      const { output, stateMachine, timeout: timeoutMs } = options;
       const source = locationFor(options.data, options, command);
       if ('data' in source)
-        ask({ command: 'snapshot save', file, ...source, output, ...(stateMachine && { stateMachine }) });
+        ask({
+          command: 'snapshot save',
+          file,
+          ...source,
+          output,
+          ...(stateMachine && { stateMachine }),
+          ...(timeoutMs !== undefined && { timeoutMs }),
+        });
       else if (stateMachine === undefined) ask(onRunningCluster(options, saveRunning(file)));
       else throw usageError('--state-machine needs --data. To save the running cluster, leave out both.');
     });
@@ -184,6 +193,7 @@ function forceCommand(ask: Ask): Command {
 function verifyCommand(ask: Ask): Command {
   return addSourceOptions(new Command('verify'))
     .description("compare the states of a running cluster's nodes, or check the files of a data folder (read-only)")
+    .addOption(optionalTimeout('for a running cluster').conflicts('data'))
     .action((options: ParsedSource, command: Command) => {
       const source = locationFor(options.data, options, command);
       if ('data' in source) ask({ command: 'verify', ...source, output: options.output });
@@ -192,10 +202,6 @@ function verifyCommand(ask: Ask): Command {
 }
 
 function addSourceOptions(command: Command): Command {
-  const timeout = new Option(
-    '--timeout <duration>',
-    'for a running cluster: seconds, or 500ms, 30s, 2m (default: none)',
-  );
   // A folder needs no address, so a wrong CONCLAVE_URL or CONCLAVE_TOKEN must not refuse it.
   command.on('option:data', () => {
     for (const option of command.options) delete option.envVar;
@@ -204,8 +210,11 @@ function addSourceOptions(command: Command): Command {
     .option('--data <folder>', 'folder of a stopped cluster (default: the cluster at --url)')
     .addOption(urlOption())
     .addOption(tokenOption())
-    .addOption(outputOption())
-    .addOption(timeout.argParser(parseDuration).conflicts('data'));
+    .addOption(outputOption());
+}
+
+function optionalTimeout(what: string): Option {
+  return new Option('--timeout <duration>', `${what}: seconds, or 500ms, 30s, 2m`).argParser(parseDuration);
 }
 
 function onRunningCluster(options: ParsedSource, work: Work): RemoteRequest {

@@ -7,18 +7,27 @@ import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
 import type { SaveFolderRequest } from './folder-commands.js';
+import { TimeLimit } from '../time-limit.js';
 
 /** Returns the exit code. */
 export async function saveFolder(request: SaveFolderRequest, terminal: Terminal): Promise<number> {
-  const { data: dataDir, file, output } = request;
-  const { stdout, stderr, environment, interrupt: signal } = terminal;
+  const { data: dataDir, file, output, timeoutMs } = request;
+  const { stdout, stderr, environment, interrupt } = terminal;
   const module = request.stateMachine?.href;
   const stateMachine = module === undefined ? null : { module, name: (await readMachine(module, 'to be saved')).name };
   const progress = createProgress(stderr, coloursFor(stderr, environment));
   const onProgress = (index: number, lastIndex: number): void =>
     progress.begin(index < lastIndex ? `Replaying the log: entry ${index} of ${lastIndex}` : `Writing ${file}`);
   progress.begin(`Reading ${dataDir}`);
-  const report = await backUp({ dataDir, stateMachine }, file, { signal, onProgress }).finally(() => progress.stop());
+  const limit = timeoutMs === undefined ? null : new TimeLimit(timeoutMs, interrupt);
+  const report = await backUp({ dataDir, stateMachine }, file, { signal: limit?.wait.signal ?? interrupt, onProgress })
+    .catch((error: unknown) => {
+      throw limit?.hasCaused(error) === true ? limit.error(progress.step) : error;
+    })
+    .finally(() => {
+      limit?.end();
+      progress.stop();
+    });
   const { index, divergence } = report;
   const summary =
     divergence === null

@@ -78,13 +78,14 @@ test('later results that agree do not hide a difference', () =>
     assert.match(stdout, 'differs from the acknowledged results');
   }));
 
-test('Ctrl-C ends a replay that is stuck, and the earlier backup stays', () =>
+test('Ctrl-C or --timeout ends a replay that is stuck, and the earlier backup stays', () =>
   withShop(async (folder, save) => {
     fs.writeFileSync(`${folder}/backup`, 'earlier');
     const saving = startCommand(save, { SHOP: 'stuck' });
     await saving.waitForOutput('the replay', (_, stderr) => stderr.includes('stuck'));
     saving.child.kill('SIGINT');
     assert.is((await saving.ended).signal, 'SIGINT');
+    assert.is((await runCommand([...save, '--timeout=500ms'], { SHOP: 'stuck' })).exitCode, 124);
     assert.equal(
       [fs.readdirSync(folder), fs.readFileSync(`${folder}/backup`, 'utf8')],
       [['backup', 'data'], 'earlier'],

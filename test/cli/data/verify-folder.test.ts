@@ -123,9 +123,10 @@ async function killAfter(program: string, words: string[], writes: number): Prom
 for (const program of ['writing', 'selling']) {
   test(`the folder of a killed ${program} process is accepted, and is saved without a warning`, () =>
     withDataDir(async (folder) => {
-      const data = `${folder}/data`;
       const module = program === 'selling' ? ['--state-machine', fileURLToPath(SHOP_MODULE)] : [];
       for (let round = 1; round <= (isInFull ? 50 : 1); round += 1) {
+        // A folder is killed five times, so that it stays small.
+        const data = `${folder}/data-${Math.ceil(round / 5)}`;
         await killAfter(program, [data, String(round)], 1 + ((round * 389) % 600));
         assert.match(await printed('verify', '--data', data), 'no damage');
         await printed('snapshot', 'save', `${folder}/backup`, '--data', data, ...module);
