@@ -13,7 +13,11 @@ import { detachableUpCommand, downCommand, type DetachRequest, type DownRequest 
 import { drillCommand, type DrillRequest } from './run/drill-command.js';
 import { oneLine } from '../text/printable.js';
 import { usageError } from './errors.js';
-import { fileCommands, folderCommands, type OfflineRequest } from './data/folder-commands.js';
+import { fileCommands } from './data/file-commands.js';
+import { folderCommands } from './data/folder-commands.js';
+import type { OfflineRequest } from './data/offline.js';
+import { snapshotCommand } from './data/snapshot-command.js';
+import { verifyCommand } from './data/verify-command.js';
 import { groupCommands } from './remote/group-commands.js';
 import { findUsageHints } from './usage-hints.js';
 import { helperCommands } from './remote/helper-commands.js';
@@ -97,7 +101,13 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     'Use any running cluster:': [clusterCommands, actorsCommand, callCommand, nodeCommands, linkCommands].flatMap(
       (create) => create(askRemote),
     ),
-    'Back up, check and move its data:': [...folderCommands(ask), migrateCommand(ask), upgradeCommand(ask)],
+    'Back up, check and move its data:': [
+      snapshotCommand(ask),
+      verifyCommand(ask),
+      ...folderCommands(ask),
+      migrateCommand(ask),
+      upgradeCommand(ask),
+    ],
     'Test with Kafka brokers:': [...runners, launchCommand(ask), ...helperCommands(askRemote)],
     "Manage Kafka's metadata and messages:": [
       ...[topicCommands, partitionCommands, brokerCommands, groupCommands, schemaCommands].map((create) =>

@@ -3,7 +3,7 @@
 import { writeKafkaTopics, writeKcatMetadata, writeReassignment } from '../../index.js';
 import type { ClusterMetadata } from '../../index.js';
 import { usageError } from '../errors.js';
-import type { ExportRequest } from './folder-commands.js';
+import type { ExportRequest } from './file-commands.js';
 import { locationOf } from './location.js';
 
 /** Returns the text without a final line break. */

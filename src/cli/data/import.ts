@@ -14,7 +14,7 @@ import {
 import { printableJson } from '../../text/printable.js';
 import { asSentence, counted } from '../../text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
-import type { ImportRequest } from './folder-commands.js';
+import type { ImportRequest } from './file-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
 import { reviewTopics } from '../input/topic-review.js';
 import { TimeLimit } from '../time-limit.js';

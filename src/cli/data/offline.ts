@@ -13,17 +13,33 @@ import { callText } from '../../typed/calls/call-text.js';
 import { countsOf } from '../up/check.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { exportText } from './export.js';
-import type { OfflineRequest } from './folder-commands.js';
+import type { ExportRequest, ImportRequest } from './file-commands.js';
+import type { FolderRequest } from './folder-commands.js';
 import { importFile } from './import.js';
+import type { MigrateRequest } from './migrate-command.js';
 import { migrate } from './migrate.js';
+import type { MigrateToKafkaRequest } from './migrate-to-kafka-command.js';
 import { migrateToKafka } from './migrate-to-kafka.js';
 import type { OutputFormat } from '../options.js';
 import { coloursFor } from '../output/screen.js';
 import { countsText, formatBytes, topicTable } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 import { saveFolder } from './save-folder.js';
+import type { SnapshotRequest } from './snapshot-command.js';
+import type { UpgradeRequest } from './upgrade-command.js';
 import { upgrade } from './upgrade.js';
+import type { VerifyFolderRequest } from './verify-command.js';
 import { verifyData } from './verify-folder.js';
+
+export type OfflineRequest =
+  | FolderRequest
+  | SnapshotRequest
+  | VerifyFolderRequest
+  | ImportRequest
+  | ExportRequest
+  | MigrateRequest
+  | MigrateToKafkaRequest
+  | UpgradeRequest;
 
 const CHUNK_LENGTH = 1 << 16;
 

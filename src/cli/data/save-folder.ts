@@ -6,7 +6,7 @@ import { ExitCode } from '../errors.js';
 import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
-import type { SaveFolderRequest } from './folder-commands.js';
+import type { SaveFolderRequest } from './snapshot-command.js';
 import { TimeLimit } from '../time-limit.js';
 
 /** Returns the exit code. */

@@ -6,7 +6,7 @@ import { CommandError, ExitCode } from '../errors.js';
 import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
-import type { VerifyFolderRequest } from './folder-commands.js';
+import type { VerifyFolderRequest } from './verify-command.js';
 
 /** Returns the exit code. */
 export async function verifyData({ data, output }: VerifyFolderRequest, terminal: Terminal): Promise<number> {
