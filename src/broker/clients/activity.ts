@@ -111,6 +111,7 @@ export interface LastWrite {
 
 /** What has passed through one connection for one partition. Each list has the oldest entry first. */
 export interface PartitionRecord extends NamedPartition {
+  readonly topicId: string;
   /** The acknowledged writes. A write whose response was dropped by a fault is not included. */
   readonly written: readonly Span[];
   readonly delivered: readonly Delivery[];

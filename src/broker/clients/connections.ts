@@ -128,7 +128,15 @@ export class Connections implements ConnectionObserver {
 
   activity(withClosed: boolean): Activity {
     const open = [...this.#open].filter(({ uses }) => uses !== null).map((state) => this.#recordOf(state));
-    return this.#activityOf(withClosed ? [...this.#closed.values(), ...open] : open);
+    return this.#activityOf(withClosed ? [...this.#closedRecords(), ...open] : open);
+  }
+
+  /** Like those of open connections, they leave out deleted topics, whose names and offsets may be in use again. */
+  #closedRecords(): ConnectionRecord[] {
+    return Array.from(this.#closed.values(), (record) => ({
+      ...record,
+      partitions: record.partitions.filter(({ topicId }) => this.#broker.findTopicById(topicId) !== undefined),
+    }));
   }
 
   /**

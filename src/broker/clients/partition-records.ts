@@ -17,7 +17,6 @@ import { partitionKey, type PartitionKey } from '../log/partition-state.js';
 const MAX_ENTRIES = 16;
 
 export interface PartitionEntry extends PartitionRecord {
-  readonly topicId: string;
   readonly key: PartitionKey;
   /**
    * The last fetch of this partition, or null if there was none. A consumer omits a partition while it is paused or its
@@ -157,8 +156,8 @@ export class PartitionRecords {
   }
 
   describe(): PartitionRecord[] {
-    return this.entries.filter(hasPassed).map(({ topic, partition, written, delivered, commits }) => {
-      return { topic, partition, written: [...written], delivered: [...delivered], commits: [...commits] };
+    return this.entries.filter(hasPassed).map(({ topic, topicId, partition, written, delivered, commits }) => {
+      return { topic, topicId, partition, written: [...written], delivered: [...delivered], commits: [...commits] };
     });
   }
 

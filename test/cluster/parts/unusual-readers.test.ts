@@ -126,6 +126,20 @@ withMember('a consumer that has committed all it received leaves without a warni
   assert.equal(await warningsOf(() => cluster.waitForIdle(ALL).then(() => cluster.clear(ALL))), []);
 });
 
+withMember('what a closed connection has received from a deleted topic no longer counts', async (cluster, member) => {
+  await member.fetch(0);
+  await leaveAt(cluster, member, 2);
+  await eventually(
+    async () => (await cluster.clients()).every(({ leftAt }) => leftAt !== null),
+    'the closed connection',
+  );
+  await cluster.store().deleteTopic('orders');
+  assert.equal(await warningsOf(() => cluster.waitForIdle(ALL)), []);
+  await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 2 });
+  await cluster.topic('orders').send('new');
+  assert.equal(await warningsOf(() => cluster.clear(ALL)), []);
+});
+
 withMember('a clear names a group for which it has waited in vain', async (cluster, member) => {
   await member.fetch(2);
   await cluster.moveLeader({ topic: 'orders', partition: 0 }, 2);
