@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster } from '../../src/index.js';
 import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
+import { removeSnapshots, withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import impure from '../support/machines/impure-machine.js';
 import { moduleOf, v1, v2, v3 } from '../support/machines/till.js';
@@ -32,6 +32,16 @@ test('a data folder switches at its start, keeps its request ids, and then refus
     await withCluster('without previous', optionsOf('v2Alone'), async (cluster) =>
       assert.is(await cluster.client(v2).refund(), 70),
     );
+  }));
+
+test('a start with older code does not warn of a missing snapshot', () =>
+  withDataDir(async (dataDir) => {
+    await withCluster('newer', { stateMachine: moduleOf('v2'), dataDir }, (cluster) => cluster.client(v2).refund());
+    const start = () =>
+      rejects(startCluster({ stateMachine: moduleOf('v1'), dataDir }), { code: 'UnsupportedVersion' });
+    assert.equal(await warningsOf(start), []);
+    removeSnapshots(dataDir);
+    assert.equal(await warningsOf(start), []);
   }));
 
 test('a request id does not let a command into the log that the version has but its code lacks', () =>

@@ -1,5 +1,6 @@
 /** The snapshot of a definition at a clean stop, in a data folder or on etcd. */
 import { FAILED_SNAPSHOT } from '../../consensus/state-machine/snapshot-not-saved.js';
+import { isUnsupportedVersion } from '../../consensus/state-machine/state-machine.js';
 import { ClusterError, messageOf } from '../../errors/errors.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
@@ -20,6 +21,8 @@ export async function saveLastSnapshot(
   } catch (error) {
     const hasEnded = error instanceof ClusterError && error.code === 'Stopped';
     const cause = hasEnded ? endError('the store', await store.ended) : error;
+    // This code could not read the stored data, which the start or `ended` reports.
+    if (isUnsupportedVersion(cause)) return;
     system.warnOnce(
       FAILED_SNAPSHOT,
       'The state machine may have stopped without a snapshot of its last writes. Nothing is lost, but the next start ' +
