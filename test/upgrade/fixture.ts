@@ -9,7 +9,7 @@ import type { TopicInfo } from '../../src/metadata/model.js';
 import { repositoryRoot } from '../support/project/repository.js';
 
 /** Logs are preallocated, so files end in many zeros. The fixture stores only how many. */
-interface KeptFile {
+export interface KeptFile {
   readonly path: string;
   readonly length: number;
   readonly start: string;

@@ -6,15 +6,14 @@
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { restoreSnapshot, startCluster, type Cluster, type ClusterOptions } from '../../../src/index.js';
+import { restoreSnapshot, startCluster, type Cluster } from '../../../src/index.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
 import { newestSnapshotIndexIn, withDataDir } from '../../support/storage/data-dirs.js';
 import { isInFull } from '../../support/in-full.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
-import { buildRelease } from '../../support/project/releases.js';
+import { loadReleasedLedger, type StartLedger } from '../../support/machines/released-ledger.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('seeded histories of a folder');
@@ -29,19 +28,13 @@ const OPTIONS = {
   durability: 'os',
 } as const;
 
-type Start = (options: ClusterOptions, parameters: string) => Promise<Cluster>;
-
-const startPresent: Start = (options, parameters) =>
+const startPresent: StartLedger = (options, parameters) =>
   startCluster({ ...OPTIONS, ...options, stateMachine: ledgerAt(parameters) });
 
-async function loadRelease(): Promise<Start> {
+async function loadRelease(): Promise<StartLedger> {
   if (!isInFull) return (options, parameters) => startPresent({ ...options, compareResults: false }, parameters);
-  const root = pathToFileURL(join(await buildRelease('8f973b3e'), 'dist/'));
-  const module = new URL('test/support/machines/ledger-machine.js', root);
-  fs.cpSync(ledgerAt(), module);
-  const release = (await import(new URL('src/index.js', root).href)) as { startCluster: typeof startCluster };
-  return (options, parameters) =>
-    release.startCluster({ ...OPTIONS, ...options, stateMachine: new URL(`?${parameters}`, module) });
+  const start = await loadReleasedLedger('8f973b3e');
+  return (options, parameters) => start({ ...OPTIONS, ...options }, parameters);
 }
 
 class History {
@@ -57,7 +50,7 @@ class History {
     this.options = { dataDir: join(folder, 'data'), nodes: seed % 3 === 0 ? 3 : 1 };
   }
 
-  async run(start: Start, end: 'kill' | 'stop' | 'restore'): Promise<void> {
+  async run(start: StartLedger, end: 'kill' | 'stop' | 'restore'): Promise<void> {
     if (drawChance(this.random, 0.3)) this.version += 1;
     const { dataDir, nodes } = this.options;
     await using cluster = await start(this.options, `version=${this.version}`);
@@ -77,7 +70,7 @@ class History {
     fs.writeFileSync(join(dataDir, 'result-hashes'), stale);
   }
 
-  async #write(cluster: Cluster, start: Start): Promise<void> {
+  async #write(cluster: Cluster, start: StartLedger): Promise<void> {
     if (drawChance(this.random, 0.3))
       await cluster
         .client(ledger)

@@ -1,0 +1,18 @@
+/** Runs `ledger-machine.ts` with the code of another commit. */
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Cluster, ClusterOptions, startCluster } from '../../../src/index.js';
+import { buildRelease } from '../project/releases.js';
+import { ledgerAt } from './ledger-machine.js';
+
+/** `parameters`: those of `ledgerAt()`. */
+export type StartLedger = (options: ClusterOptions, parameters: string) => Promise<Cluster>;
+
+export async function loadReleasedLedger(commit: string): Promise<StartLedger> {
+  const root = pathToFileURL(join(await buildRelease(commit), 'dist/'));
+  const module = new URL('test/support/machines/ledger-machine.js', root);
+  fs.cpSync(ledgerAt(), module);
+  const release = (await import(new URL('src/index.js', root).href)) as { startCluster: typeof startCluster };
+  return (options, parameters) => release.startCluster({ ...options, stateMachine: new URL(`?${parameters}`, module) });
+}

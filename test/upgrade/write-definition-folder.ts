@@ -1,0 +1,32 @@
+/**
+ * Writes a fixture of `definition-folder.test.ts` with the build of a commit:
+ *
+ *     node dist/test/upgrade/write-definition-folder.js COMMIT
+ */
+import fs from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import ledger from '../support/machines/ledger-machine.js';
+import { loadReleasedLedger } from '../support/machines/released-ledger.js';
+import { repositoryRoot } from '../support/project/repository.js';
+import { removeSnapshots, withDataDir } from '../support/storage/data-dirs.js';
+import { keepFiles, restoreFiles } from './fixture.js';
+
+const [commit = ''] = process.argv.slice(2);
+const start = await loadReleasedLedger(commit);
+
+await withDataDir(async (dataDir) => {
+  const addAt = async (version: number): Promise<void> => {
+    const cluster = await start({ dataDir, nodes: 3 }, `version=${version}`);
+    await cluster.client(ledger, { requestId: `add-${version}` }).add(version);
+    for (const node of cluster.nodeIds) await cluster.client(ledger, { node }).amounts();
+    await cluster.stop();
+  };
+  await addAt(1);
+  const snapshots = keepFiles(dataDir).filter(({ path }) => path.includes('snapshot-'));
+  await addAt(2);
+  // As after a crash, the last entries have no snapshot.
+  removeSnapshots(dataDir);
+  restoreFiles(snapshots, dataDir);
+  const file = new URL(`test/upgrade/definition-${commit}.json.gz`, repositoryRoot);
+  fs.writeFileSync(file, gzipSync(JSON.stringify(keepFiles(dataDir)), { level: 9 }));
+});
