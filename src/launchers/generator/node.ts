@@ -13,7 +13,8 @@ const PLAIN = {
 };
 
 /**
- * The parameters of the library's signature, where it differs from the launchers'. `node/arguments.ts` translates each.
+ * The parameters of the library's signature, where it differs from the launchers'. `node/client/arguments.ts`
+ * translates each.
  */
 const LIBRARY_FORMS: Readonly<Record<string, string>> = {
   moveLeader: 'topicPartition: { topic: string; partition: number }, brokerId?: number',

@@ -20,8 +20,7 @@ import { withCluster } from '../clusters.js';
 import { repositoryRoot } from '../project/repository.js';
 import { withService, type Subject } from './service.js';
 
-/** The path is relative to dist/test/support. */
-const MANUAL = fileURLToPath(new URL('../../../src/page/screenshots/', import.meta.url));
+const MANUAL = fileURLToPath(new URL('src/page/screenshots/', repositoryRoot));
 /** Time for the answers that a view waits for. */
 const SETTLE_MS = 1_500;
 const WIDE = { width: 1440, height: 900 };
@@ -153,13 +152,17 @@ async function takeWithoutBrokers(browser: Browser): Promise<void> {
       }),
     );
   await withCluster('nodes', { nodes: 3 }, (nodes) => take(nodes, 'nodes'));
-  await withCluster('bank', { stateMachine: new URL('bank-machine.js', import.meta.url) }, async (runner) => {
-    const client = runner.client(bank);
-    for (const [at, account] of ['ann', 'bob', 'eve'].entries()) await client.deposit(account, 5 * (at + 1));
-    await client.withdraw('bob', 3);
-    await client.note({ account: 'bob', tags: new Set(['new', 'verified']) });
-    await take({ name: 'bank', definition: bank, runner }, 'machine');
-  });
+  await withCluster(
+    'bank',
+    { stateMachine: new URL('../machines/bank-machine.js', import.meta.url) },
+    async (runner) => {
+      const client = runner.client(bank);
+      for (const [at, account] of ['ann', 'bob', 'eve'].entries()) await client.deposit(account, 5 * (at + 1));
+      await client.withdraw('bob', 3);
+      await client.note({ account: 'bob', tags: new Set(['new', 'verified']) });
+      await take({ name: 'bank', definition: bank, runner }, 'machine');
+    },
+  );
 }
 
 async function takeWithFaults(cluster: Cluster, page: Page, url: string, folder: string): Promise<void> {
