@@ -132,7 +132,7 @@ for (const [signal, code] of [
 ] as const) {
   test(`up stays up until ${signal}, which stops it cleanly with exit ${code}`, async () => {
     // Newer versions of Node print a warning if both variables are set, whatever they run.
-    const command = startCommand(['up', ...(await smallCluster(folder))], {
+    const command = startCommand(['up', '--listen', '127.0.0.1:0', ...(await smallCluster(folder))], {
       FORCE_COLOR: '1',
       NO_COLOR: '1',
       NODE_NO_WARNINGS: '1',

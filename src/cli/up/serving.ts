@@ -66,6 +66,7 @@ export async function serve(served: Servable, serving: Serving, stderr: Screen):
     if (listen !== null || !isPortTaken(codeOf(error))) throw cannotServe(address, error);
     const service = await startService(served, { ...options, port: 0 });
     stderr.write(`Serving ${service.url} (${address.host}:${address.port} is in use)\n`);
+    stderr.write(`Commands go to port ${address.port} by default. For this cluster, pass --url ${service.url}\n`);
     return service;
   }
 }

@@ -77,6 +77,8 @@ test('two processes without an address both serve, and the later one prints its 
     child.kill('SIGTERM');
     assert.is((await ended).exitCode, 143);
   }
+  const printed = (await Promise.all(commands.map(({ ended }) => ended))).map(({ stderr }) => stderr).join('');
+  for (const served of elsewhere) assert.match(printed, `pass --url ${served?.url}`);
 });
 
 test('a token may come from the environment, and is then required', async () => {
