@@ -143,6 +143,39 @@ test('a new version that drops a stored field needs migrate', () => {
   assert.throws(() => upgrade(replica), /lacks the stored field state\.euros\. Add migrate.*Version 1 stays/);
 });
 
+test('an upgrade warns of a stored collection whose type the new version has changed', () => {
+  const first = defineStateMachine({
+    name: 'polls',
+    state: () => ({ polls: {} as unknown }),
+    commands: { touch: () => 0 },
+  });
+  const warningsOf = (polls: unknown, migrate?: (state: { polls: unknown }) => { polls: unknown }) => {
+    const second = defineStateMachine({ ...first, version: 2, previous: first, state: () => ({ polls }), migrate });
+    const replica = restoredFrom(first().snapshot(), second);
+    const warnings: string[] = [];
+    definedOf(replica).warnWith((_, message) => warnings.push(message));
+    upgrade(replica);
+    return warnings.join('\n');
+  };
+  assert.match(
+    warningsOf(new Map()),
+    /^.*state\.polls has the type Object.*version 2 declares Map.*further version.*$/,
+  );
+  assert.match(
+    warningsOf([], (state) => state),
+    'declares Array',
+  );
+  assert.is(
+    warningsOf(new Map(), () => ({ polls: new Map() })),
+    '',
+  );
+  assert.is(
+    warningsOf(new Map(), () => ({ polls: null })),
+    '',
+  );
+  for (const polls of [{}, null]) assert.is(warningsOf(polls), '');
+});
+
 test('a stored field that the same version has dropped is kept, with a warning', () => {
   const warningsOf = (definition: () => Replica<object>) => {
     const warnings: string[] = [];

@@ -9,7 +9,7 @@ import type { AnyDefinition } from '../definition.js';
 import { findDifference } from '../values/difference.js';
 import { compositeOf, hasItems, itemsOf } from '../values/items.js';
 import { copyToStore, warnOfLostFields } from '../values/lost-fields.js';
-import { copyValue, rootPath } from '../values/values.js';
+import { copyValue, kindOf, rootPath } from '../values/values.js';
 import { adopt, initialState, requireVersion, versionOf, type DeclaredState, type Upgrade } from './versions.js';
 
 const STATE = rootPath('state');
@@ -36,6 +36,7 @@ export interface MigrationOptions {
 /** Throws if a migration does, and warns if two runs give different states. */
 export function tryMigration(upgrade: Upgrade, options: MigrationOptions): void {
   const first = migrate(upgrade, options, 'first trial');
+  warnOfOtherTypes(first.state, requireVersion(options.definition, upgrade.to), options.warn);
   if (stepsOf(upgrade, options.definition).every((step) => step.migrate === undefined)) return;
   let difference: string;
   try {
@@ -50,6 +51,21 @@ export function tryMigration(upgrade: Upgrade, options: MigrationOptions): void 
     `The upgrade of "${options.definition.name}" to version ${upgrade.to} ran migrate() twice on the same state, and ${difference}. ` +
       'So replicas and replays can get different states. Compute the new state from the old state alone.',
   );
+}
+
+/** A top-level field whose collection differs from that in `state()` probably lacks its conversion. */
+function warnOfOtherTypes(state: object, definition: AnyDefinition, warn: Warn): void {
+  for (const [name, initial] of Object.entries(initialState(definition).state)) {
+    const stored: unknown = Reflect.get(state, name);
+    if (!hasItems(stored) || !hasItems(initial)) continue;
+    const [found, declared] = [kindOf(stored, STATE), kindOf(initial, STATE)];
+    if (found === declared) continue;
+    warn(
+      `the type of state.${name}`,
+      `After the upgrade, state.${name} has the type ${found}, but state() of version ${versionOf(definition)} declares ${declared}. ` +
+        'If your commands need that type, convert the field with migrate in a further version, since an upgrade runs only once.',
+    );
+  }
 }
 
 /**
