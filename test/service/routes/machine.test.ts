@@ -150,7 +150,7 @@ test("Kafka's routes say why they do not apply, and the others work", async () =
     (each) => !working.test(each) || each.includes('?'),
   )) {
     const answer = await ask(service, route.replace(/:\w+/g, '1'));
-    assert.equal([answer.status, codeIn(answer)], [409, 'OtherStateMachine'], route);
+    assert.equal([answer.status, codeIn(answer)], [409, 'OtherStateMachine'], `${route} is not listed as working`);
   }
   for (const path of ['readyz', 'metrics', 'v1/health', 'v1/status', 'v1/faults', 'v1/links'])
     assert.is((await ask(service, `GET /${path}`)).status, 200, path);
