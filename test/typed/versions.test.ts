@@ -148,6 +148,7 @@ test('an upgrade warns of a stored collection whose type the new version has cha
     name: 'polls',
     state: () => ({ polls: {} as unknown }),
     commands: { touch: () => 0 },
+    queries: {},
   });
   const warningsOf = (polls: unknown, migrate?: (state: { polls: unknown }) => { polls: unknown }) => {
     const second = defineStateMachine({ ...first, version: 2, previous: first, state: () => ({ polls }), migrate });

@@ -58,7 +58,8 @@ function warnOfOtherTypes(state: object, definition: AnyDefinition, warn: Warn):
   for (const [name, initial] of Object.entries(initialState(definition).state)) {
     const stored: unknown = Reflect.get(state, name);
     if (!hasItems(stored) || !hasItems(initial)) continue;
-    const [found, declared] = [kindOf(stored, STATE), kindOf(initial, STATE)];
+    const found = kindOf(stored, STATE);
+    const declared = kindOf(initial, STATE);
     if (found === declared) continue;
     warn(
       `the type of state.${name}`,
