@@ -12,10 +12,16 @@ export function findCacheRoot(): string | null {
 }
 
 /** Null: no compiled code is read or written. */
-export function findCodeCacheFolder(): string | null {
+export function findCodeCacheRoot(): string | null {
   const { NODE_V8_COVERAGE: coverage = '' } = process.env;
-  const root = findCacheRoot();
   // Node reads source maps only for the modules that it has loaded itself.
-  if (root === null || coverage !== '' || process.sourceMapsEnabled) return null;
-  return join(root, `${process.version}-${process.arch}-${cachedDataVersionTag().toString(16)}`);
+  return coverage !== '' || process.sourceMapsEnabled ? null : findCacheRoot();
+}
+
+/**
+ * The folder for the present flags of V8, which a program can change while it runs. In a shared folder, processes with
+ * different flags would keep replacing each other's code.
+ */
+export function findCodeCacheFolder(root = findCodeCacheRoot()): string | null {
+  return root && join(root, `${process.version}-${process.arch}-${cachedDataVersionTag().toString(16)}`);
 }

@@ -14,6 +14,7 @@ import {
   openSync,
   readFileSync,
   readSync,
+  unlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -125,7 +126,10 @@ function readSaved({ path, sourceChecksum }: CacheFile): Buffer | null {
   }
 }
 
-/** Several threads may write at once. The checksum then fails, and the file is written again. */
+/**
+ * Threads of many processes may save at once, so each writes a new file. To truncate a shared one, they would queue for
+ * its lock in the kernel, which can take over ten seconds on a starved machine.
+ */
 function save(file: CacheFile, script: Script, ageMs: number): void {
   try {
     mkdirSync(dirname(file.path), { recursive: true });
@@ -135,8 +139,9 @@ function save(file: CacheFile, script: Script, ageMs: number): void {
     if (script.cachedDataRejected !== true && (readSaved(file)?.length ?? 0) > saved.length) return;
     saved.writeUInt32LE(ageMs, AGE_AT);
     saved.writeUInt32LE(crc32(saved.subarray(AGE_AT), file.sourceChecksum), 0);
-    writeFileSync(file.path, saved);
+    if (existsSync(file.path)) unlinkSync(file.path);
+    writeFileSync(file.path, saved, { flag: 'wx' });
   } catch {
-    // The folder cannot be written. Each start then compiles the code.
+    // Another thread is saving, or the folder cannot be written. Without a file, a start compiles the code.
   }
 }

@@ -9,7 +9,7 @@ import type { MessagePort, Worker } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import { fromThrownError, isError } from '../errors/errors.js';
 import { watchForBreakpoints } from './breakpoints.js';
-import { findCodeCacheFolder } from './code-cache-folder.js';
+import { findCodeCacheFolder, findCodeCacheRoot } from './code-cache-folder.js';
 import { IdleThreads } from './idle-threads.js';
 import type { ActorEnd, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
 import { threadOptions } from './thread-flags.js';
@@ -57,7 +57,7 @@ const THREAD_VARIABLES = [
 ];
 
 const folder = fileURLToPath(new URL('../../threads/', import.meta.url));
-const codeCacheFolder = findCodeCacheFolder();
+const codeCacheRoot = findCodeCacheRoot();
 
 const idleThreads = new IdleThreads<Thread>();
 
@@ -73,6 +73,7 @@ export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
   const thread = idleThreads.take(key) ?? new Thread(task.kind, name, runsUserModule);
   let state: 'running' | 'killed' | 'idle' = 'running';
   const bundle = `${folder}${runsUserModule && task.kind === 'metadata-store' ? 'user-store' : task.kind}.cjs`;
+  const codeCacheFolder = findCodeCacheFolder(codeCacheRoot);
   const threadTask = { ...task, bundle, codeCacheFolder, isReusable, output: output?.channel };
   const ended = thread.run(threadTask, { ...options, ports }).then(async (end): Promise<ActorEnd> => {
     if (isReusable && state === 'running' && thread.isClean) {

@@ -67,6 +67,16 @@ test('damaged code is not used, and is replaced', async () => {
   await loadUntilReused(path);
 });
 
+test('new code goes into a new file, and not into one that another process may hold', async () => {
+  const path = writeBundle('held', "module.exports = 'whole';");
+  const held = join(folder, 'held');
+  fs.mkdirSync(cache, { recursive: true });
+  fs.writeFileSync(held, 'older code');
+  fs.linkSync(held, join(cache, 'bundles-held'));
+  await loadUntilReused(path);
+  assert.ok(fs.readFileSync(held).equals(Buffer.from('older code')));
+});
+
 test('a bundle shares other bundles, and reaches modules of Node in both ways', async () => {
   writeBundle('part', 'exports.word = "größer";');
   const source = "module.exports = [require('./part.cjs'), require('node:fs'), module.import('node:fs')];";
@@ -84,8 +94,9 @@ test('a missing bundle causes the usual error of Node', () => {
 });
 
 /** Sends a message in a new process, which stays until the first code is due. Returns the offset. */
-async function send(named: string): Promise<string> {
+async function send(named: string, afterImport = ''): Promise<string> {
   const program = `const { startCluster } = await import('${new URL('dist/library/index.js', repositoryRoot).href}');
+    ${afterImport}
     const cluster = await startCluster({ nodes: 1, brokers: 1 });
     await new Promise((resolve) => setTimeout(resolve, 50));
     console.log((await cluster.topic('a').send({ value: 'b' }))[0].offset);
@@ -101,6 +112,13 @@ test('CONCLAVE_CODE_CACHE names the folder or switches it off, and one that cann
   const [version = ''] = fs.readdirSync(join(folder, 'named'));
   assert.ok(fs.existsSync(join(folder, 'named', version, 'threads-broker')));
   assert.not(fs.existsSync(join(folder, 'off')));
+});
+
+test('threads that start after a change of the flags of V8 do not replace the code of other processes', async () => {
+  await send('flags');
+  await send('flags', "(await import('node:v8')).setFlagsFromString('--expose-gc');");
+  const files = fs.readdirSync(join(folder, 'flags'), { recursive: true, encoding: 'utf8' });
+  assert.is(files.filter((path) => path.endsWith('threads-broker')).length, 2);
 });
 
 test.run();
