@@ -1,6 +1,6 @@
 /**
  * The `conclave` commands of the README, the guides and the pages for a start work when they are pasted in their order.
- * Each page has its own network, so its fixed ports stay as they are. CI follows two pages, without their
+ * Each page has its own network, so its fixed ports stay as they are. CI follows three pages, without their
  * `conclave run`. The commands of all pages, including the references, are also parsed.
  * @long Most commands start a cluster.
  */
