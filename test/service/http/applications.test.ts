@@ -49,6 +49,41 @@ test('the call token opens the calls, and no other route', () =>
     assert.is((await ask(service, 'POST /v1/calls/notes')).status, 401);
   }));
 
+test('the scheme may have any case, unlike the token, and the name of a container may begin with a digit', () =>
+  withService(machine, TOKENS, async (service) => {
+    const attempts = [
+      ['bearer caller', 'localhost', 200],
+      ['BEARER operator', '3f2a9c1b7d4e:7400', 200],
+      ['Bearer CALLER', 'localhost', 401],
+      ['caller', 'localhost', 401],
+      ['Bearer caller', '3f2a.example', 403],
+    ] as const;
+    for (const [Authorization, Host, expected] of attempts) {
+      const { status } = await ask(service, 'GET /v1/calls', { headers: { Authorization, Host } });
+      assert.is(status, expected, `${Authorization} at ${Host}`);
+    }
+  }));
+
+test('behind a proxy, a page with an allowed name passes, unless the browser marks it as foreign', () =>
+  withService(machine, { allowedHosts: ['bank.example', 'localhost'] }, async (service) => {
+    const attempts = [
+      ['https://bank.example:8443', 'same-origin', 200],
+      ['http://bank.example', undefined, 200],
+      ['https://bank.example:8443', 'same-site', 403],
+      ['http://bank.example', 'cross-site', 403],
+      ['https://www.bank.example', 'same-origin', 403],
+      ['null', 'same-origin', 403],
+      ['http://localhost:1', 'same-origin', 200],
+      ['http://localhost:1', undefined, 403],
+      ['http://127.0.0.1:1', 'same-origin', 403],
+    ] as const;
+    for (const [Origin, site, expected] of attempts) {
+      const headers = { Origin, ...(site && { 'Sec-Fetch-Site': site }) };
+      for (const route of ['GET /page.js', 'POST /v1/calls/notes'])
+        assert.is((await ask(service, route, { headers })).status, expected, `${route} from ${Origin}, ${site}`);
+    }
+  }));
+
 test('accepted calls are free, but wrong tokens use up the rate, which then hides the right one', () =>
   withService(machine, { ...TOKENS, limits: { burstRequests: 2, requestsPerSecond: 0.001 } }, async (service) => {
     const statuses: number[] = [];
