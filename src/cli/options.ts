@@ -109,6 +109,13 @@ export function parseDuration(text: string): number {
   throw new InvalidArgumentError('It must be a time such as 30, 500ms, 30s or 2m.');
 }
 
+/** Requires a unit, since the library counts this time in milliseconds, and other flags count seconds. */
+export function parseElectionTimeout(text: string): number {
+  const timeoutMs = millisecondsIn(text);
+  if (timeoutMs >= 10 && timeoutMs <= 3_600_000 && /[smh]$/.test(text)) return timeoutMs;
+  throw new InvalidArgumentError('It must be a time from 10ms to 1h, with its unit, such as 1500ms or 2s.');
+}
+
 export function parseAge(text: string): number {
   const ageMs = millisecondsIn(text);
   if (ageMs >= 1 && ageMs <= MAX_AGE_MS) return ageMs;

@@ -1,5 +1,6 @@
 /** The steps of `up` that concern only the Raft nodes, whatever they replicate. */
 import type { Cluster, ClusterOptions, ClusterStatus, LogSink, Wait } from '../../index.js';
+import { DEFAULT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 import { asSentence, counted } from '../../text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { Progress } from '../output/progress.js';
@@ -9,6 +10,8 @@ import { pause } from './check.js';
 import type { NodesRequest } from './up-command.js';
 
 const DEFAULT_NODES = 3;
+/** A call's deadline outlasts a failover: up to two timeouts of silence, then the election and the write. */
+const ELECTION_TIMEOUTS_PER_CALL = 4;
 
 export interface NodesRun {
   options: NodesRequest;
@@ -29,11 +32,15 @@ export function clusterOptions(
   log: LogSink['write'],
   { timeoutMs, signal }: TimeLimit['wait'],
 ): ClusterOptions {
-  const { nodes, data, durability, logLevel } = options;
+  const { nodes, data, durability, logLevel, electionTimeoutMs } = options;
   return {
     ...(logLevel === null ? {} : { logger: { level: logLevel, write: log } }),
     ...(nodes === null ? {} : { nodes }),
     ...(data === null ? {} : { dataDir: data, durability }),
+    ...(electionTimeoutMs !== undefined && {
+      electionTimeoutMs,
+      proposalTimeoutMs: Math.max(DEFAULT_TIMEOUT_MS, ELECTION_TIMEOUTS_PER_CALL * electionTimeoutMs),
+    }),
     startTimeoutMs: timeoutMs,
     signal,
   };

@@ -21,6 +21,7 @@ import {
   offsetOption,
   outputOption,
   parseDuration,
+  parseElectionTimeout,
   parseIds,
   parseListenAddress,
   stateMachineOption,
@@ -53,6 +54,7 @@ export interface NodesRequest extends ServingRequest {
   durability: 'fsync' | 'os';
   /** The nodes whose files are deleted before they start. */
   wipe: number[];
+  electionTimeoutMs?: number;
 }
 
 /** The options for Kafka's metadata that do not depend on the engine. */
@@ -168,6 +170,11 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
     'run Raft nodes until Ctrl-C, with Kafka brokers from 127.0.0.1:9092 on, or with your state machine',
   );
   addClusterOptions(command, UP_DEFAULTS)
+    .option(
+      '--election-timeout <duration>',
+      'how long a Raft node waits for its leader, such as 2s; raise it for slow links (default: 300ms)',
+      parseElectionTimeout,
+    )
     .addOption(stateMachineOption())
     .option('--no-compare-results', 'with --state-machine: turn off the automatic checks of results and state')
     .addOption(outputOption())
@@ -297,6 +304,7 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
     data,
     durability,
     wipe,
+    ...(options.electionTimeout !== undefined && { electionTimeoutMs: options.electionTimeout }),
     strict,
     ...(options.eager === true && { eager: true }),
     advice,
@@ -353,7 +361,8 @@ function refuseNodeFlags(options: ParsedUpOptions): void {
     return given !== undefined && !(Array.isArray(given) && given.length === 0);
   });
   if (foreign !== undefined) {
-    throw usageError(`--${foreign} applies to Raft nodes in this process. Remove either it or --engine etcd.`);
+    const flag = foreign === 'electionTimeout' ? 'election-timeout' : foreign;
+    throw usageError(`--${flag} applies to Raft nodes in this process. Remove either it or --engine etcd.`);
   }
 }
 
@@ -370,7 +379,7 @@ function refuseBrokerFlags(options: ParsedUpOptions, cause: string): void {
 }
 
 const BROKER_FLAGS = ['config', 'configFromEnv', 'set', 'port', 'firstBrokerId', 'kafkaVersion', 'racks'] as const;
-const EMBEDDED_FLAGS = ['nodes', 'data', 'durability', 'wipe', 'check'] as const;
+const EMBEDDED_FLAGS = ['nodes', 'data', 'durability', 'wipe', 'check', 'electionTimeout'] as const;
 
 function workOf(options: ParsedClusterOptions): UpWork {
   checkServing(options);
@@ -421,6 +430,7 @@ export interface ParsedClusterOptions
   logLevel?: LogLevel;
   timeout: number;
   exitWhenUnready?: number;
+  electionTimeout?: number;
 }
 
 /** Throws a usage `CommandError` if killing the leader would leave no majority. */
