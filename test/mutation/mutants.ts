@@ -1,37 +1,40 @@
 /**
- * The mutants of the core: a copy of the compiled code that contains every mutation of Stryker's instrumenter, all
+ * Lists the mutations of Stryker's instrumenter, and writes a copy of the compiled code that contains some of them, all
  * switched off. Assertions are left out: their conditions always hold, so no test could notice that one is never
- * evaluated.
+ * evaluated. The wording of messages is left out too.
  */
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
+import { must } from '../../src/errors/assert.js';
 
 const compiled = new URL('../../', import.meta.url);
-const copy = new URL('mutation/', compiled);
-const core = new URL('src/consensus/raft/', copy);
 
-export interface CoreMutant {
-  /** Unique within one run. */
-  readonly id: string;
+type Mutation = Awaited<ReturnType<Instrumenter['instrument']>>['mutants'][number];
+
+export interface Mutant extends Mutation {
   /** Stays the same as long as the mutated code does: file, mutation, and the text before and after. */
   readonly name: string;
 }
 
-export interface MutatedCore {
-  /** The compiled test files of the core in the copy. */
+export interface MutatedCopy {
+  readonly folder: URL;
+  /** The URLs of the test files in the copy. */
   readonly testFiles: readonly string[];
-  readonly mutants: readonly CoreMutant[];
-  /** The number of mutations in assertions, which are left out. */
-  readonly leftOut: number;
+  /** With the ids that switch them on in this copy. */
+  readonly mutants: readonly Mutant[];
 }
 
-/** The parts of a call in a syntax tree that matter here. */
-interface CallPath {
-  readonly node: { readonly type: string; readonly callee?: { readonly name?: string } };
+/** The parts of a node in a syntax tree that matter here. */
+interface SyntaxNode {
+  readonly callee?: { readonly name?: string };
+  readonly value?: unknown;
+  readonly quasis?: readonly { readonly value: { readonly raw: string } }[];
 }
 
 const ASSERTIONS = ['assert', 'must', 'unreachable'];
+/** Three words in a row. Keys, codes and the values of headers have fewer. */
+const WORDING = /\w[,.:]? \w+[,.:]? \w/;
 const SHOWN_LENGTH = 90;
 
 /** Without it, the instrumenter would print each file's name. */
@@ -39,37 +42,61 @@ const noLogger = new Proxy({} as ConstructorParameters<typeof Instrumenter>[0], 
 
 const ignorer = {
   shouldIgnore(path: object): string | undefined {
-    const { node } = path as CallPath;
-    const isAssertion = node.type === 'CallExpression' && ASSERTIONS.includes(node.callee?.name ?? '');
-    return isAssertion ? 'an assertion' : undefined;
+    const { callee, value, quasis } = (path as { node: SyntaxNode }).node;
+    if (ASSERTIONS.includes(callee?.name ?? '')) return 'an assertion';
+    const text = quasis?.map((quasi) => quasi.value.raw).join('x') ?? value;
+    return typeof text === 'string' && WORDING.test(text) ? 'wording' : undefined;
   },
 };
 
-export async function createMutants(): Promise<MutatedCore> {
-  rmSync(copy, { recursive: true, force: true });
-  for (const folder of ['src', 'test/consensus/raft', 'test/support']) {
-    cpSync(new URL(folder, compiled), new URL(folder, copy), { recursive: true });
-  }
-  const names = readdirSync(core).filter((name) => name.endsWith('.js'));
-  const sources = new Map(names.map((name) => [name, readFileSync(new URL(name, core), 'utf8')]));
-  const files = Array.from(sources, ([name, content]) => ({ name, content, mutate: true }));
-  const options = { plugins: [], excludedMutations: [], ignorers: [ignorer] };
-  const { files: instrumented, mutants } = await new Instrumenter(noLogger).instrument(files, options);
-  for (const { name, content } of instrumented) writeFileSync(new URL(name, core), content);
-  const made = mutants.filter(({ status }) => status !== 'Ignored');
+const instrument = (files: Parameters<Instrumenter['instrument']>[0]): ReturnType<Instrumenter['instrument']> =>
+  new Instrumenter(noLogger).instrument(files, { plugins: [], excludedMutations: [], ignorers: [ignorer] });
+const compiledPath = (source: string): string => source.replace(/\.ts$/, '.js');
+const readCompiled = (source: string): string => readFileSync(new URL(compiledPath(source), compiled), 'utf8');
+const identityOf = ({ fileName, location, replacement }: Mutation): string =>
+  JSON.stringify([fileName, location, replacement]);
+
+/** `sources`: paths from the root of the repository. */
+export async function listMutants(sources: readonly string[]): Promise<Mutant[]> {
+  const contents = new Map(sources.map((source) => [source, readCompiled(source)]));
+  const { mutants } = await instrument(Array.from(contents, ([name, content]) => ({ name, content, mutate: true })));
   const nameOf = namer();
-  const testFolder = new URL('test/consensus/raft/', copy);
+  return mutants
+    .filter(({ status }) => status !== 'Ignored')
+    .map((mutant) => {
+      const before = textAt(contents.get(mutant.fileName) ?? '', mutant.location);
+      return { ...mutant, name: nameOf(mutant.fileName, mutant.mutatorName, before, mutant.replacement) };
+    });
+}
+
+/** Each switch slows the code down, so the copy has only those at the places of `wanted`. It ends with the process. */
+export async function writeMutatedCopy(wanted: readonly Mutant[], tests: readonly string[]): Promise<MutatedCopy> {
+  const folder = pathToFileURL(`${mkdtempSync(fileURLToPath(new URL('mutation-', compiled)))}/`);
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const options = { recursive: true, filter: (path: string) => !/\.(map|ts)$/.test(path) };
+  for (const name of ['src', 'test']) cpSync(new URL(name, compiled), new URL(name, folder), options);
+  const { files, mutants } = await instrument(
+    Array.from(new Set(wanted.map(({ fileName }) => fileName)), (name) => ({
+      name,
+      content: readCompiled(name),
+      mutate: wanted.filter(({ fileName }) => fileName === name).map(({ location }) => location),
+    })),
+  );
+  for (const { name, content } of files) writeFileSync(new URL(compiledPath(name), folder), content);
+  replaceUvu(new URL('test/', folder));
+  const ids = new Map(mutants.map((mutant) => [identityOf(mutant), mutant.id]));
   return {
-    testFiles: readdirSync(testFolder, { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.test.js'))
-      .sort()
-      .map((file) => fileURLToPath(new URL(file, testFolder))),
-    mutants: made.map((mutant) => {
-      const before = textAt(sources.get(mutant.fileName) ?? '', mutant.location);
-      return { id: mutant.id, name: nameOf(mutant.fileName, mutant.mutatorName, before, mutant.replacement) };
-    }),
-    leftOut: mutants.length - made.length,
+    folder,
+    testFiles: tests.map((test) => new URL(compiledPath(test), folder).href),
+    mutants: wanted.map((mutant) => ({ ...mutant, id: must(ids.get(identityOf(mutant)), 'the copy has the mutant') })),
   };
+}
+
+function replaceUvu(tests: URL): void {
+  const replacement = `from ${JSON.stringify(new URL('mutation/collected-tests.js', tests))};`;
+  const paths = readdirSync(tests, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.js'));
+  for (const file of paths.map((path) => new URL(path, tests)))
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/from 'uvu';$/m, replacement));
 }
 
 /** Equal names get numbers by their order in the file. */

@@ -1,17 +1,23 @@
 /**
  * G17: the code that the tests execute, and the mutations that they notice. It measures the core's
- * coverage and a sample of its mutants. The long run covers every folder, with the threads, and tries every mutant.
+ * coverage and a sample of each part's mutants. The long run covers every folder, with the threads, and tries every
+ * mutant of the core.
  */
 import { measureCoverage, type FolderCoverage } from '../coverage/measure.js';
 import { runMutation } from '../mutation/mutation-run.js';
-import { createRandom } from '../../src/random/random.js';
+import { PARTS, RAFT_CORE, type Part } from '../mutation/parts.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 
 const SAMPLES = { quick: 10, full: 60, long: Infinity };
+const PART_SAMPLES = { quick: 3, full: 30, long: 30 };
 const SEED = 1;
 const MIN_SCORE = 90;
 
-export const gate: Gate = async (options) => [coverageRow(options), await mutationRow(options)];
+export const gate: Gate = async (options) => {
+  const rows = [coverageRow(options), await mutationRow(options)];
+  for (const part of PARTS) if (part !== RAFT_CORE) rows.push(await partRow(part, options));
+  return rows;
+};
 
 function coverageRow({ size, progress, tell }: GateOptions): GateRow {
   const long = size === 'long';
@@ -42,7 +48,7 @@ function reachedText(folders: readonly FolderCoverage[]): string {
 async function mutationRow({ size, progress, tell }: GateOptions): Promise<GateRow> {
   const long = size === 'long';
   const sample = SAMPLES[size];
-  const report = await runMutation({ sample, random: createRandom(SEED) }, progress);
+  const report = await runMutation(RAFT_CORE, { sample, seed: SEED, progress });
   for (const name of report.unexplained) tell(`survived: ${name}`);
   const isSound = report.score >= MIN_SCORE && report.unexplained.length + (long ? report.open.length : 0) === 0;
   return {
@@ -55,5 +61,18 @@ async function mutationRow({ size, progress, tell }: GateOptions): Promise<GateR
       `${report.unexplained.length} not listed, ${report.open.length} not explained yet`,
     anchor: 'none states a mutation score',
     passed: isSound && (long || report.tried >= sample),
+  };
+}
+
+async function partRow(part: Part, { size, progress, tell }: GateOptions): Promise<GateRow> {
+  const sample = PART_SAMPLES[size];
+  const { tried, killed, explained, open, unexplained } = await runMutation(part, { sample, seed: SEED, progress });
+  for (const name of unexplained) tell(`survived: ${name}`);
+  return {
+    gate: 'G17',
+    goal: `${part.folder}: each of ${sample} mutants noticed or listed`,
+    reached: `${killed} of ${tried}, ${explained.length} harmless, ${open.length} open, ${unexplained.length} not listed`,
+    anchor: 'none states a mutation score',
+    passed: unexplained.length === 0 && tried >= sample,
   };
 }

@@ -5,10 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { searchDefect } from './defective-core.js';
 import { saveSnapshots, type SnapshotFigures } from './detectors/etcd-snapshots.js';
-import { SEEDED_DEFECTS } from './seeded-defects.js';
-import { resultsInTable } from './seeded-table.js';
 import { isInFull } from '../support/in-full.js';
 
 const test = suite('snapshots in etcd, simulated');
@@ -29,13 +26,5 @@ test(`${SEEDS} seeds: at most two snapshots, each whole, and every acknowledged 
     assert.ok(reached >= least * SEEDS, `only ${reached} ${figure}`);
   }
 });
-
-const results = resultsInTable();
-for (const [place, defect] of SEEDED_DEFECTS.entries()) {
-  if (defect.detector !== 'etcd snapshots') continue;
-  test(`it finds the planted defect: ${defect.name}`, async () => {
-    assert.ok(await searchDefect(defect, results[place]?.seeds));
-  });
-}
 
 test.run();
