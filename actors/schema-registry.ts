@@ -116,7 +116,11 @@ class RegistryActor implements RegistryControl {
       return { status: 200, body: JSON.parse((await this.#registry.respond({ method, url, body })) || 'null') };
     } catch (error) {
       if (error instanceof RegistryError)
-        return { status: error.status, body: { code: error.code, message: error.message } };
+        return {
+          status: error.status,
+          body: { code: error.code, message: error.message },
+          unresolved: error.unresolved,
+        };
       throw error;
     }
   }

@@ -8,13 +8,14 @@ export interface NamedStall extends Stall {
   readonly command?: string | null;
 }
 
+/** Says where by `node` if that is given, and otherwise by the log index. */
 export function describeStall(
-  { method, index, command = null }: NamedStall,
+  { method, index, command = null, node }: NamedStall & { readonly node?: number },
   remedy = 'Check it for an endless loop or slow work.',
 ): string {
   const what = command === null ? `${method}()` : `command "${command}"`;
-  const where = method === 'apply' ? ` at log index ${index}` : '';
-  return `The state machine's ${what} has not returned${where}. ${remedy}`;
+  const inLog = method === 'apply' ? ` at log index ${index}` : '';
+  return `The state machine's ${what} has not returned${node === undefined ? inLog : ` on node ${node}`}. ${remedy}`;
 }
 
 /** Adds the stall to the error of a start. The stalled thread cannot respond, so `readCommand` asks the log. */

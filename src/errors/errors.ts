@@ -119,6 +119,9 @@ function noLines(): string[] {
 /** Launchers of every release recognise an unknown route by this exact text, so it must not change. */
 export const NO_ROUTE = 'this path does not exist';
 
+/** The message of a logged result, so it must not change, and the error cannot gain the id as a detail. */
+export const alreadyRegistered = (brokerId: number): string => `Broker ${brokerId} is already registered.`;
+
 export function invalid(message: string, details?: ErrorValue['details']): ClusterError {
   return new ClusterError('InvalidArgument', message, details);
 }

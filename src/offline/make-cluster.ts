@@ -15,6 +15,7 @@ import {
   writeClusterFile,
   type ClusterFile,
 } from '../consensus/storage/data-folder.js';
+import { MAX_NODES } from '../consensus/raft/limits.js';
 import type { Disk } from '../consensus/storage/disk.js';
 import { lockFolder } from '../consensus/storage/folder-lock.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
@@ -25,7 +26,6 @@ import { warn } from '../errors/warn.js';
 import { absolutePath } from './absolute-path.js';
 
 export const DEFAULT_NODES = 3;
-const MAX_NODES = 9;
 
 /** What each node begins with: a state, and its index and term in the log. */
 export interface FirstState {

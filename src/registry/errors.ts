@@ -1,4 +1,5 @@
 /** The errors of the registry's API, with the codes of Confluent's. */
+import type { Unresolved } from './formats/format.js';
 
 export const RegistryCode = {
   BAD_REQUEST: 400,
@@ -36,9 +37,11 @@ export const RegistryCode = {
 
 export class RegistryError extends Error {
   readonly code: number;
+  readonly unresolved: Unresolved | undefined;
 
-  constructor(name: keyof typeof RegistryCode, message: string) {
+  constructor(name: keyof typeof RegistryCode, message: string, unresolved?: Unresolved) {
     super(message);
+    this.unresolved = unresolved;
     this.code = RegistryCode[name];
   }
 

@@ -5,6 +5,7 @@ import type { RegistryCall, RegistryDisturbance } from './faults.js';
 import type { Listening } from './http.js';
 import type { Change, Fields } from './records.js';
 import type { RegistryFinding } from './call.js';
+import type { Unresolved } from './formats/format.js';
 
 export interface RegistryConfig extends Listening {
   /** 0 picks any free port. */
@@ -28,7 +29,7 @@ export type SendToRegistry = (
   method: string,
   path: string,
   body?: Fields,
-) => Promise<{ readonly status: number; readonly body: unknown }>;
+) => Promise<{ readonly status: number; readonly body: unknown; readonly unresolved?: Unresolved | undefined }>;
 
 export interface RegistryControl {
   /** Sets the port to a new incarnation of a broker. */

@@ -112,10 +112,10 @@ export function checkValidationErrors(call: Call, { parsed, references }: Posted
       refused: 'validation',
       reason: `its reference ${name} needs a version that is deleted`,
     }));
-  for (const { refused, reason } of [...deleted, ...parsed.findValidationErrors()]) {
+  for (const { refused, reason, unresolved } of [...deleted, ...parsed.findValidationErrors()]) {
     const isRefused = { always: true, validation: validates, fields: isNew && config['validateFields'] === true };
     const action = `took a schema that Confluent's refuses: ${reason}`;
     if (refused === 'strict' ? refusesLikeConfluent(call, 'invalid-schema', action) : isRefused[refused])
-      throw new InvalidSchema(refused === 'validation' ? `${reason}; ${WITHOUT_VALIDATION}` : reason);
+      throw new InvalidSchema(refused === 'validation' ? `${reason}; ${WITHOUT_VALIDATION}` : reason, unresolved);
   }
 }

@@ -94,7 +94,7 @@ export function decide(surroundings: RegistryContext, { method, url, body }: Reg
     return handle({ ...surroundings, subject, version: named(':version'), id: named(':id'), query, body });
   } catch (error) {
     if (!(error instanceof InvalidSchema)) throw error;
-    throw new RegistryError('INVALID_SCHEMA', `Invalid schema: ${error.message}`);
+    throw new RegistryError('INVALID_SCHEMA', `Invalid schema: ${error.message}`, error.unresolved);
   }
 }
 

@@ -119,6 +119,6 @@ export function servedOf(given: Servable): Served {
 }
 
 /** The status of Raft nodes names no engine. */
-export function isEtcd(status: ServedStatus): status is EtcdStatus {
-  return (status as Partial<EtcdStatus>).engine === 'etcd';
+export function isEtcd<Status extends object>(status: Status): status is Extract<Status, Pick<EtcdStatus, 'engine'>> {
+  return 'engine' in status && status.engine === 'etcd';
 }

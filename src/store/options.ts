@@ -4,6 +4,7 @@ import { refuseUnknown } from '../input/known-names.js';
 import { performance } from '../time/real-time.js';
 import type { TimedCall } from './call.js';
 import { clientLimits } from './limits.js';
+import { misplaced } from './misplaced-argument.js';
 
 export interface Wait {
   /** Default: the cluster's `proposalTimeoutMs`. */
@@ -55,7 +56,7 @@ const SHARED_NAMES: readonly (keyof (CallOptions & ReadOptions))[] = [
 export function readOptions(options: unknown, more: readonly string[] = []): Readonly<Record<string, unknown>> {
   if (options === undefined) return {};
   if (typeof options !== 'object' || options === null)
-    throw invalid('options must be an object. They are the last argument, such as { timeoutMs }.');
+    throw misplaced('options must be an object. They are the last argument, such as { timeoutMs }.');
   refuseUnknown(options, more.length === 0 ? SHARED_NAMES : [...more, ...SHARED_NAMES], 'option');
   return options as Record<string, unknown>;
 }

@@ -2,8 +2,6 @@
  * The data folders with three brokers that released commits wrote open whole. `write-broker-folder.ts` shows their
  * content.
  */
-import fs from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
@@ -12,9 +10,8 @@ import { withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import { ask } from '../support/kafka/kafka-client.js';
-import { repositoryRoot } from '../support/project/repository.js';
 import { askRegistry, register } from '../support/registry/registry.js';
-import { AGED, restoreFiles, SCHEMAS, type FolderFixture } from './fixture.js';
+import { AGED, readFixture, restoreFiles, SCHEMAS, type FolderFixture } from './fixture.js';
 
 const test = suite('a data folder with brokers');
 
@@ -80,8 +77,7 @@ async function checkClear(cluster: Cluster, partitions: number): Promise<void> {
 for (const commit of ['6713551', 'a9abee24', '00084bd7', 'cb6b2e9a', '350d706f', '64cab531', 'dc16642a'])
   test(`all that ${commit} wrote is there, and the folder takes more`, () =>
     withDataDir(async (dataDir) => {
-      const fixture = new URL(`test/upgrade/brokers-${commit}.json.gz`, repositoryRoot);
-      restoreFiles(JSON.parse(gunzipSync(fs.readFileSync(fixture)).toString()) as FolderFixture['files'], dataDir);
+      restoreFiles(readFixture(`brokers-${commit}`) as FolderFixture['files'], dataDir);
       await withCluster('old folder', { nodes: 3, brokers: 3, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
         // The open transaction may have timed out. If not, its next producer aborts it.
         const producer = { transactionalId: 'payer', transactionTimeoutMs: 60_000 };

@@ -2,20 +2,16 @@
  * A folder that 64cab531 wrote and could not open. Its snapshots have a topic that was modified before its creation,
  * and the log after them clears topics whose `extra` keys are not sorted. See `write-cleared-folder.ts`.
  */
-import fs from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { recover } from '../../src/index.js';
 import { equalState, withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
-import { repositoryRoot } from '../support/project/repository.js';
-import { restoreFiles, type ClearedFixture } from './fixture.js';
+import { readFixture, restoreFiles, type ClearedFixture } from './fixture.js';
 
 const test = suite('a data folder that was cleared');
 
-const fixture = new URL('test/upgrade/cleared-64cab531.json.gz', repositoryRoot);
-const { files, topics } = JSON.parse(gunzipSync(fs.readFileSync(fixture)).toString()) as ClearedFixture;
+const { files, topics } = readFixture('cleared-64cab531') as ClearedFixture;
 
 function assertWhole(dataDir: string): Promise<void> {
   return withCluster('cleared folder', { brokers: 1, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {

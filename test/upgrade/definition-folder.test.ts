@@ -2,17 +2,14 @@
  * The folders of a definition that releases have written, with `write-definition-folder.ts`. Their snapshots cover one
  * command. The log after them has a switch to version 2, and another command.
  */
-import fs from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
 import { equalState, withCluster } from '../support/clusters.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
-import { repositoryRoot } from '../support/project/repository.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { warningsOf } from '../support/warnings.js';
-import { restoreFiles, type KeptFile } from './fixture.js';
+import { readFixture, restoreFiles, type KeptFile } from './fixture.js';
 
 const test = suite('a data folder of a definition');
 /** Version 1.1.0, the first with `result-hashes`. */
@@ -20,9 +17,8 @@ const WITH_HASHES = 'dbfd8459';
 
 /** Resolves with the warnings. */
 function open(commit: string, parameters: string, body: (cluster: Cluster) => Promise<unknown>): Promise<string[]> {
-  const fixture = fs.readFileSync(new URL(`test/upgrade/definition-${commit}.json.gz`, repositoryRoot));
   return withDataDir((dataDir) => {
-    restoreFiles(JSON.parse(gunzipSync(fixture).toString()) as KeptFile[], dataDir);
+    restoreFiles(readFixture(`definition-${commit}`) as KeptFile[], dataDir);
     const options = { dataDir, stateMachine: ledgerAt(parameters), proposalTimeoutMs: 60_000 };
     return warningsOf(() => withCluster(commit, options, body));
   });

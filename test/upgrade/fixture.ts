@@ -48,25 +48,26 @@ export interface EtcdFixture {
 /** `commit` names the folder of its fixtures. */
 export function writeFixture(commit: string, name: string, fixture: FolderFixture | EtcdFixture): void {
   fs.mkdirSync(new URL(`${commit}/`, folder), { recursive: true });
-  fs.writeFileSync(pathOf(commit, name), gzipSync(JSON.stringify(fixture), { level: 9 }));
+  fs.writeFileSync(pathOf(`${commit}/${name}`), gzipSync(JSON.stringify(fixture), { level: 9 }));
 }
 
 export function readFolderFixture(commit: string, nodes: number): FolderFixture {
-  return readFixture(pathOf(commit, `folder-${nodes}`)) as FolderFixture;
+  return readFixture(`${commit}/folder-${nodes}`) as FolderFixture;
 }
 
 export function readEtcdFixture(commit: string): EtcdFixture {
-  return readFixture(pathOf(commit, 'etcd')) as EtcdFixture;
+  return readFixture(`${commit}/etcd`) as EtcdFixture;
 }
 
-function readFixture(path: URL): unknown {
-  return JSON.parse(gunzipSync(fs.readFileSync(path)).toString('utf8'));
+/** `name`: the path below this folder, without its ending. */
+export function readFixture(name: string): unknown {
+  return JSON.parse(gunzipSync(fs.readFileSync(pathOf(name))).toString('utf8'));
 }
 
 const folder = new URL('test/upgrade/', repositoryRoot);
 
-function pathOf(commit: string, name: string): URL {
-  return new URL(`${commit}/${name}.json.gz`, folder);
+function pathOf(name: string): URL {
+  return new URL(`${name}.json.gz`, folder);
 }
 
 export function keepFiles(folder: string): KeptFile[] {

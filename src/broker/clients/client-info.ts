@@ -70,6 +70,16 @@ export function keyOfClient({ clientId, host, listener, principal, software }: C
   return JSON.stringify([clientId, host, listener, principal, software?.name, software?.version]);
 }
 
+/** An error as the brokers report it to the host. */
+export interface RecordedError extends ClientError {
+  /** The connection was closed because of a request's version. */
+  readonly isVersionRejected?: boolean;
+}
+
+export function toPublicClient(client: ClientInfo): ClientInfo {
+  return { ...client, errors: client.errors.map(({ isVersionRejected: _, ...error }: RecordedError) => error) };
+}
+
 /** The latest errors of a client, with repetitions counted. */
 export class RecentErrors {
   readonly #known = new Map<string, ClientError>();

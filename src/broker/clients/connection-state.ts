@@ -14,12 +14,13 @@ import type { ReceivedRequest } from '../connection/dispatch.js';
 import type { Connection } from '../connection/observer.js';
 import { truncateString } from '../findings/truncate-string.js';
 import type { LastWrite, LookUp, Membership, PartialSubscription, Sync } from './activity.js';
-import { MAX_NAMES, RecentErrors, type ClientError, type ClientInfo } from './client-info.js';
+import { MAX_NAMES, RecentErrors, type RecordedError, type ClientInfo } from './client-info.js';
 import type { ClientNotice, UseKind } from './client-notices.js';
 import type { ConsumerStarts } from './consumer-starts.js';
 import type { ReceivedFetch } from './fetch-positions.js';
 import { infoOf, PartitionRecords, type NamedTopic } from './partition-records.js';
 import { findErrors } from './response-errors.js';
+import type { RefusalCause } from '../connection/connection.js';
 
 const MAX_GROUPS = 1_000;
 const MAX_USED_NAMES = 100_000;
@@ -185,12 +186,17 @@ export class ConnectionState {
       this.#addError({ kind: 'refused', api: request.api.name, ...found });
   }
 
-  refused(reason: string, loginError?: number): void {
-    const cause =
-      loginError === undefined
-        ? ({ kind: 'closed', api: null, error: null } as const)
-        : ({ kind: 'login', api: this.lastApi, error: errorName(loginError) } as const);
-    this.#addError({ ...cause, message: truncateString(reason), ...NO_SUBJECT });
+  refused(reason: string, cause?: RefusalCause): void {
+    const refusal =
+      typeof cause === 'number'
+        ? ({ kind: 'login', api: this.lastApi, error: errorName(cause) } as const)
+        : ({
+            kind: 'closed',
+            api: null,
+            error: null,
+            ...(cause === 'version' && { isVersionRejected: true }),
+          } as const);
+    this.#addError({ ...refusal, message: truncateString(reason), ...NO_SUBJECT });
     this.isRefused = true;
     this.memberships.clear();
   }
@@ -419,7 +425,7 @@ export class ConnectionState {
     this.#recorder.notify({ kind: 'disconnection', membership: { ...joining, memberId, state: 'abandoned' } });
   }
 
-  #addError(error: Omit<ClientError, 'at' | 'broker' | 'count'>): void {
+  #addError(error: Omit<RecordedError, 'at' | 'broker' | 'count'>): void {
     const { shell, options, activityTracker } = this.#recorder.broker;
     activityTracker.note();
     this.#isUsed = true;

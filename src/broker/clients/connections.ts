@@ -15,6 +15,7 @@ import { describeFetch } from './fetch-positions.js';
 import type { PartitionKey } from '../log/partition-state.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
 import { BACK_OFF_MS } from '../../time/wait-durations.js';
+import type { RefusalCause } from '../connection/connection.js';
 
 /**
  * A connection that closes after this much silence counts as idle: franz-go and kafka-go close one after 20 to 30 idle
@@ -65,11 +66,11 @@ export class Connections implements ConnectionObserver {
     this.#states.get(origin)?.responded(request, response);
   }
 
-  refused(origin: Origin, reason: string, loginError?: number): void {
+  refused(origin: Origin, reason: string, cause?: RefusalCause): void {
     this.#noteClient();
     const state = this.#states.get(origin);
     if (state === undefined) return;
-    state.refused(reason, loginError);
+    state.refused(reason, cause);
     if (state.clientId !== null)
       setNewest(this.#refusedAt, truncateString(state.clientId), this.#broker.shell.unixMs(), MAX_LEFT_CLIENTS);
   }

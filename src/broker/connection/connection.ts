@@ -7,6 +7,7 @@
 import { MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { FrameAssembler } from '../../kafka/protocol/frame-assembler.js';
 import { produce } from '../../kafka/protocol/schemas/records.js';
+import { RejectedVersion } from '../../kafka/protocol/frames.js';
 
 /** How much a client may send ahead of the current request. Beyond this, its socket is not read. */
 const MAX_BYTES_AHEAD = 1024 * 1024;
@@ -20,13 +21,16 @@ interface Response {
   chunks: readonly Uint8Array[] | null;
 }
 
+/** Kafka's error code of a failed login, or `version` for a request in a version that the broker does not serve. */
+export type RefusalCause = number | 'version';
+
 export interface ClientSocket {
   /** `taken` is called once, when the client has read enough to make space for more, or has disconnected. */
   send(chunks: readonly Uint8Array[], taken: () => void): void;
   pause(): void;
   resume(): void;
   /** Ends the connection after `lastResponse`: the client does not speak Kafka's protocol, or may not connect. */
-  refuse(reason: string, lastResponse: readonly Uint8Array[], loginError?: number): void;
+  refuse(reason: string, lastResponse: readonly Uint8Array[], cause?: RefusalCause): void;
   /** Runs the work in its own turn, so that a client with many requests does not delay the others. */
   later(work: () => void): void;
 }
@@ -156,6 +160,7 @@ export class ClientConnection {
   refuse(error: unknown): void {
     this.abandon();
     if (error instanceof ClientRefused) this.#socket.refuse(error.message, error.lastResponse, error.loginError);
+    else if (error instanceof RejectedVersion) this.#socket.refuse(error.message, [], 'version');
     else if (error instanceof MalformedMessage) this.#socket.refuse(error.message, []);
     else throw error;
   }

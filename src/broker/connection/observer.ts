@@ -1,6 +1,7 @@
 /** The hooks through which recorders and fault injection observe client connections. */
 import type { ListenerInfo } from '../endpoints.js';
 import type { ReceivedRequest, Respond } from './dispatch.js';
+import type { RefusalCause } from './connection.js';
 
 export interface Connection {
   /** Unique in the cluster. */
@@ -22,8 +23,8 @@ export interface ConnectionObserver<Request = ReceivedRequest> {
   /** Bytes of another request have arrived, and wait for the response to the current one. */
   queued?(connection: Connection): void;
   responded?(request: Request, response: object, connection: Connection): void;
-  /** The broker is about to close the connection. `loginError`: a login has failed with this code. */
-  refused?(connection: Connection, reason: string, loginError?: number): void;
+  /** The broker is about to close the connection. */
+  refused?(connection: Connection, reason: string, cause?: RefusalCause): void;
   closed?(connection: Connection): void;
 }
 

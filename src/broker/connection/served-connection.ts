@@ -1,6 +1,6 @@
 /** Serves one client socket: handles its requests, sends the responses, and decides when to close it. */
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { readRequest, writeResponse, type Request } from '../../kafka/protocol/frames.js';
+import { RejectedVersion, readRequest, writeResponse, type Request } from '../../kafka/protocol/frames.js';
 import { APIS } from '../apis/handlers.js';
 import { findProduceError, isWrittenAtOnce, wantsResponse } from '../apis/produce.js';
 import type { RequestContext } from '../apis/shared/handler.js';
@@ -12,7 +12,13 @@ import { subjectOf } from '../security/certificate-name.js';
 import { NAME_RULES, readNameRules } from '../security/name-rules.js';
 import type { SaslUsers } from '../security/sasl-users.js';
 import { brokerSetting, isForListener, MAX_INT } from '../settings/catalog.js';
-import { ClientConnection, ClientRefused, type ClientSocket, type HandleFrame } from './connection.js';
+import {
+  type RefusalCause,
+  ClientConnection,
+  ClientRefused,
+  type ClientSocket,
+  type HandleFrame,
+} from './connection.js';
 import { dispatch, listIn, type ReceivedRequest, type Values } from './dispatch.js';
 import type { ExceptionGuard } from './exception-guard.js';
 import type { Connection, ConnectionObserver, Handle, Interceptor } from './observer.js';
@@ -145,17 +151,17 @@ export class ServedConnection implements Connection {
     this.#socket.end([]);
   }
 
-  readonly #refuse: ClientSocket['refuse'] = (reason, lastResponse, loginError) => {
-    this.#reportRefusal(reason, loginError);
+  readonly #refuse: ClientSocket['refuse'] = (reason, lastResponse, cause) => {
+    this.#reportRefusal(reason, cause);
     // The delay slows down clients that guess passwords.
     const delayMs = brokerSetting(this.#serving.broker.options, 'connection.failed.authentication.delay.ms');
     if (this.session?.isComplete === false) this.#after(delayMs, () => this.#socket.end(lastResponse));
     else this.#socket.end(lastResponse);
   };
 
-  #reportRefusal(reason: string, loginError?: number): void {
+  #reportRefusal(reason: string, cause?: RefusalCause): void {
     if (this.#hasReportedLogin && this.session?.isComplete === false) return;
-    for (const observer of this.#serving.observers) observer.refused?.(this, reason, loginError);
+    for (const observer of this.#serving.observers) observer.refused?.(this, reason, cause);
     this.#socket.logClosed(reason);
   }
 
@@ -236,7 +242,7 @@ function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection):
     const sent = `${api.name} in version ${header.version}`;
     const describe = (): string =>
       `sent ${sent}; Apache Kafka needs at least version ${oldestInKafka(api)}, and closes the connection`;
-    if (refusesLikeKafka(checked, 'old-version', describe)) throw new ClientRefused(`Kafka 4 has no ${sent}`, []);
+    if (refusesLikeKafka(checked, 'old-version', describe)) throw new RejectedVersion(`Kafka 4 has no ${sent}`);
   }
   if (api.name.endsWith('Acls') && hasUnknownCode(message as Values)) {
     const describe = (): string => `sent ${api.name} with the code UNKNOWN; Apache Kafka closes the connection`;

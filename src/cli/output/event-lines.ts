@@ -2,6 +2,7 @@
 
 import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo } from '../../index.js';
 import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
+import { isEtcd } from '../../service/served.js';
 import { printable } from '../../text/printable.js';
 import { processText } from './engine-text.js';
 
@@ -80,7 +81,7 @@ export function describeStatus(status: ClusterStatus | EtcdStatus): string {
 }
 
 function describeLeader(status: ClusterStatus | EtcdStatus): string {
-  if ('engine' in status) {
+  if (isEtcd(status)) {
     const { controller, writer, head } = status;
     return controllerText({ writer: controller, here: controller === writer, term: head.term });
   }

@@ -13,6 +13,7 @@ import {
 import type { AskRegistry } from '../../registry/codec.js';
 import { timeoutMessage, checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { NoteCall } from '../report/call-log.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 
 export type WaitedFor =
   | {
@@ -94,6 +95,7 @@ export async function withClient<Result>(
 ): Promise<Result> {
   const rest = cluster.createPollDelay(deadline);
   let found: string[] = [];
+  let hasStorageFailed = false;
   let isOver = false;
   /**
    * A permanent refusal, such as a wrong password. The client would otherwise retry, as after any failure to reach a
@@ -115,10 +117,11 @@ export async function withClient<Result>(
       });
     },
     update: (brokers) => cluster.update?.(brokers),
-    async pause(why) {
+    async pause(why, errorCode) {
       checkGoesOn();
-      // Later errors, such as a missing leader, are consequences of this one.
-      if (!found.some((reason) => reason.includes('KAFKA_STORAGE_ERROR'))) found = [why];
+      // Later errors, such as a missing leader, are consequences of a storage error.
+      if (!hasStorageFailed) found = [why];
+      hasStorageFailed ||= errorCode === ErrorCode.KAFKA_STORAGE_ERROR;
       await rest();
     },
   });

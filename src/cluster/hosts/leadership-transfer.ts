@@ -57,7 +57,8 @@ export async function transferLeadership(
   };
   await until(poll).catch(async (error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
-    throw new ClusterError('Timeout', timeoutMessage(deadline, [...causes, ...(await host.problems())]));
+    const { problems, reasons } = await host.status(false, 0);
+    throw new ClusterError('Timeout', timeoutMessage(deadline, [...causes, ...problems]), { reasons });
   });
 }
 

@@ -6,7 +6,7 @@ import { must } from '../../errors/assert.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
 import { LinkHost } from './link-host.js';
 import type { NodeHost, NodeInstance } from './node-host.js';
-import { MAX_NODES } from '../options/options.js';
+import { MAX_NODES } from '../../consensus/raft/limits.js';
 import type { ClusterActors } from './cluster-actors.js';
 
 export interface LinkTableOptions {

@@ -20,6 +20,9 @@ import {
   type Deadline,
 } from '../../store/waiting.js';
 import type { ClusterActors } from './cluster-actors.js';
+import type { ClusterStatus } from '../status.js';
+
+type Problems = Pick<ClusterStatus, 'problems' | 'reasons'>;
 
 /** What the steps need from the cluster. */
 export interface MembershipHost {
@@ -27,7 +30,7 @@ export interface MembershipHost {
   /** The leader's raft-node. Null while there is no leader. */
   leader(): Actor<ClusterActors['raft-node']> | null;
   /** What is wrong with the nodes and links now. */
-  problems(): Promise<string[]>;
+  status(withMetadata: false, timeoutMs: 0): Promise<Problems>;
 }
 
 /**
@@ -90,18 +93,19 @@ async function repeat(
     // The last attempt has almost no time, so a missing response must not hide the refusal before it.
     if (refused !== 'noResponse' || obstacle === null) obstacle = refused;
     if (deadline.signal?.aborted === true) checkDeadline(deadline);
-    if (remainingMs(deadline) === 0) throw overdueError(deadline, obstacle, await host.problems());
+    if (remainingMs(deadline) === 0) throw overdueError(deadline, obstacle, await host.status(false, 0));
     if (refused !== null) await host.changes.next(deadline);
   }
 }
 
-function overdueError(deadline: Deadline, obstacle: Obstacle | null, problems: readonly string[]): ClusterError {
+function overdueError(deadline: Deadline, obstacle: Obstacle | null, { problems, reasons }: Problems): ClusterError {
   if (obstacle === 'changeInProgress') {
     const clauses = ['Another membership change has not been committed yet', ...problems];
-    return new ClusterError('ConfigurationInProgress', asSentence(clauses.join('; ')));
+    return new ClusterError('ConfigurationInProgress', asSentence(clauses.join('; ')), { reasons });
   }
   const cause = obstacle === null ? undefined : CAUSES[obstacle];
-  return new ClusterError('Timeout', timeoutMessage(deadline, cause === undefined ? problems : [cause, ...problems]));
+  const message = timeoutMessage(deadline, cause === undefined ? problems : [cause, ...problems]);
+  return new ClusterError('Timeout', message, { reasons });
 }
 
 /** Resolves with null if a change was committed. */

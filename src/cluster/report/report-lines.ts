@@ -1,5 +1,5 @@
 /** The report of a failed test: what the brokers saw, in a few lines. It states nothing that the record lacks. Pure. */
-import type { ClientInfo } from '../../broker/clients/client-info.js';
+import type { ClientError, ClientInfo } from '../../broker/clients/client-info.js';
 import { printable } from '../../text/printable.js';
 import { asSentence, counted } from '../../text/words.js';
 import type { HelperCall } from './call-log.js';
@@ -38,13 +38,16 @@ export function isUnused(seen: TestActivity, wait: UnmetWait | null): boolean {
 }
 
 /** The explanation that is appended to a wait's timeout error. */
-export function explainWait(seen: TestActivity, wait: UnmetWait): string {
+export function explainWait(seen: TestActivity, wait: UnmetWait): { text: string; refusal: ClientError | undefined } {
   const sections = sectionsOf(seen, wait);
   const [cause] = firstOf(sections['Cause'] ?? [], 1);
   const facts = Object.entries(QUOTED).flatMap(([label, most]) =>
     firstOf(sections[label] ?? [], most).map((line) => `${label}: ${line}`),
   );
-  return printable((cause === undefined ? facts : [`Cause: ${cause}`]).map(asSentence).join(' '));
+  return {
+    text: printable((cause === undefined ? facts : [`Cause: ${cause}`]).map(asSentence).join(' ')),
+    refusal: cause === undefined ? seen.clients.flatMap(({ errors }) => errors)[0] : undefined,
+  };
 }
 
 function sectionsOf(seen: TestActivity, wait: UnmetWait | null): Sections {

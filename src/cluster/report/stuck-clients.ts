@@ -1,5 +1,5 @@
 /** Adds to a wait's timeout why a client gets no further: a rejected request version, or a lost coordinator. */
-import type { ClientError } from '../../broker/clients/client-info.js';
+import type { RecordedError } from '../../broker/clients/client-info.js';
 import { ClusterError } from '../../errors/errors.js';
 import { deadlineIn, endsBy } from '../../store/waiting.js';
 import { printable } from '../../text/printable.js';
@@ -8,6 +8,7 @@ import type { BrokerSet } from '../hosts/broker-set.js';
 import type { IsolationState } from '../isolation/isolation-state.js';
 import { refusalTexts } from './words.js';
 import { LOOKUP_TIMEOUT_MS } from '../../time/wait-durations.js';
+import { quotedRefusals } from './test-reports.js';
 
 const MAX_NAMED = 2;
 
@@ -15,10 +16,12 @@ const MAX_NAMED = 2;
 export async function nameStuckClients(brokers: BrokerSet, state: IsolationState, error: unknown): Promise<never> {
   if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
   const clients = await endsBy(brokers.clients(), deadlineIn(LOOKUP_TIMEOUT_MS, null, 'clients')).catch(() => []);
+  const quoted = quotedRefusals.get(error);
+  const isNew = (refusal: RecordedError): boolean =>
+    !(['api', 'error', 'message'] as const).every((field) => refusal[field] === quoted?.[field]);
   const sentences = clients
-    .flatMap((client) => refusalTexts(client, client.errors.filter(isRejectedVersion)))
+    .flatMap((client) => refusalTexts(client, client.errors.filter(isRejectedVersion).filter(isNew)))
     .map(printable)
-    .filter((text) => !error.message.includes(text.slice(text.lastIndexOf(': ') + 1)))
     .map(asSentence);
   sentences.push(...explainLostCoordinator(brokers, state));
   if (sentences.length === 0) throw error;
@@ -37,6 +40,6 @@ function explainLostCoordinator(brokers: BrokerSet, { known, lastClear }: Isolat
   ];
 }
 
-function isRejectedVersion({ kind, error, message }: ClientError): boolean {
-  return error === 'UNSUPPORTED_VERSION' || (kind === 'closed' && /\bversion -?\d/.test(message ?? ''));
+function isRejectedVersion({ error, isVersionRejected }: RecordedError): boolean {
+  return error === 'UNSUPPORTED_VERSION' || isVersionRejected === true;
 }

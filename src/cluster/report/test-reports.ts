@@ -10,6 +10,10 @@ import type { WaitedFor } from '../helpers/helper-client.js';
 import type { UnmetWait } from './causes.js';
 import type { TestStart, ReportedCluster } from './test-activity.js';
 import type { CallLog } from './call-log.js';
+import type { ClientError } from '../../broker/clients/client-info.js';
+
+/** The refusal that the message of a timeout quotes, so that no later explanation repeats it. */
+export const quotedRefusals = new WeakMap<Error, ClientError>();
 
 /** Time limit for finding the cause, since a wait must end soon after its deadline. */
 const CAUSE_LIMIT_MS = 500;
@@ -68,9 +72,11 @@ export class TestReports {
         import('./report-lines.js'),
       ]);
       const seen = await gatherSeen(this.#reach(), this.#beginning, CAUSE_LIMIT_MS);
-      throw seen.isComplete || seen.faults.length + seen.written.length > 0
-        ? new ClusterError('Timeout', `${error.message} ${explainWait(seen, unmet)}`)
-        : error;
+      if (!seen.isComplete && seen.faults.length + seen.written.length === 0) throw error;
+      const { text, refusal } = explainWait(seen, unmet);
+      const explained = new ClusterError('Timeout', `${error.message} ${text}`);
+      if (refusal !== undefined) quotedRefusals.set(explained, refusal);
+      throw explained;
     } finally {
       waits.delete(wait);
     }

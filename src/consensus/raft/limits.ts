@@ -1,5 +1,8 @@
 /** All limits of the consensus core. Sizes are in payload bytes unless stated otherwise. */
 
+/** The most nodes in one cluster. Each pair of them has a thread for its link. */
+export const MAX_NODES = 9;
+
 export interface RaftLimits {
   /** Payload bytes in one AppendEntries. A single larger entry is still sent, alone. */
   readonly maxAppendBytes: number;

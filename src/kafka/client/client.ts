@@ -40,9 +40,21 @@ export interface Transport {
   exchange(broker: number | null, request: Uint8Array): Promise<Uint8Array>;
   /** Receives the addresses that the brokers advertise. */
   update?(brokers: readonly BrokerAddress[]): void;
-  /** Waits before the next attempt. `reason`: why the previous attempt failed. Rejects once the timeout has passed. */
-  pause(reason: string): Promise<void>;
+  /**
+   * Waits before the next attempt. `reason`: why the previous attempt failed, with Kafka's `errorCode` if a broker has
+   * refused it. Rejects once the timeout has passed.
+   */
+  pause(reason: string, errorCode?: number): Promise<void>;
 }
+
+/** The lookup of a topic should be retried. */
+interface FailedLookup {
+  readonly reason: string;
+  readonly errorCode?: number;
+}
+
+const isFailed = (found: FoundTopic | FailedLookup | null): found is FailedLookup =>
+  found !== null && 'reason' in found;
 
 /** A broker has refused a request, and would refuse it again. */
 export class KafkaError extends Error {
@@ -159,11 +171,11 @@ export class KafkaClient {
   async findTopic(topic: string, creates = false): Promise<FoundTopic | null> {
     for (let attempt = 1; ; attempt += 1) {
       const found = await this.#findLeaders(topic, creates);
-      if (typeof found !== 'string') return found;
+      if (!isFailed(found)) return found;
       // Kafka also returns this error while it is creating the topic.
-      const isUnknown = found.endsWith('UNKNOWN_TOPIC_OR_PARTITION');
+      const isUnknown = found.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       if (isUnknown && attempt % CREATION_ATTEMPTS === 0 && (await this.#createsNoTopics())) return null;
-      await this.#transport.pause(found);
+      await this.#transport.pause(found.reason, found.errorCode);
     }
   }
 
@@ -175,8 +187,8 @@ export class KafkaClient {
     const asked = this.#responders.size === 0 ? [null] : [...this.#responders];
     this.#responders.clear();
     const found = await Promise.all(asked.map((broker) => this.#findLeaders(topic, false, broker)));
-    if (found.some((each) => typeof each !== 'string' && each?.id !== id)) return true;
-    return found.some((each) => typeof each === 'string') && (await this.findTopic(topic))?.id !== id;
+    if (found.some((each) => !isFailed(each) && each?.id !== id)) return true;
+    return found.some(isFailed) && (await this.findTopic(topic))?.id !== id;
   }
 
   /** The next request about the topic looks it up again. */
@@ -214,13 +226,13 @@ export class KafkaClient {
       if (response?.errorCode === ErrorCode.NONE) return response;
       if (!RETRIABLE.has(code)) throw refusal(code, reason, response?.errorMessage);
       this.forget(topic);
-      await this.#transport.pause(reason);
+      await this.#transport.pause(reason, code);
     }
   }
 
   async #findLeader({ topic, partition, topicId }: TopicPartition): Promise<number> {
     const found = this.#topics.get(topic) ?? (await this.#findLeaders(topic, false));
-    if (typeof found === 'string') return NO_LEADER;
+    if (isFailed(found)) return NO_LEADER;
     if (found === null || found.id !== (topicId ?? found.id)) throw new MissingTopic(topic);
     return found.leaders[partition] ?? NO_LEADER;
   }
@@ -258,25 +270,24 @@ export class KafkaClient {
       const reason = `${what}: ${response === null ? 'no broker responds' : errorName(response.errorCode)}`;
       if (response !== null && !RETRIABLE.has(response.errorCode))
         throw new KafkaError(errorName(response.errorCode), reason);
-      await this.#transport.pause(reason);
+      await this.#transport.pause(reason, response?.errorCode);
     }
   }
 
-  /** Returns the reason as a string if the lookup should be retried. */
   async #findLeaders(
     topic: string,
     creates: boolean,
     broker: number | null = null,
-  ): Promise<FoundTopic | string | null> {
+  ): Promise<FoundTopic | FailedLookup | null> {
     const topics = [{ topicId: NO_UUID, name: topic }];
     const request = { topics, allowAutoTopicCreation: creates };
     const response = await this.ask(broker, metadata, request).catch(() => null);
-    if (response === null) return 'no broker responds';
+    if (response === null) return { reason: 'no broker responds' };
     this.#transport.update?.(response.brokers);
     const found = response.topics[0];
     const code = found?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (found === undefined || (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !creates)) return null;
-    if (RETRIABLE.has(code)) return `topic ${topic}: ${errorName(code)}`;
+    if (RETRIABLE.has(code)) return { reason: `topic ${topic}: ${errorName(code)}`, errorCode: code };
     if (code !== ErrorCode.NONE) throw new KafkaError(errorName(code), `topic ${topic}: ${errorName(code)}`);
     const leaders: number[] = [];
     for (const { partitionIndex, leaderId } of found.partitions) leaders[partitionIndex] = leaderId;

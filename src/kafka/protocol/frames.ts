@@ -25,6 +25,9 @@ export interface Request {
 /** A request that cannot get a response of its own API. The connection is closed, as in Kafka. */
 class UnknownApi extends MalformedMessage {}
 
+/** A request in a version that the broker does not serve. */
+export class RejectedVersion extends UnknownApi {}
+
 /**
  * The frame without its length. A request for ApiVersions in an unknown version has no message, and gets a response in
  * version 0 (KIP-511). `newestOf`: lowers the newest version of an API.
@@ -42,7 +45,7 @@ export function readRequest(
   const api = apis.get(apiKey);
   if (api === undefined) throw new UnknownApi(`unknown API key ${apiKey}`);
   const isKnown = version >= api.oldest && version <= newestOf(api);
-  if (!isKnown && api !== apiVersions) throw new UnknownApi(`${api.name} version ${version} is not supported`);
+  if (!isKnown && api !== apiVersions) throw new RejectedVersion(`${api.name} version ${version} is not supported`);
   const length = from.int16();
   const header = { apiKey, version, correlationId, clientId: length < 0 ? null : from.text(length) };
   if (!isKnown) return { header, api, message: null };

@@ -7,6 +7,7 @@ import { decodeText, withLineFeeds } from '../../input/text-input.js';
 import type { SendToRegistry } from '../host-messages.js';
 import { planFiles, type PlannedFile, type TextFile } from './plan.js';
 import { IncompatibleSchema, register, type Registered } from './requests.js';
+import type { Unresolved } from '../formats/format.js';
 
 const MAX_ENTRIES = 50_000;
 const MAX_FILES = 2_000;
@@ -101,27 +102,30 @@ function warningsOf(files: readonly PlannedFile[], others: readonly string[], le
 
 /** `earlier`: another file with the same subject. */
 function explain(error: ClusterError, file: PlannedFile, files: readonly PlannedFile[], earlier?: string): string {
-  const { message } = error;
+  const unresolved = error.details['unresolved'] as Unresolved | undefined;
   // A folder has no references to add.
-  const problem = message.replace(/\.$/, '').replace(/; add a reference with the name .*/, '');
+  const problem =
+    unresolved?.bareReason === undefined
+      ? error.message.replace(/\.$/, '')
+      : `Invalid schema: ${unresolved.bareReason}`;
   if (error instanceof IncompatibleSchema) {
     if (earlier !== undefined) return `${problem} (it counts as the next version after ${earlier})`;
     return `${problem} (the data folder has that version: start without the schemas, and delete the subject)`;
   }
+  if (unresolved === undefined) return problem;
   // An import may pass on the types of its own imports.
   const reached = new Set([file]);
   for (const { references } of reached) {
     const paths = [...references.values()];
     for (const each of files) if (paths.includes(each.path)) reached.add(each);
   }
-  const lacking = [...reached].flatMap((each) => lackOf(each, message));
-  const isCause = problem.includes(' is not declared ') || file.missing.some((name) => problem.includes(name));
-  return isCause && lacking.length > 0 ? `${problem} (${lacking.join('; ')})` : problem;
+  const lacking = [...reached].flatMap((each) => lackOf(each, unresolved.imports));
+  return lacking.length > 0 ? `${problem} (${lacking.join('; ')})` : problem;
 }
 
-/** `message`: the registry's refusal, which names an import that it lacks in spite of its path. */
-function lackOf({ path, missing }: PlannedFile, message = ''): string[] {
-  const names = missing.filter((name) => !BUILT_IN.test(name) || message.includes(name));
+/** `unknown`: imports that the registry lacks, whatever their paths suggest. */
+function lackOf({ path, missing }: PlannedFile, unknown: readonly string[] = []): string[] {
+  const names = missing.filter((name) => !BUILT_IN.test(name) || unknown.includes(name));
   return names.length === 0 ? [] : [`no file of the folder provides ${names.join(' or ')}, which ${path} needs`];
 }
 

@@ -1,5 +1,5 @@
 /** Registers and checks a schema over the REST API, and turns the registry's reasons into readable sentences. */
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import type { Reference, SchemaText } from '../formats/parse-schema.js';
 import type { SendToRegistry } from '../host-messages.js';
 import { outlineOf } from './outline.js';
@@ -32,6 +32,8 @@ export async function register(
   const response = await send('POST', `${subjectPath(subject)}/versions${force ? '?force=true' : ''}`, { ...text });
   const reasons = response.status === 409 ? await findConflicts(send, subject, text) : [];
   if (reasons.length > 0) throw new IncompatibleSchema(subject, reasons);
+  const { body, unresolved } = response;
+  if (unresolved !== undefined) throw invalid((body as { message: string }).message, { unresolved });
   const { version, id } = bodyOf(response) as Registered;
   return { subject, version, id };
 }

@@ -50,6 +50,15 @@ export interface ValidationError {
   readonly refused: 'always' | 'validation' | 'fields' | 'strict';
   /** A clause that follows "Invalid schema: ". */
   readonly reason: string;
+  readonly unresolved?: Unresolved;
+}
+
+/** A schema uses a name that neither it nor its references define. */
+export interface Unresolved {
+  /** The Protobuf imports that have no reference. Any of them may declare the name. */
+  readonly imports?: readonly string[];
+  /** The reason without its advice to add references, if it has such advice. */
+  readonly bareReason?: string;
 }
 
 export interface Incompatibility {
@@ -65,7 +74,14 @@ export interface Incompatibility {
 }
 
 /** The text is not a valid schema of its type, or exceeds a limit. */
-export class InvalidSchema extends Error {}
+export class InvalidSchema extends Error {
+  readonly unresolved: Unresolved | undefined;
+
+  constructor(reason?: string, unresolved?: Unresolved) {
+    super(reason);
+    this.unresolved = unresolved;
+  }
+}
 
 /** It is not known whether two schemas are compatible. The message says which construct is the reason. */
 export class Undecidable extends Error {}

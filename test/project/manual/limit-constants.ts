@@ -3,7 +3,7 @@
  * constant is `FILE NAME`, where FILE is the end of a path in `src`.
  */
 export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
-  'A cluster has at most': ['catalog MAX_RUNNING_BROKERS', 'options/options MAX_NODES'],
+  'A cluster has at most': ['catalog MAX_RUNNING_BROKERS', 'raft/limits MAX_NODES'],
   'each broker holds at most': ['running-brokers MAX_BYTES_IN_MEMORY', 'shared-disk MAX_BYTES'],
   'segments open': ['open-files MAX_OPEN_FILES'],
   '| writing messages': [

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { Acquired } from '../../../cli/launch/acquire.js';
 import { errorAdvice } from '../../../cluster/error-advice.js';
 import { must } from '../../../errors/assert.js';
-import { invalid, messageOf } from '../../../errors/errors.js';
+import { alreadyRegistered, invalid, messageOf } from '../../../errors/errors.js';
 import type { MetadataStore } from '../../../index.js';
 import { clearTimeout, setTimeout } from '../../../time/real-time.js';
 import { Client } from '../client/client.js';
@@ -84,7 +84,7 @@ export class KafkaCluster implements ManagedCluster {
     errorAdvice
       .get(cluster)
       ?.set('BrokerExists', ({ message }) =>
-        kept.some(({ id }) => message.startsWith(`Broker ${id} `)) ? BROKER_EXISTS_ADVICE : undefined,
+        kept.some(({ id }) => message === alreadyRegistered(id)) ? BROKER_EXISTS_ADVICE : undefined,
       );
   }
 

@@ -4,7 +4,7 @@
  */
 import { types } from 'node:util';
 import { DIVERGENCE, type MachineFailure } from '../../../cluster/replicas/machine-failures.js';
-import { messageOf } from '../../../errors/errors.js';
+import { ClusterError } from '../../../errors/errors.js';
 import type {
   ClusterEvent,
   ClusterMetrics,
@@ -82,7 +82,11 @@ export class UnseenFailures {
   }
 
   readonly #seeError = (error: unknown): never => {
-    this.#see(({ summary }) => messageOf(error).includes(summary));
+    if (!(error instanceof ClusterError)) throw error;
+    this.#see(({ isCauseOf }) => isCauseOf(error));
+    // A wait that has timed out lists the problems of the last status.
+    const { reasons } = error.details;
+    if (Array.isArray(reasons)) this.#seeReasons(reasons as ClusterStatus['reasons']);
     throw error;
   };
 

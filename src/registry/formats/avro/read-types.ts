@@ -38,7 +38,7 @@ export class TypeReader {
     const { value, rest } = readJson(text, 'comments');
     if (/[!-\uffff]/.test(rest)) this.#note('always', 'nothing may follow the schema, not even a comment');
     const type = this.#type(value, '');
-    for (const name of this.#awaited.keys()) fail(`the type ${name} is not defined`);
+    for (const name of this.#awaited.keys()) throw new InvalidSchema(`the type ${name} is not defined`, {});
     for (const check of this.#checks.splice(0)) check();
     for (const validationError of findDefaultValidationErrors(this.#fields.splice(0)))
       this.validationErrors.push(validationError);

@@ -72,10 +72,14 @@ class JsonSchema implements ParsedSchema {
   }
 
   findValidationErrors(): ValidationError[] {
-    const { refusals, shape } = this.#shapes;
+    const { refusals, shape, hasLostTarget } = this.#shapes;
     const reserved = [...(shape.properties?.keys() ?? [])].filter((name) => name.startsWith('$$'));
     return [
-      ...refusals.map((reason): ValidationError => ({ refused: this.#compiled.isValid ? 'strict' : 'always', reason })),
+      ...refusals.map((reason): ValidationError => ({
+        refused: this.#compiled.isValid ? 'strict' : 'always',
+        reason,
+        ...(hasLostTarget && { unresolved: {} }),
+      })),
       ...reserved.map((name): ValidationError => ({
         refused: 'fields',
         reason: `its property ${name} must not begin with $$`,

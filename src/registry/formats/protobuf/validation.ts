@@ -15,18 +15,21 @@ interface Context {
   readonly scope: Scope;
   /** The file itself, its imports, and the files that those import as `public`. */
   readonly visible: ReadonlySet<ProtoFile | undefined>;
-  /** What to do about a type that is not found. */
-  readonly advice: string;
-  readonly report: (refused: ValidationError['refused'], reason: string) => void;
+  /** The imports that have no reference. */
+  readonly missing: readonly string[];
+  readonly report: (
+    refused: ValidationError['refused'],
+    reason: string,
+    unresolved?: ValidationError['unresolved'],
+  ) => void;
 }
 
 export function findValidationErrors({ file, scope, scopes }: LinkedFile, find: FindFile): ValidationError[] {
   const found = new Map<ValidationError['refused'], ValidationError>();
-  const report: Context['report'] = (refused, reason) => found.set(refused, found.get(refused) ?? { refused, reason });
-  const missing = file.imports.filter(({ path }) => find(path) === undefined).map(({ path }) => JSON.stringify(path));
-  // Any of the missing imports may declare the type.
-  const advice = missing.length === 0 ? '' : `; add a reference with the name ${missing.join(' or ')}`;
-  const context = { scope, visible: findVisible(file, find), advice, report };
+  const report: Context['report'] = (refused, reason, unresolved) =>
+    found.set(refused, found.get(refused) ?? { refused, reason, ...(unresolved && { unresolved }) });
+  const missing = file.imports.filter(({ path }) => find(path) === undefined).map(({ path }) => path);
+  const context = { scope, visible: findVisible(file, find), missing, report };
   for (const names of [[...file.messages, ...file.enums], file.services]) {
     const twice = findTwice(names.map(({ name }) => name));
     if (twice !== undefined) report('always', `${twice} is declared twice`);
@@ -103,10 +106,20 @@ function isValidMap(pair: readonly Field[] | undefined): boolean {
 function checkUse(name: string, user: string, refused: ValidationError['refused'], context: Context): Scope['type'] {
   const type = context.scope.findType(name);
   const reason = `the type ${JSON.stringify(name)} of ${user} is not declared in the file or in its imports`;
-  if (type === undefined) context.report(refused, reason + context.advice);
-  else if (!context.visible.has(type.file)) context.report('fields', reason);
+  if (type === undefined)
+    context.report(refused, reason + adviseOnImports(context.missing), {
+      imports: context.missing,
+      bareReason: reason,
+    });
+  else if (!context.visible.has(type.file)) context.report('fields', reason, {});
   if (type?.kind === 'message' && type.declaration.isImplied === true) {
     context.report('strict', `Confluent's registry does not take a group or the entry of a map as the type of ${user}`);
   }
   return type;
+}
+
+/** Any of the missing imports may declare a type that is not found. */
+function adviseOnImports(missing: readonly string[]): string {
+  const names = missing.map((path) => JSON.stringify(path));
+  return names.length === 0 ? '' : `; add a reference with the name ${names.join(' or ')}`;
 }

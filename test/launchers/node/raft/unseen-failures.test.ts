@@ -6,6 +6,9 @@ import { rejects } from 'node:assert/strict';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { MachineFailures } from '../../../../src/cluster/replicas/machine-failures.js';
+import { invalid } from '../../../../src/errors/errors.js';
+import { UnseenFailures } from '../../../../src/launchers/node/clusters/unseen-failures.js';
 import { eventually } from '../../../support/deadline.js';
 import { asOneTest } from '../../../support/fixtures.js';
 import stamps from '../../../support/machines/stamping-machine.js';
@@ -72,6 +75,26 @@ test('a rejected call counts only if it reports the crash', async () => {
     await rejects(cluster.propose(CRASH, { node: 9 }), { code: 'NodeNotFound' });
   });
   await rejects(unrelated, /has crashed/);
+});
+
+test('an error that only has the words of a failure does not excuse it', async () => {
+  const failures = new MachineFailures();
+  failures.addStateDifference('state.sum differs');
+  const unseen = new UnseenFailures(() => failures.list());
+  await rejects(unseen.observe('client', Promise.reject(invalid('Its replicas have diverged.'))) as Promise<never>);
+  assert.ok(unseen.take());
+});
+
+test('a wait that fails because of a crash or a divergence has shown it', async () => {
+  await asOneTest(OPTIONS, async (cluster) => {
+    await cluster.propose(CRASH);
+    const wait = () => cluster.waitForHealthy({ timeoutMs: 200 }).then(() => '', String);
+    await eventually(async () => (await wait()).includes('planted'), 'the crash');
+  });
+  await asOneTest(OPTIONS, async (cluster) => {
+    await cluster.propose(DIVERGE);
+    await rejects(cluster.waitForHealthy(), /diverged/);
+  });
 });
 
 test("a definition's states are compared, also after a restore, and the error has the path", async () => {
