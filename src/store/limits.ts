@@ -8,19 +8,24 @@ export const clientLimits = {
   /** The payloads in one `propose` message. A larger operation is still sent, alone. */
   maxBatchBytes: 1024 * 1024,
   /**
-   * The limit on `propose` messages with unanswered writes. The node works on one while the next is in flight. More
-   * messages would only be smaller: with 256 clients, each write would then cost a third more.
+   * This many unanswered batches are sent without a pause. The node works on one while the next is in flight. More
+   * batches would only be smaller: with 256 clients, each write would then cost a third more.
    */
-  maxInFlightBatches: 2,
+  maxUnpacedBatches: 2,
+  /** A further batch is sent once the newest one is this old. */
+  batchIntervalMs: 5,
+  /** The unanswered batches to one node: of writes, and of reads for each consistency. */
+  maxInFlightBatches: 128,
   /** Writes that were sent and not answered yet: the credit of the leading node. At the limit, nothing more is sent. */
   maxInFlightOperations: 16_384,
   maxInFlightBytes: 8 * 1024 * 1024,
   /** Waiting writes of all stores, sent or not. */
   maxPendingOperations: 65_536,
   maxPendingBytes: 64 * 1024 * 1024,
-  /** Reads in one message, and then the unanswered messages to one node, for each consistency. */
+  /** Reads in one message. */
   maxReadBatch: 16_384,
-  maxInFlightReadBatches: 2,
+  /** Unanswered reads at one node, for each consistency. Those that have timed out count too. */
+  maxInFlightReads: 32_768,
   /** Waiting reads, sent or not. */
   maxPendingReads: 65_536,
   /**

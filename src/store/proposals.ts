@@ -13,6 +13,7 @@ import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import { openEnvelope, sealEnvelope, sealOpening } from '../consensus/state-machine/envelope.js';
 import { uuidOfSession } from '../consensus/state-machine/request-id.js';
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
+import { BatchPacer, type PacerHost } from './batch-pacer.js';
 import type { AbortWatch, Interruption, TimedCall } from './call.js';
 import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
@@ -36,7 +37,7 @@ export type Trace = (details: object, message: string) => void;
 /** Adds the reason to the error of a write whose outcome is unknown. */
 export type Explain = (error: ClusterError) => ClusterError;
 
-export interface ProposalsHost {
+export interface ProposalsHost extends PacerHost {
   readonly trace?: Trace | undefined;
   readonly aborts: AbortWatch;
   /** Null: none known. */
@@ -45,7 +46,6 @@ export interface ProposalsHost {
   neverSent(cause: Interruption, call: TimedCall): ClusterError;
   /** Adds what is known about the cause of a timeout. */
   explainTimeout?(error: ClusterError, call: TimedCall): ClusterError;
-  scheduleFlush(): void;
 }
 
 export class Proposals {
@@ -55,6 +55,7 @@ export class Proposals {
   readonly #host: ProposalsHost;
   readonly #list = new WriteList();
   readonly #window = new SendWindow();
+  readonly #pacer: BatchPacer;
   /** The sessions with a pending write. */
   readonly #sessions = new Map<string, StoreSession<Write>>();
   /**
@@ -72,6 +73,7 @@ export class Proposals {
 
   constructor(host: ProposalsHost) {
     this.#host = host;
+    this.#pacer = new BatchPacer(host);
   }
 
   get idle(): boolean {
@@ -97,11 +99,11 @@ export class Proposals {
     }
   }
 
-  /** Sends waiting writes, as far as the window allows. */
+  /** Sends waiting writes, as far as the window and the pacer allow. */
   flush(): void {
     const target = this.#target;
     if (target === null) return;
-    while (this.#list.cursor !== null && this.#window.open) {
+    while (this.#list.cursor !== null && this.#window.hasRoom && this.#pacer.admit(this.#window.batches)) {
       // Only into an empty window: a deferred batch must leave room for the one that ends its wait.
       const isDeferrable = this.#window.empty && this.#list.cursor === this.#deferrable;
       const batch = this.#takeBatch(target);
@@ -178,6 +180,10 @@ export class Proposals {
       else this.#expire(write, 'Stopped', explain);
     });
     assert(this.#list.cursor === null, 'no write is left to be sent');
+  }
+
+  close(): void {
+    this.#pacer.close();
   }
 
   #append(writer: Writer, command: EncodedCommand, options: PendingWriteOptions, settlement: Settlement): Write {

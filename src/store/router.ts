@@ -13,6 +13,7 @@ import { unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
 import { unpackResults } from './packed-results.js';
 import type { Encoding } from './encode-operation.js';
+import { REAL_CLOCK, type Clock } from '../time/clock.js';
 import { nextTick, performance, setImmediate } from '../time/real-time.js';
 import {
   AbortWatch,
@@ -92,9 +93,11 @@ export class Router {
   #stopReason = stopped;
   #machineError: StateMachineError | null = null;
 
-  constructor(options: RouterOptions) {
+  /** `clock` paces the batches. Deadlines always use real time. */
+  constructor(options: RouterOptions, clock: Clock = REAL_CLOCK) {
     this.options = options;
     const host = {
+      clock,
       aborts: this.#aborts,
       leaderId: () => this.#leaderLink?.id ?? null,
       neverSent: (cause: Interruption, call: TimedCall) => this.neverSent(cause, call),
@@ -263,6 +266,7 @@ export class Router {
     this.#proposals.endAll(reason, explain);
     this.#reads.endAll(reason, true);
     assert(this.#proposals.pending === 0 && this.#reads.pending === 0, 'a stop settles every call');
+    this.#proposals.close();
     this.#reads.close();
     this.#deadlines.close();
     for (const link of this.#links.values()) link.close();

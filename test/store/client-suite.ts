@@ -11,18 +11,25 @@ import { refuseMalformed } from '../../src/metadata/apply.js';
 import { createRandom } from '../../src/random/random.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
+import type { Clock } from '../../src/time/clock.js';
 import { withDeadline } from '../support/deadline.js';
 import { FakeNode } from './fake-node.js';
 
 const settleDeadlineMs = 10_000;
 
 export class Bench {
-  /**
-   * Calls without a deadline of their own outlast a test, so that no test passes only because of a default deadline.
-   */
-  readonly router = new Router({ proposalTimeoutMs: 10 * settleDeadlineMs, random: createRandom(1), refuseMalformed });
+  readonly router: Router;
   readonly #nodes: FakeNode[] = [];
-  readonly #proposer = createProposer(this.router);
+  readonly #proposer: ReturnType<typeof createProposer>;
+
+  constructor(clock?: Clock) {
+    // Calls without a deadline of their own outlast a test, so that no test passes only because of a default deadline.
+    this.router = new Router(
+      { proposalTimeoutMs: 10 * settleDeadlineMs, random: createRandom(1), refuseMalformed },
+      clock,
+    );
+    this.#proposer = createProposer(this.router);
+  }
 
   node(id: number, instanceId = 1): FakeNode {
     const node = new FakeNode(this.router, id, instanceId);
@@ -54,9 +61,9 @@ export class Bench {
 }
 
 /** Runs the test with its own bench, which is always ended. */
-export function withBench(test: (bench: Bench) => Promise<void>): () => Promise<void> {
+export function withBench(test: (bench: Bench) => Promise<void>, clock?: Clock): () => Promise<void> {
   return async () => {
-    const bench = new Bench();
+    const bench = new Bench(clock);
     try {
       await test(bench);
     } finally {

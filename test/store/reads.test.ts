@@ -6,6 +6,7 @@ import * as assert from 'uvu/assert';
 import { clientLimits } from '../../src/store/limits.js';
 import { eventually } from '../support/deadline.js';
 import { rejection, withBench } from './client-suite.js';
+import { ManualClock } from './manual-clock.js';
 import type { FakeNode } from './fake-node.js';
 
 const test = suite('reads find a node that can answer');
@@ -31,26 +32,26 @@ test(
 );
 
 test(
-  'at the limit of unanswered batches, linearizable reads wait, and local ones do not',
+  'at the limit of unpaced batches, linearizable reads wait, and local ones do not',
   withBench(async (bench) => {
     const node = bench.node(1);
     await node.lead(1);
     const calls: Promise<unknown>[] = [];
-    for (let batch = 1; batch <= clientLimits.maxInFlightReadBatches; batch += 1) {
+    for (let batch = 1; batch <= clientLimits.maxUnpacedBatches; batch += 1) {
       calls.push(bench.read(`batch ${batch}`));
       await node.receivesReads(batch);
     }
     calls.push(...['a', 'b', 'c'].map((text) => bench.read(text)));
     const local = bench.read('d', { consistency: 'local' });
     await eventually(() => node.localReads.length === 1, 'the local read');
-    assert.is(node.openReads.length, clientLimits.maxInFlightReadBatches + 1);
+    assert.is(node.openReads.length, clientLimits.maxUnpacedBatches + 1);
     replyAll(node);
     assert.is(await local, 'd');
-    await node.receivesReads(clientLimits.maxInFlightReadBatches + 3);
+    await node.receivesReads(clientLimits.maxUnpacedBatches + 3);
     assert.is(node.openReads.length, 1, 'what waited comes as one');
     replyAll(node);
     assert.equal(await Promise.all(calls.slice(-3)), ['a', 'b', 'c']);
-  }),
+  }, new ManualClock()),
 );
 
 test(

@@ -6,6 +6,7 @@ import { clientLimits } from '../../src/store/limits.js';
 import { readCallArguments } from '../../src/store/options.js';
 import { eventually } from '../support/deadline.js';
 import { rejection, withBench } from './client-suite.js';
+import { ManualClock } from './manual-clock.js';
 
 const test = suite('writes follow the leader');
 
@@ -210,21 +211,21 @@ test(
 );
 
 test(
-  'at the limit of unanswered batches nothing is sent, and writes that wait meanwhile then leave as one batch',
+  'at the limit of unpaced batches nothing is sent, and writes that wait meanwhile then leave as one batch',
   withBench(async (bench) => {
     const node = bench.node(1);
     await node.lead(1);
-    for (let batch = 1; batch <= clientLimits.maxInFlightBatches; batch += 1) {
+    for (let batch = 1; batch <= clientLimits.maxUnpacedBatches; batch += 1) {
       void bench.write(`batch ${batch}`);
       await node.receives(batch);
     }
     for (const text of ['a', 'b', 'c']) void bench.write(text);
     await node.lead(1);
-    assert.is(node.proposals.length, clientLimits.maxInFlightBatches);
+    assert.is(node.proposals.length, clientLimits.maxUnpacedBatches);
     node.answer(...node.openings, ...node.writes.slice(0, 1));
-    await node.receives(clientLimits.maxInFlightBatches + 3);
+    await node.receives(clientLimits.maxUnpacedBatches + 3);
     assert.is(node.proposals.at(-1)?.count, 3);
-  }),
+  }, new ManualClock()),
 );
 
 test(
