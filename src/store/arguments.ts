@@ -3,7 +3,7 @@
  * checked values are the ones sent.
  */
 import { ClusterError, invalid } from '../errors/errors.js';
-import { warn } from '../errors/warn.js';
+import { warnOnce } from '../errors/warn.js';
 import { unknownName } from '../input/known-names.js';
 import type { Shape } from './known-arguments.js';
 import { clientLimits } from './limits.js';
@@ -58,15 +58,6 @@ function readField(fields: Fields, name: string, shape: Shape | null): unknown {
   if (other !== undefined && other !== value && !isReturnedField(alias, fields, shape?.records ?? []))
     warnOnce(`The field "${alias}" has no effect, since "${name}" is also given. Remove one of them.`);
   return value;
-}
-
-/** The warnings so far. They name only known fields and no values, so their number is bounded. */
-const warned = new Set<string>();
-
-function warnOnce(message: string): void {
-  if (warned.has(message)) return;
-  warned.add(message);
-  warn(message);
 }
 
 /**

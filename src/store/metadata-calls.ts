@@ -22,6 +22,7 @@ import { pick, plainCopy } from './arguments.js';
 import { OPERATION, OPERATIONS, QUERIES, type Shape } from './known-arguments.js';
 import type { Read } from './reads.js';
 import type { Router } from './router.js';
+import { withStaleRecordCheck } from './stale-records.js';
 import { StoreViews } from './store-views.js';
 import type { Holding } from './store-views.js';
 import type { Watch } from './watch.js';
@@ -128,8 +129,7 @@ export class MetadataCalls {
     options: unknown,
     form: keyof Forms<Call> = 'valueAlone',
   ): Promise<Value> {
-    const operation = (): PlainOperation => ({ type, data: plainCopy(data(), OPERATIONS[type]) });
-    return this.#submit(operation, options, { usage: METHOD_FORMS[type], form });
+    return this.#submit(() => copyData(type, data()), options, { usage: METHOD_FORMS[type], form });
   }
 
   createTopics(data: () => object, options: unknown): Promise<TopicResult[]> {
@@ -179,7 +179,7 @@ export class MetadataCalls {
   }
 
   propose(operation: () => unknown, options: unknown): Promise<{ index: number; value: unknown }> {
-    return this.#submit(() => plainOperation(operation()), options, {
+    return this.#submit(() => copyOperation(operation()), options, {
       usage: 'propose({ type, data })',
       form: 'valueWithIndex',
     });
@@ -219,14 +219,14 @@ export class MetadataCalls {
     options: unknown,
     form: keyof Forms<Call>,
   ): Promise<Value> {
-    const operation = (): PlainOperation => ({ type, data: plainCopy(data(), OPERATIONS[type]) });
+    const operation = (): CopiedOperation => copyData(type, data());
     const method = { usage: METHOD_FORMS[type], form, more: ['validateOnly'] };
     try {
       if (!readFlag(options, 'validateOnly')) return this.#submit(operation, options, method);
     } catch (thrown) {
       return refuse(thrown, method.usage);
     }
-    const validate = (): object => ({ type: 'validate', operation: { ...operation(), timestamp: Date.now() } });
+    const validate = (): object => ({ type: 'validate', operation: { ...operation().plain, timestamp: Date.now() } });
     return this.#ask(validate, options, method);
   }
 
@@ -247,12 +247,14 @@ export class MetadataCalls {
     };
   }
 
-  #submit<Value>(read: () => PlainOperation, o: unknown, { usage, form, more }: Method): Promise<Value> {
+  #submit<Value>(read: () => CopiedOperation, o: unknown, { usage, form, more }: Method): Promise<Value> {
     try {
       const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
-      const command = encodeOperation(read(), this.#encoding);
+      const { plain, givenData } = read();
+      const command = encodeOperation(plain, this.#encoding);
       if (this.#closed) throw stopped();
-      return this.#router.propose(this.#writer, command, call, this.#writeForms[form]) as Promise<Value>;
+      const checkedForm = withStaleRecordCheck(this.#writeForms[form], plain.type, givenData);
+      return this.#router.propose(this.#writer, command, call, checkedForm) as Promise<Value>;
     } catch (thrown) {
       return refuse(thrown, usage);
     }
@@ -275,15 +277,26 @@ function shapeIn(shapes: Readonly<Record<string, Shape>>, type: unknown): Shape 
   return typeof type === 'string' && Object.hasOwn(shapes, type) ? (shapes[type] ?? null) : null;
 }
 
-function plainOperation(given: unknown): PlainOperation {
+interface CopiedOperation {
+  readonly plain: PlainOperation;
+  /** The caller's own object, which still has the fields that the copy omits. */
+  readonly givenData: unknown;
+}
+
+function copyData(type: OperationType, givenData: object): CopiedOperation {
+  return { plain: { type, data: plainCopy(givenData, OPERATIONS[type]) }, givenData };
+}
+
+function copyOperation(given: unknown): CopiedOperation {
   const { data, ...operation } = pick(given, OPERATION);
   const copy = plainCopy(operation) as PlainOperation;
-  return Object.assign(copy, { data: plainCopy(data, shapeIn(OPERATIONS, operation['type'])) });
+  const plain = Object.assign(copy, { data: plainCopy(data, shapeIn(OPERATIONS, operation['type'])) });
+  return { plain, givenData: data };
 }
 
 function plainQuery(given: unknown): unknown {
   const query = { ...(given as Readonly<Record<string, unknown>> | undefined) };
-  if (query['type'] === 'validate') query['operation'] = plainOperation(query['operation']);
+  if (query['type'] === 'validate') query['operation'] = copyOperation(query['operation']).plain;
   return plainCopy(query, shapeIn(QUERIES, query['type']));
 }
 

@@ -3,6 +3,7 @@
  * which all views of a host share. The results of a store's calls wait here until its views have caught up.
  */
 import { ClusterError } from '../errors/errors.js';
+import { warnOnce } from '../errors/warn.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from '../metadata/model.js';
 import type { CallLimits, Interruption } from './call.js';
 import { readCallArguments, readLogIndex, unreadable } from './options.js';
@@ -68,6 +69,10 @@ export class OpenView implements MetadataView {
   }
 
   getBroker(id: number): Readonly<BrokerInfo> | undefined {
+    if (typeof id === 'string')
+      warnOnce(
+        "view.getBroker() got a string, and finds no broker, since a broker's id is a number. For the key of an event, pass Number(event.key).",
+      );
     return this.feed.image.brokers.get(id);
   }
 
