@@ -27,6 +27,7 @@ const MAJORITY_REMEDIES = {
   stopped: 'conclave node restart ID',
   paused: 'conclave node resume ID',
   cut: 'conclave link heal',
+  delayed: 'shorter delays, or start conclave up with an --election-timeout of several round trips',
 };
 
 const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([

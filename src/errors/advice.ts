@@ -20,9 +20,14 @@ export const ADVICE = {
 } as const;
 
 /** What keeps Raft nodes from their majority. An error lists these as `details.faults`. */
-export type MajorityFault = 'stopped' | 'paused' | 'cut';
+export type MajorityFault = 'stopped' | 'paused' | 'cut' | 'delayed';
 
-const REMEDIES: Readonly<Record<MajorityFault, string>> = { stopped: 'restart()', paused: 'resume()', cut: 'heal()' };
+const REMEDIES: Readonly<Record<MajorityFault, string>> = {
+  stopped: 'restart()',
+  paused: 'resume()',
+  cut: 'heal()',
+  delayed: 'shorter delays, or start the cluster with an electionTimeoutMs of several round trips',
+};
 
 export function adviseOnMajority(faults: readonly MajorityFault[], remedies = REMEDIES): string {
   return `Bring it back with ${faults.map((fault) => remedies[fault]).join(' or ')}.`;

@@ -3,7 +3,7 @@
 import { Argument, InvalidArgumentError, Option, type Command } from 'commander';
 import type { LinkFaults, LinkStatus } from '../../index.js';
 import { done, rowsOf } from './verb-result.js';
-import { usageError } from '../errors.js';
+import { remark, usageError } from '../errors.js';
 import { parseDuration, parseId, parseIds } from '../options.js';
 import { orDash, type Column } from '../output/tables.js';
 import { readingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
@@ -34,8 +34,14 @@ interface DirectedOptions extends ParsedRemoteOptions {
   from?: number;
 }
 
+interface Delay {
+  readonly ms: NonNullable<LinkFaults['delayMs']>;
+  /** The first number that was given without a unit. */
+  readonly bareNumber: string | undefined;
+}
+
 interface FaultOptions extends DirectedOptions {
-  delay?: LinkFaults['delayMs'];
+  delay?: Delay;
   drop?: number;
   duplicate?: number;
   reorder?: number;
@@ -66,8 +72,8 @@ function delayVerb(ask: AskRemote): Command {
     .addOption(new Option('--drop <rate>', 'also lose some messages: 0.1 or 10%').argParser(parseRate))
     .addOption(duplicateOption())
     .addOption(reorderOption())
-    .action((a: number, b: number, delay: LinkFaults['delayMs'], options: FaultOptions) => {
-      setFaults(ask, [a, b], { ...options, delay }, 'delayed');
+    .action((a: number, b: number, delay: Delay, options: FaultOptions) => {
+      setFaults(ask, [a, b], { ...options, delay }, delayText(delay));
     });
 }
 
@@ -78,20 +84,36 @@ function dropVerb(ask: AskRemote): Command {
     .addOption(duplicateOption())
     .addOption(reorderOption())
     .action((a: number, b: number, drop: number, options: FaultOptions) => {
-      setFaults(ask, [a, b], { ...options, drop }, 'lossy');
+      setFaults(
+        ask,
+        [a, b],
+        { ...options, drop },
+        options.delay === undefined ? 'lossy' : `lossy and ${delayText(options.delay)}`,
+      );
     });
 }
 
 function partitionVerb(ask: AskRemote): Command {
-  return verb('partition', 'cut every link between these groups of nodes')
+  return verb('partition', 'cut every link between these groups of nodes; earlier cuts stay')
     .addArgument(new Argument('<groups...>', 'such as 1 2,3').argParser(repeatable(parseIds)))
     .action((groups: number[][], options: ParsedRemoteOptions) => {
       if (groups.length < 2) throw usageError('Specify at least two groups, for example: link partition 1 2,3');
-      ask(options, async (remote) => {
+      ask(options, async (remote, _print, takeOver) => {
         const links = (await remote.send('POST', '/partition', { groups })) as LinkStatus[];
+        const earlier = links.filter((link) => link.state === 'cut' && !isBetween(groups, link)).map(nameOf);
+        if (earlier.length > 0)
+          remark(
+            takeOver().stderr,
+            `This partition adds to the earlier cuts of ${earlier.join(', ')}. To replace them, run conclave link heal first.`,
+          );
         return rowsOf(links, COLUMNS);
       });
     });
+}
+
+function isBetween(groups: readonly number[][], { ends }: LinkStatus): boolean {
+  const [one, other] = ends.map((id) => groups.find((group) => group.includes(id)));
+  return one !== undefined && other !== undefined && one !== other;
 }
 
 function healVerb(ask: AskRemote): Command {
@@ -124,8 +146,8 @@ function reorderOption(): Option {
 }
 
 function setFaults(ask: AskRemote, [a, b]: readonly [number, number], options: FaultOptions, outcome: string): void {
-  const { delay: delayMs, drop: dropRate, duplicate: duplicateRate, reorder: reorderRate, from } = options;
-  const faults = { delayMs, dropRate, duplicateRate, reorderRate };
+  const { delay, drop: dropRate, duplicate: duplicateRate, reorder: reorderRate, from } = options;
+  const faults = { delayMs: delay?.ms, dropRate, duplicateRate, reorderRate };
   const body: object = Object.fromEntries(Object.entries(faults).filter(([, value]) => value !== undefined));
   change(ask, options, { path: `/links/${a}/${b}/faults`, body: { ...body, ...direction(from, a, b) }, outcome });
 }
@@ -133,12 +155,14 @@ function setFaults(ask: AskRemote, [a, b]: readonly [number, number], options: F
 /** `outcome`: the link's new state, for the message. */
 function change(
   ask: AskRemote,
-  options: DirectedOptions,
+  options: FaultOptions,
   { path, body, outcome }: { path: string; body: object | undefined; outcome: string },
 ): void {
   const side = options.from === undefined ? '' : ` from node ${options.from}`;
-  ask(options, async (remote) => {
+  ask(options, async (remote, _print, takeOver) => {
     const link = (await remote.send('POST', path, body)) as LinkStatus;
+    const bareNumber = options.delay?.bareNumber;
+    if (bareNumber !== undefined) remark(takeOver().stderr, `warning: ${explainBareNumber(bareNumber)}`);
     return done(link, `link ${nameOf(link)} ${outcome}${side}`);
   });
 }
@@ -162,9 +186,26 @@ function parseRate(text: string): number {
 }
 
 /** Accepts "20ms", or a range such as "5ms..20ms". */
-function parseDelay(text: string): NonNullable<LinkFaults['delayMs']> {
-  const [shortest = '', longest, ...more] = text.split('..');
+function parseDelay(text: string): Delay {
+  const times = text.split('..');
+  const [shortest = '', longest, ...more] = times;
   if (more.length > 0) throw new InvalidArgumentError('It must be a time such as 20ms or 5ms..20ms.');
+  const bareNumber = times.find((time) => /\d$/.test(time));
   const fromMs = parseDuration(shortest);
-  return longest === undefined ? fromMs : [fromMs, parseDuration(longest)];
+  if (longest === undefined) return { ms: fromMs, bareNumber };
+  const toMs = parseDuration(longest);
+  if (fromMs <= toMs) return { ms: [fromMs, toMs], bareNumber };
+  const advice = bareNumber === shortest ? explainBareNumber(shortest) : 'Put the shorter time first.';
+  throw new InvalidArgumentError(`The range begins at ${fromMs} ms, but ends at ${toMs} ms. ${advice}`);
+}
+
+function explainBareNumber(number: string): string {
+  return `A number without a unit means seconds. For milliseconds, write ${number}ms.`;
+}
+
+function delayText({ ms }: Delay): string {
+  return `delayed by ${[ms]
+    .flat()
+    .map((each) => (each % 1_000 === 0 ? `${each / 1_000} s` : `${each} ms`))
+    .join(' to ')}`;
 }

@@ -158,7 +158,7 @@ test('one line describes the change that was made', async () => {
     ['node transfer 2', 'node 2 leads'],
     ['node snapshot 2', 'node 2: a snapshot up to entry 129'],
     ['link cut 1 2 --from 2', 'link 1-2 cut from node 2'],
-    ['link delay 1 2 20ms', 'link 1-2 delayed'],
+    ['link delay 1 2 20ms', 'link 1-2 delayed by 20 ms'],
     ['link heal', 'all links healed'],
     ['partition elect', '0 partitions led by another replica now'],
   ];

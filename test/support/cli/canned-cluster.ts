@@ -211,6 +211,6 @@ export const cannedAnswers: Readonly<Record<string, unknown>> = {
   'POST /links/1/2/cut': link(1, 2, { state: 'cut' }),
   'POST /links/1/2/heal': link(1, 2),
   'POST /links/1/2/faults': link(1, 2),
-  'POST /partition': links,
+  'POST /partition': [link(1, 2, { state: 'cut' }), link(1, 3, { state: 'cut' }), link(2, 3)],
   'POST /heal': links,
 };
