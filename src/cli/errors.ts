@@ -43,12 +43,17 @@ export function exitCodeOf(error: unknown): number {
   return error instanceof CommandError ? error.exitCode : ExitCode.failure;
 }
 
+/** V8 gives these errors no code. */
+const ALLOCATION_FAILURE = /allocation failed|could not allocate memory|out of memory/i;
+
 /** Returns one line for any thrown value. */
 export function describeError(error: unknown): string {
   if (error instanceof CommandError) return oneLine(error.message);
   if (error instanceof ClusterError) return oneLine(`${error.code}: ${inCommandTerms(error)}`);
   const { syscall, path } = Object(error) as NodeJS.ErrnoException;
   if (syscall !== undefined) return oneLine(`Cannot use ${path ?? 'a file or connection'}: ${causeOf(error)}.`);
+  if (error instanceof RangeError && ALLOCATION_FAILURE.test(error.message))
+    return oneLine(`The process is out of memory: ${error.message}. Raise its memory limits (ulimit -v, cgroup).`);
   return oneLine(`This is a bug in Conclave: ${messageOf(error)}`);
 }
 

@@ -4,7 +4,7 @@ import type { ActorEnd } from './task.js';
 import { asSentence, capitalized } from '../text/words.js';
 
 const RAISE_LIMITS =
-  'Raise the process and memory limits (ulimit, cgroup, --max-old-space-size), or start fewer nodes.';
+  'Raise the process and memory limits (ulimit, cgroup, --max-old-space-size). A smaller cluster needs less, but cannot use the data folder of a larger one.';
 const INSTALL_AGAIN = 'A file of the package is missing or damaged. Reinstall the package.';
 
 /** Keyed by the code of the thread's error. */

@@ -144,6 +144,10 @@ test('an error is one line with its code, and its exit code', () => {
     'NotEnoughBrokers: wants 7, has 6',
   );
   assert.is(describeError(new TypeError('a\nb')), 'This is a bug in Conclave: a b');
+  assert.match(
+    describeError(new RangeError('Array buffer allocation failed')),
+    /^The process is out of memory.*ulimit -v/,
+  );
   assert.is(describeError('text'), 'This is a bug in Conclave: text');
   const denied = Object.assign(new Error('EACCES: permission denied'), { code: 'EACCES', syscall: 'open', path: 'x' });
   assert.is(describeError(denied), 'Cannot use x: this user lacks the permission.');
