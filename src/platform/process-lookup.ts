@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { hostname } from 'node:os';
 import { readBootId } from './boot-id.js';
+import { readProcessStat } from './process-stat.js';
 import { onLinux } from './system.js';
 
 export interface ProcessIdentity {
@@ -68,11 +69,10 @@ interface ProcessState {
   readonly running: boolean;
 }
 
-/** From fields 3 and 22 of `/proc/<pid>/stat` (proc(5)); the second field may hold spaces and parentheses. */
+/** From fields 3 and 22 of the process's `stat`. */
 function stateOf(pid: number | 'self'): ProcessState | null {
-  const text = onLinux ? attempt(() => fs.readFileSync(`/proc/${pid}/stat`, 'utf8')) : null;
-  if (text === null) return null;
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  const fields = readProcessStat(pid);
+  if (fields === null) return null;
   return { startTime: fields[19] ?? '', running: !['Z', 'X', 'x'].includes(fields[0] ?? '') };
 }
 

@@ -1,7 +1,7 @@
 /** The progress of the command: a spinner on a terminal, and nothing elsewhere. */
 
 import { printable } from '../../text/printable.js';
-import type { Colours, Screen } from './screen.js';
+import { canRedraw, type Colours, type Screen } from './screen.js';
 
 export interface Progress {
   /** The current step, for the message of a time-out. */
@@ -22,6 +22,7 @@ export function createProgress(screen: Screen, colours: Colours): Progress {
   let frame = 0;
   let timer: NodeJS.Timeout | undefined;
   const draw = (): void => {
+    if (!canRedraw(screen)) return;
     const spinner = FRAMES[frame++ % FRAMES.length] ?? '';
     screen.write(`${CLEAR_LINE}${colours.cyan(spinner)} ${step}`);
   };
@@ -29,7 +30,7 @@ export function createProgress(screen: Screen, colours: Colours): Progress {
     if (!timer) return;
     clearInterval(timer);
     timer = undefined;
-    screen.write(CLEAR_LINE);
+    if (canRedraw(screen)) screen.write(CLEAR_LINE);
   };
   return {
     get step() {

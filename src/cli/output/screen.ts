@@ -4,10 +4,13 @@
  */
 
 import picocolors from 'picocolors';
+import { isBackgroundJob } from '../../platform/process-stat.js';
 
 /** The part of `tty.WriteStream` that is used here. `isTTY` is absent or false for a file or a pipe. */
 export interface Screen {
   isTTY?: boolean;
+  /** Only the streams of the process have it. */
+  fd?: number;
   rows?: number;
   columns?: number;
   write(text: string): unknown;
@@ -24,6 +27,11 @@ export function coloursFor(screen: Screen, environment: NodeJS.ProcessEnv): Colo
 /** A terminal that cannot be redrawn is treated like a file. */
 export function screenOf(stream: Screen, { TERM }: NodeJS.ProcessEnv): Screen {
   return TERM === 'dumb' || stream.columns === 0 ? withPlainText(stream) : stream;
+}
+
+/** Whether output may be redrawn now. A job in the background would paint over the shell. */
+export function canRedraw({ isTTY, fd }: Screen): boolean {
+  return isTTY === true && (fd === undefined || !isBackgroundJob());
 }
 
 /** Disables redrawing, which does not work together with log lines. */

@@ -1,16 +1,18 @@
 /**
- * Shows the cluster while it runs: on a terminal as a full screen, elsewhere as one plain line for each event. It only
- * reads, and the cluster does not depend on it.
+ * Shows the cluster while it runs: in the foreground of a terminal as a full screen, and otherwise as one plain line
+ * for each event. It only reads, and the cluster does not depend on it.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster, MetadataStore } from '../../index.js';
 import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
-import { clusterLine } from '../output/event-lines.js';
+import { withPartitionAsOne } from '../../service/results/network-partition.js';
+import { clusterLine, eventLine } from '../output/event-lines.js';
 import { followEvents, writeEvents, type ShownEvent } from './live-events.js';
 import { programIn, screenLines, type LiveEvent, type LiveState } from './live-screen.js';
 import { openFullScreen } from '../output/painters.js';
-import type { Colours, Screen } from '../output/screen.js';
+import { problemsOf } from '../output/problems.js';
+import { canRedraw, type Colours, type Screen } from '../output/screen.js';
 
 /** The screen is drawn at most four times a second, and half as often if nothing changes. */
 const FRAME_MS = 250;
@@ -57,11 +59,13 @@ async function drawUntil(signal: AbortSignal, shown: ShownCluster, screen: Scree
     process.kill(process.pid, 'SIGSTOP');
   };
   process.on('SIGTSTP', suspend);
+  process.on('SIGCONT', wake);
   signal.addEventListener('abort', close, { once: true });
   process.once('exit', close);
   screen.on?.('resize', wake);
   const followed = followEvents(shown.cluster, shown.store, signal, (event) => {
     keep(events, event);
+    if (!canRedraw(screen)) screen.write(`${eventLine(event.at, event.kind, event.text)}\n`);
     wake();
   });
   const ended = new AbortController();
@@ -74,8 +78,11 @@ async function drawUntil(signal: AbortSignal, shown: ShownCluster, screen: Scree
   try {
     while (!signal.aborted && !ended.signal.aborted) {
       news = new AbortController();
-      const state = { ...(await poll()), events };
-      fullScreen.draw(screenLines(state, { columns: screen.columns ?? 80, rows: screen.rows ?? 24 }, colours));
+      // Checked for each frame, since the `fg` of bash sends no signal to a running job.
+      const state = canRedraw(screen) ? { ...(await poll()), events } : null;
+      // Ctrl-Z and `bg` may have come during the poll.
+      if (state === null || !canRedraw(screen)) fullScreen.leave();
+      else fullScreen.draw(screenLines(state, { columns: screen.columns ?? 80, rows: screen.rows ?? 24 }, colours));
       await pause(FRAME_MS, signal);
       await pause(FRAME_MS, AbortSignal.any([signal, news.signal]));
     }
@@ -85,6 +92,7 @@ async function drawUntil(signal: AbortSignal, shown: ShownCluster, screen: Scree
     screen.off?.('resize', wake);
     process.off('exit', close);
     process.off('SIGTSTP', suspend);
+    process.off('SIGCONT', wake);
   }
 }
 
@@ -106,29 +114,30 @@ function createPoll({ cluster, url }: ShownCluster): () => Promise<Omit<LiveStat
   const startedAtMs = performance.now();
   let before: { appliedIndex: number; atMs: number } | undefined;
   return async () => {
-    const [status, { client, nodes, brokers }, groups] = await Promise.all([
+    const [status, metrics, groups] = await Promise.all([
       cluster.status(),
       cluster.metrics({ metadata: false }),
       // A local read works without a leader.
       cluster.consumerGroups({ consistency: 'local', timeoutMs: GROUPS_TIMEOUT_MS }).catch(() => []),
     ]);
+    const { client, nodes, brokers } = metrics;
     const atMs = performance.now();
     const appliedIndex = Math.max(0, ...nodes.map(({ store }) => store?.appliedIndex ?? 0));
     const operationsPerSecond =
       before === undefined ? null : (Math.max(0, appliedIndex - before.appliedIndex) * 1_000) / (atMs - before.atMs);
     before = { appliedIndex, atMs };
     const { writesPending } = client;
-    const faults = faultsBesideHealth(cluster, status).map(({ text }) => text);
+    const faults = withPartitionAsOne(faultsBesideHealth(cluster, status), metrics);
     return {
       url,
       program: programIn(process.env),
-      status,
+      status: { ...status, problems: [...problemsOf(status, faults)] },
       upMs: atMs - startedAtMs,
       operationsPerSecond,
       writesPending,
       brokers,
       groups,
-      faults,
+      faults: faults.map(({ text }) => text),
     };
   };
 }
