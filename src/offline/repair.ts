@@ -10,6 +10,7 @@ import type { Configuration } from '../consensus/raft/messages.js';
 import { ClusterError } from '../errors/errors.js';
 import { makeNewFolder, nodeFolder, takeNewFolders } from '../consensus/storage/data-folder.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
+import { numberOldFolders } from '../consensus/storage/old-folders.js';
 import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import type { StorageIdentity } from '../consensus/storage/storage.js';
 import { copySnapshot } from './copy-snapshot.js';
@@ -70,6 +71,7 @@ function repairCluster(cluster: StoredCluster): RepairReport {
     // Throws before anything changes if the nodes could not replay the merged log.
     startingState(cluster, snapshot).applyRuns(merged.entries);
     const term = 1 + Math.max(...logs.map((log) => log.term));
+    if (identities.length > 0) numberOldFolders(cluster.disk, cluster.dataDir);
     for (const identity of identities) rebuild(cluster, identity, { merged, snapshot, term });
     takeNewFolders(cluster.disk, cluster.dataDir, cluster.file);
   }

@@ -80,6 +80,7 @@ async function work(request: OfflineRequest, terminal: Terminal): Promise<number
       const { clusterId, keptIndex } = await recover(data, { fromNode, acceptDataLoss: true });
       print(`kept all entries of node ${fromNode}, up to ${keptIndex}; the cluster's new id is ${clusterId}`);
       print(`the previous folders are in ${data}/node-*.old`);
+      print('to return to them, see "Undo a recovery" in the guide operate.md');
       return ExitCode.ok;
     }
     case 'import':

@@ -13,6 +13,7 @@ import type { Disk } from './disk.js';
 import { readJsonFile, writeJsonFile } from './json-file.js';
 import { scanLogFiles } from './log-scan.js';
 import { segmentNumbers } from './log-segment.js';
+import { numberOldFolders, OLD } from './old-folders.js';
 import type { StorageIdentity } from './storage.js';
 import { removeMarkBeside } from './synced-mark.js';
 
@@ -24,9 +25,8 @@ const IDENTITY_FILE = 'identity.json';
  */
 const FORMAT_WITH_RULES = 2;
 const CLUSTER_FORMATS = [1, FORMAT_WITH_RULES];
-/** Suffixes of a folder that will replace the node's, and of the folder that was replaced. */
+/** The suffix of a folder that will replace the node's. */
 const NEW = '.new';
-const OLD = '.old';
 
 /** Content of `cluster.json`. */
 export interface ClusterFile {
@@ -96,10 +96,15 @@ export function readClusterFile(disk: Disk, dataDir: string): ClusterFile | null
   return file;
 }
 
-export function writeClusterFile(disk: Disk, dataDir: string, file: ClusterFile): void {
+export function writeClusterFile(disk: Disk, dataDir: string, file: ClusterFile, name = CLUSTER_FILE): void {
   const { clusterId, stateMachine, bootstrap, nodes, lastNodeId, rules } = file;
   const versions = rules === 0 ? {} : { format: FORMAT_WITH_RULES, rules };
-  writeJsonFile(disk, dataDir, CLUSTER_FILE, { clusterId, stateMachine, bootstrap, nodes, lastNodeId, ...versions });
+  writeJsonFile(disk, dataDir, name, { clusterId, stateMachine, bootstrap, nodes, lastNodeId, ...versions });
+}
+
+/** Keeps the file beside the folders that a new cluster is about to replace, since they cannot start without it. */
+export function keepClusterFile(disk: Disk, dataDir: string, file: ClusterFile): void {
+  writeClusterFile(disk, dataDir, file, CLUSTER_FILE + OLD);
 }
 
 /** Null if the node was wiped. Throws `CorruptLog` when the folder belongs to another cluster or node. */
@@ -161,7 +166,8 @@ export function takeNewFolders(disk: Disk, dataDir: string, { clusterId, nodes }
       continue;
     }
     if (disk.list(folder).length > 0) {
-      disk.remove(folder + OLD);
+      // The name is still taken if the tool of an earlier release was interrupted.
+      if (disk.list(dataDir).includes(`node-${id}${OLD}`)) numberOldFolders(disk, dataDir);
       disk.rename(folder, folder + OLD);
     }
     disk.remove(folder);
