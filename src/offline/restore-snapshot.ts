@@ -3,6 +3,7 @@
  * keeps the state, the exactly-once tables and the log position.
  */
 import { invalid } from '../errors/errors.js';
+import { warn } from '../errors/warn.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
 import { isDefinition, storedNameOf } from '../typed/calls/methods.js';
@@ -22,6 +23,14 @@ export interface RestoreReport {
   /** The last entry that the snapshot covers. */
   index: number;
 }
+
+const LOST_MESSAGES = [
+  'The snapshot has no messages and no schemas, so every partition begins again at offset 0. Groups keep their committed offsets, and would skip new messages.',
+  'Start the cluster without a schema registry. Then, before any consumer starts, run:',
+  '  conclave partition elect --unclean --all',
+  '  conclave group list                            # repeat until no group has members',
+  '  conclave group reset-offsets GROUP --to start  # for each group',
+].join('\n');
 
 /**
  * Creates a new cluster from a snapshot file. Rejects with `InvalidArgument` (also if the folder contains a cluster, or
@@ -49,6 +58,7 @@ export async function restoreSnapshot(
       save: (disk, folder, header) => copySnapshot(disk, inspection.file, folder, header),
     },
   );
+  if (Object.values(inspection.state?.brokers ?? {}).some(({ logs }) => logs !== undefined)) warn(LOST_MESSAGES);
   return { clusterId, index };
 }
 

@@ -1,10 +1,11 @@
 /** `conclave partition`: shows the partitions of a running cluster, and changes their replicas and leaders. */
 
 import { readFileSync } from 'node:fs';
-import { Argument, Option, type Command } from 'commander';
+import { Argument, type Command } from 'commander';
 import { isReassigning } from '../../metadata/partitions/reassignment.js';
 import { ClusterError } from '../../errors/errors.js';
 import { readReassignment } from '../../metadata/formats/reassignment.js';
+import { MAX_CHANGES_PER_OPERATION } from '../../metadata/limits.js';
 import { partitionId } from '../../metadata/model.js';
 import type { PartitionChange, PartitionInfo } from '../../index.js';
 import { standsForStdin } from '../../platform/stdin.js';
@@ -29,6 +30,7 @@ const EXAMPLES = [
   'partition reassign orders:0 --cancel',
   'partition elect                          preferred leaders of all partitions',
   'partition elect orders:0 --unclean',
+  'partition elect --unclean --all          every partition without a leader',
   'partition move-leader orders:0',
   'partition set-isr orders:0 4,1           with --brokers 0, this ends the reassignment to 4,1',
 ];
@@ -47,6 +49,11 @@ interface ListOptions extends ParsedRemoteOptions {
 interface ReassignOptions extends ParsedRemoteOptions {
   file?: string;
   cancel?: true;
+}
+
+interface ElectOptions extends ParsedRemoteOptions {
+  unclean?: true;
+  all?: true;
 }
 
 interface Move extends PartitionName {
@@ -85,27 +92,14 @@ export function partitionCommands(ask: AskRemote): Command {
         });
       }),
   );
-  partition.addCommand(
-    verb('elect', 'elect the preferred leaders')
-      .addArgument(
-        new Argument('[partitions...]', 'such as orders:0 orders:1 (default: all)').argParser(
-          repeatable(parsePartition),
-        ),
-      )
-      .addOption(
-        new Option('--unclean', 'also elect a replica that is not in sync; the messages that it lacks are lost'),
-      )
-      .action((partitions: PartitionName[] | undefined, options: ParsedRemoteOptions & { unclean?: true }) => {
-        const named = partitions !== undefined && partitions.length > 0;
-        if (options.unclean === true && !named)
-          throw usageError('--unclean can lose messages, so the partitions must be named.');
-        const body = { kind: options.unclean === true ? 'unclean' : 'preferred', ...(named ? { partitions } : {}) };
-        ask(options, async (remote) =>
-          changed((await remote.send('POST', '/elections', body)) as PartitionInfo[], 'led by another replica now'),
-        );
-      }),
-  );
-  const verbs = [moveLeaderVerb(ask), createVerb(ask), updateVerb(ask), setVerb(ask, 'replicas'), setVerb(ask, 'isr')];
+  const verbs = [
+    electVerb(ask),
+    moveLeaderVerb(ask),
+    createVerb(ask),
+    updateVerb(ask),
+    setVerb(ask, 'replicas'),
+    setVerb(ask, 'isr'),
+  ];
   for (const command of verbs) partition.addCommand(command);
   return partition;
 }
@@ -120,6 +114,34 @@ function brokersArgument(): Argument {
 
 function pathOf({ topic, partition }: PartitionName): string {
   return `/topics/${segment(topic)}/partitions/${partition}`;
+}
+
+function electVerb(ask: AskRemote): Command {
+  return verb('elect', 'elect the preferred leaders')
+    .addArgument(
+      new Argument('[partitions...]', 'such as orders:0 orders:1 (default: all)').argParser(repeatable(parsePartition)),
+    )
+    .option('--unclean', 'also elect a replica that is not in sync; the messages that it lacks are lost')
+    .option('--all', 'with --unclean: take every partition without a leader')
+    .action((partitions: PartitionName[] | undefined, options: ElectOptions) => {
+      const { unclean = false, all = false } = options;
+      const named = partitions !== undefined && partitions.length > 0;
+      if (named && all) throw usageError('Specify either partitions or --all.');
+      if (unclean && !named && !all)
+        throw usageError(
+          '--unclean can lose messages, so the partitions must be named. For all without a leader, add --all.',
+        );
+      const body = { kind: unclean ? 'unclean' : 'preferred', ...(named ? { partitions } : {}) };
+      ask(options, async (remote) => {
+        const elected: PartitionInfo[] = [];
+        let batch: PartitionInfo[];
+        do {
+          batch = (await remote.send('POST', '/elections', body)) as PartitionInfo[];
+          elected.push(...batch);
+        } while (!named && batch.length === MAX_CHANGES_PER_OPERATION);
+        return changed(elected, 'led by another replica now');
+      });
+    });
 }
 
 function createVerb(ask: AskRemote): Command {

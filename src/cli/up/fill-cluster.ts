@@ -1,9 +1,11 @@
 /** Gives a started cluster the brokers, the topics and the schema registry that the command asks for. */
 import type { Cluster, MetadataStore } from '../../index.js';
+import { deadlineIn, endsBy } from '../../store/waiting.js';
 import { counted } from '../../text/words.js';
 import { countsOf, elapsedMs } from './check.js';
 import { remark, usageError } from '../errors.js';
 import type { Heartbeats } from './heartbeats.js';
+import { MAX_TIMEOUT_MS } from '../options.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
 import { brokersToRun, isPortInUse, runBrokers, type OwnBroker, type Ports } from './run-brokers.js';
 import { reviewTopics, type RunningBrokers } from '../input/topic-review.js';
@@ -87,7 +89,10 @@ export async function fillCluster(
     partitions: recovered.partitions + created,
   };
   progress.end(`${countsText(expected)} in ${createMs} ms`);
-  await runRegistry(run, cluster);
+  await endsBy(
+    runRegistry(run, cluster),
+    deadlineIn(MAX_TIMEOUT_MS, wait.signal ?? null, 'the schema registry to start'),
+  );
   return { cluster, store, startMs, createMs, recovered: options.data === null ? null : recovered, expected };
 }
 
