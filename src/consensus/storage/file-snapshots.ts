@@ -2,6 +2,7 @@
 import { must } from '../../errors/assert.js';
 import type { SnapshotDescription, SnapshotRead } from '../raft/messages.js';
 import { diskFailure, type Disk } from './disk.js';
+import { leavesReserve, RESERVED_BYTES, roomIn } from './log-reserve.js';
 import {
   createSnapshotWriter,
   newestSnapshot,
@@ -13,9 +14,6 @@ import {
 } from './snapshot-files.js';
 import type { NewSnapshot, SnapshotPart, SnapshotStore } from './snapshot-store.js';
 import type { StorageIdentity } from './storage.js';
-
-/** An optional snapshot leaves this much of the disk to the logs, whose failure would end their nodes. */
-const RESERVED_BYTES = 4 * 1024 * 1024;
 
 export interface OpenedSnapshots {
   readonly store: SnapshotStore;
@@ -59,15 +57,14 @@ function createStore(
     },
     *keep(snapshot: NewSnapshot) {
       const { description } = snapshot;
-      const usableBytes = (): number =>
-        (snapshot.isOptional === true ? disk.usableBytes?.(folder) : null) ?? Number.POSITIVE_INFINITY;
       // With less room than the reserve, the log would otherwise never be trimmed again, and would fill the disk.
-      const reservedBytes = snapshot.trimsLog === true ? Math.min(RESERVED_BYTES, usableBytes() / 2) : RESERVED_BYTES;
+      const reservedBytes =
+        snapshot.trimsLog === true ? Math.min(RESERVED_BYTES, roomIn(disk, folder) / 2) : RESERVED_BYTES;
       const writer = createSnapshotWriter(disk, folder, { identity, description });
       let whole = false;
       try {
         for (const slice of snapshot.serialize()) {
-          if (slice.length + reservedBytes > usableBytes())
+          if (snapshot.isOptional === true && !leavesReserve(disk, folder, slice.length, reservedBytes))
             throw diskFailure('write', snapshotPath(folder, description), 'ENOSPC');
           writer.write(slice);
           yield;

@@ -3,7 +3,7 @@
  * the cluster start over, and since a slow client must not keep a captured state in memory.
  */
 import { createReadStream } from 'node:fs';
-import { mkdtemp, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import { ClusterError } from '../../errors/errors.js';
 import { causeOf } from '../../errors/system-errors.js';
 import { removeAll } from '../../platform/files.js';
+import { makeTemporaryFolder } from '../../platform/temporary-folder.js';
 import type { CommonParts } from '../parts.js';
 import { waitOf } from '../requests/body.js';
 import { Refusal } from '../requests/error-response.js';
@@ -31,9 +32,9 @@ export function addSnapshotRoute(app: App, { served: { cluster }, limits }: Comm
     let folder: string | undefined;
     running += 1;
     try {
-      folder = await mkdtemp(join(tmpdir(), 'conclave-snapshot-')).catch(refuseFolder);
+      folder = makeFolder();
       const file = join(folder, 'snapshot');
-      await cluster.saveSnapshot(file, wait);
+      await cluster.saveSnapshot(file, wait).catch(explainStorageFailure);
       await send(file, context.env.outgoing, limits.idleMs);
       return RESPONSE_ALREADY_SENT;
     } finally {
@@ -43,9 +44,20 @@ export function addSnapshotRoute(app: App, { served: { cluster }, limits }: Comm
   });
 }
 
-function refuseFolder(error: unknown): never {
-  const remedy = 'Start it with a writable folder in TMPDIR.';
-  throw new ClusterError('StorageFailed', `The service cannot write to ${tmpdir()}: ${causeOf(error)}. ${remedy}`);
+function makeFolder(): string {
+  try {
+    return makeTemporaryFolder(tmpdir(), 'conclave-snapshot-');
+  } catch (error) {
+    const remedy = 'Start it with a writable folder in TMPDIR.';
+    throw new ClusterError('StorageFailed', `The service cannot write to ${tmpdir()}: ${causeOf(error)}. ${remedy}`);
+  }
+}
+
+/** The client would otherwise suspect its own disk. */
+function explainStorageFailure(error: unknown): never {
+  if (!(error instanceof ClusterError) || error.code !== 'StorageFailed') throw error;
+  const message = `${error.message} The service first saves each backup in the folder that its TMPDIR names.`;
+  throw new ClusterError(error.code, message, error.details);
 }
 
 async function send(file: string, outgoing: ServerResponse, idleMs: number): Promise<void> {

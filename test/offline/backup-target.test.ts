@@ -1,0 +1,114 @@
+/** What a backup does to its target, and to the disk around it. */
+import { rejects } from 'node:assert/strict';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
+import { saveSnapshot } from '../../src/index.js';
+import { replaceFile } from '../../src/offline/replace-file.js';
+import { writeBackup } from '../../src/offline/write-backup.js';
+import { ownIdentity } from '../../src/platform/process-lookup.js';
+import { withCluster } from '../support/clusters.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { warningsOf } from '../support/warnings.js';
+
+const test = suite('the target of a backup');
+
+function save(file: string, text = 'new'): Promise<null> {
+  return replaceFile(file, (folder) => {
+    const path = join(folder, 'snapshot');
+    fs.writeFileSync(path, text);
+    fs.chmodSync(path, 0o644);
+    return Promise.resolve({ path, report: null });
+  });
+}
+
+async function refusesWithoutRoom(backUp: () => Promise<unknown>): Promise<void> {
+  const { statfsSync } = fs;
+  Object.assign(fs, { statfsSync: () => ({ bsize: 1, blocks: 2 ** 30, bavail: RESERVED_BYTES + 10 }) });
+  try {
+    await rejects(backUp(), { code: 'StorageFailed', message: /4 MiB must stay free/ });
+  } finally {
+    Object.assign(fs, { statfsSync });
+  }
+}
+
+test('links stay, and the file at their end is created or replaced', () =>
+  withDataDir(async (folder) => {
+    fs.mkdirSync(`${folder}/disk/daily`, { recursive: true });
+    const links = { daily: 'disk/daily', 'daily/latest': '../backup', first: 'daily/latest', loop: 'loop' };
+    for (const [name, target] of Object.entries(links)) fs.symlinkSync(target, join(folder, name));
+    for (const text of ['created', 'replaced']) {
+      await save(`${folder}/first`, text);
+      assert.is(fs.readFileSync(`${folder}/disk/backup`, 'utf8'), text);
+    }
+    await rejects(save(`${folder}/loop`), { code: 'StorageFailed' });
+    await rejects(save(`${folder}/daily`), { code: 'InvalidArgument' });
+    for (const [name, target] of Object.entries(links)) assert.is(fs.readlinkSync(join(folder, name)), target);
+  }));
+
+test('the new file allows nothing that the replaced one forbade', () =>
+  withDataDir(async (folder) => {
+    const file = join(folder, 'backup');
+    await save(file);
+    for (const [before, after] of [
+      [0o600, 0o600],
+      [0o666, 0o644],
+      [0o660, 0o640],
+      [0o400, 0o400],
+    ] as const) {
+      fs.chmodSync(file, before);
+      await save(file);
+      assert.is(fs.statSync(file).mode & 0o777, after);
+    }
+  }));
+
+test('the name "-" is a file, with a warning', () =>
+  withDataDir(async (folder) => {
+    const before = process.cwd();
+    process.chdir(folder);
+    const warnings = await warningsOf(() => save('-')).finally(() => process.chdir(before));
+    assert.match(warnings.join(), 'cannot go to stdout');
+    assert.equal(fs.readdirSync(folder), ['-']);
+  }));
+
+test('it removes the temporary folder of an ended process, and no other', () =>
+  withDataDir(async (folder) => {
+    await rejects(
+      replaceFile(`${folder}/backup`, (own) => {
+        fs.cpSync(own, `${folder}/unfinished-snapshot-running`, { recursive: true });
+        throw new Error('interrupted');
+      }),
+    );
+    const owner = JSON.parse(fs.readFileSync(`${folder}/unfinished-snapshot-running/owner.json`, 'utf8')) as object;
+    for (const [name, change] of Object.entries({ ended: {}, remote: { boot: `not ${ownIdentity().boot}` } })) {
+      fs.mkdirSync(`${folder}/unfinished-snapshot-${name}`);
+      fs.writeFileSync(
+        `${folder}/unfinished-snapshot-${name}/owner.json`,
+        JSON.stringify({ ...owner, pid: 2 ** 30, ...change }),
+      );
+    }
+    await save(`${folder}/backup`);
+    assert.equal(fs.readdirSync(folder), ['backup', 'unfinished-snapshot-remote', 'unfinished-snapshot-running']);
+  }));
+
+test('every kind of backup leaves the logs their room, and a retry is not a missing write', () =>
+  withDataDir(async (folder) => {
+    const dataDir = join(folder, 'data');
+    const file = join(folder, 'backup');
+    await save(file, 'earlier');
+    await withCluster('room', { nodes: 1, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
+      const register = (id: number) => cluster.store().registerBroker({ id, addr: `b:${id}` }, { requestId: `r${id}` });
+      await register(1);
+      await cluster.node(1).takeSnapshot();
+      for (const id of [1, 2, 2]) await register(id);
+      await refusesWithoutRoom(() => cluster.saveSnapshot(file));
+    });
+    await refusesWithoutRoom(() => saveSnapshot(dataDir, file));
+    await refusesWithoutRoom(() => replaceFile(file, (own) => writeBackup(dataDir, own, {})));
+    assert.equal([fs.readdirSync(folder), fs.readFileSync(file, 'utf8')], [['backup', 'data'], 'earlier']);
+    assert.match((await warningsOf(() => saveSnapshot(dataDir, file))).join(), 'lacks 1 later write.');
+  }));
+
+test.run();
