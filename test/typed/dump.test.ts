@@ -7,14 +7,16 @@ import { withCluster } from '../support/clusters.js';
 const test = suite('the dump of a definition');
 const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
 
-test('a copy keeps a state with a bigint, and JSON leaves it out', () =>
+test('JSON of a dump leaves the value out, but a copy of the dump never loses it in silence', () =>
   withCluster('bigint', { stateMachine, nodes: 1 }, async (cluster) => {
     await cluster.client(bank).note({ amount: 1n });
-    const copy = { ...(await cluster.node(1).dump()) };
-    assert.equal(Object.keys(JSON.parse(JSON.stringify(copy)) as object), ['appliedIndex', 'stateHash', 'state']);
+    const dump = await cluster.node(1).dump();
+    assert.equal(Object.keys(JSON.parse(JSON.stringify(dump)) as object), ['appliedIndex', 'stateHash', 'state']);
+    const copy = { ...dump };
     assert.equal(structuredClone(copy).value, { balances: new Map(), notes: [{ amount: 1n }] });
+    assert.throws(() => JSON.stringify(copy), /BigInt/);
     assert.match(
-      JSON.stringify(copy.value, (_, value: unknown) => (value === 1n ? 'one' : value)),
+      JSON.stringify(copy, (_, value: unknown) => (value === 1n ? 'one' : value)),
       '"amount":"one"',
     );
   }));

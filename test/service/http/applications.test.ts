@@ -110,8 +110,9 @@ test('Idempotency-Key is the request id if the body has none, with or without qu
     assert.is((await ask(service, 'POST /v1/calls/notes', { body: { args: null } })).status, 200);
   }));
 
-test('without the option, the header gets one warning', () =>
+test('without the option, the header gets one warning, unless the body has a request id', () =>
   withService(machine, {}, async (service) => {
+    assert.equal(await warningsOf(() => deposit(service, 'both', 'pay-1', 'pay-1')), []);
     const warnings = await warningsOf(async () => {
       for (const expected of [1, 2]) assert.is(await deposit(service, 'ignored', 'same'), expected);
     });
