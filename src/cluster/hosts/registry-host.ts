@@ -2,6 +2,7 @@
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { addressText, cannotListen } from '../../broker/endpoints.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
+import type { PartitionInfo } from '../../metadata/model.js';
 import type { RegistryFinding } from '../../registry/call.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import type { LoadObserver } from '../../registry/files/folder.js';
@@ -31,6 +32,7 @@ interface Brokers {
   addFinding(finding: RegistryFinding): void;
   /** Wakes tests that are waiting for a fault to fire. */
   announce(): void;
+  getPartition(topic: string, partition: number): Promise<PartitionInfo | undefined>;
 }
 
 export class RegistryHost {
@@ -103,6 +105,7 @@ export class RegistryHost {
     folder: string | undefined,
     onProgress: () => void,
   ): Promise<string> {
+    await this.#refuseLostTopic();
     await retryAfterStall(OPEN_TIMEOUT_MS, (timeoutMs) => open(actor, timeoutMs));
     const observer = { onProgress, onWarning: this.#options.brokers.onWarning };
     const loaded = folder === undefined ? this.#loaded : await load(actor, folder, observer);
@@ -114,6 +117,18 @@ export class RegistryHost {
     this.#address = { host, port, schemas: undefined, validateNewSchemas };
     this.#loaded = loaded;
     return (this.url = `http://${addressText({ host: ALL_ADDRESSES.includes(host) ? '127.0.0.1' : host, port })}`);
+  }
+
+  /** No wait gives a leader to a partition whose in-sync replicas have all lost their logs. */
+  async #refuseLostTopic(): Promise<void> {
+    const { SCHEMAS_TOPIC } = await import('../../registry/records.js');
+    const partition = await this.#brokers.getPartition(SCHEMAS_TOPIC, 0).catch(() => undefined);
+    if (partition === undefined || partition.isr.length > 0) return;
+    throw invalid(
+      `The schema registry cannot open its topic. ${SCHEMAS_TOPIC} has lost its messages, as it does in a restore, and needs an unclean election. ` +
+        'Start without the registry, and run conclave partition elect --unclean --all. Then restart with it, and register the schemas again.',
+      { reason: 'needsUncleanElection' },
+    );
   }
 
   /** Handles the findings that are still queued on the port. The registry posts each one before it responds. */

@@ -20,12 +20,14 @@ export interface VerifyOptions {
 }
 
 /** Compares all nodes, and waits for those that the leader can reach. */
-export function verifyCluster(host: ClusterHost, deadline: Deadline): Promise<VerifyReport> {
+export async function verifyCluster(host: ClusterHost, deadline: Deadline): Promise<VerifyReport> {
   const mayCatchUp = ({ id }: NodeHost): boolean => {
     const leader = host.router.leader()?.id ?? id;
     return leader === id || !host.links.between(leader, id).isBlocked;
   };
-  return new Verification(host, { nodes: [...host.nodes.values()], deadline, mayCatchUp }).run();
+  const report = await new Verification(host, { nodes: [...host.nodes.values()], deadline, mayCatchUp }).run();
+  host.verified.record(report);
+  return report;
 }
 
 export class Verification {

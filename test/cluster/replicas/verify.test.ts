@@ -11,6 +11,8 @@ import { leaderAndFollowers, registerBrokers, snapshotAll, whileWriting, withClu
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
+import { rewriteSnapshot } from '../../support/storage/damaged-files.js';
+import { warningsOf } from '../../support/warnings.js';
 import till from '../../support/machines/till-machine.js';
 
 const test = suite('verify');
@@ -48,6 +50,43 @@ test('under load it names the nodes and the path of a difference, and the cluste
     );
     assert.equal([equal, difference], [false, { index, groups: [[1, 3], [2]], path: 'state.pages.get(1100)' }]);
     await cluster.waitForHealthy();
+  }));
+
+test('the status keeps one warning of a difference until all nodes are equal, and backups repeat it', () =>
+  withDataDir((folder) =>
+    withCluster('remembered', OPTIONS, async (cluster) => {
+      const client = cluster.client(ledger);
+      const verify = async () => {
+        const { equal } = await cluster.verify();
+        const { stateWarnings = [] } = await cluster.status();
+        const warnings = await warningsOf(() => cluster.saveSnapshot(join(folder, 'backup')));
+        assert.is(warnings.length, stateWarnings.length);
+        return [equal, ...stateWarnings.map(({ kind }) => kind)];
+      };
+      await client.drift(2, 0);
+      for (let round = 0; round < 2; round += 1) assert.equal(await verify(), [false, 'snapshotsDiffer']);
+      await cluster.node(2).pause();
+      assert.equal(await verify(), [true, 'snapshotsDiffer']);
+      await cluster.node(2).resume();
+      await client.drift(0, 0);
+      assert.equal(await verify(), [true]);
+      await client.drift(3, 0);
+      assert.equal(await verify(), [false, 'snapshotsDiffer']);
+    }),
+  ));
+
+test('a backup of the metadata warns of a difference too', () =>
+  withDataDir(async (dataDir) => {
+    const options = { dataDir, proposalTimeoutMs: 60_000 };
+    await withCluster('filling', options, async (cluster) => {
+      await registerBrokers(cluster.store(), 1);
+      await snapshotAll(cluster);
+    });
+    rewriteSnapshot(dataDir, 2, (content) => content.replaceAll(':9092', ':9093'));
+    await withCluster('different', options, async (cluster) => {
+      assert.is((await cluster.verify()).equal, false);
+      assert.match((await warningsOf(() => cluster.saveSnapshot(join(dataDir, 'backup')))).join(), 'snapshotsDiffer');
+    });
   }));
 
 test('it names the nodes that it cannot compare', () =>
