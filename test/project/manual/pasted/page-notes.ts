@@ -52,6 +52,11 @@ export const PAGE_NOTES: Readonly<Record<string, Readonly<Record<string, Note>>>
         ${CLUSTER} --port 19092`,
     },
   },
+  'src/docs/guides/operate.md': {
+    'conclave snapshot restore kafka': {
+      before: `conclave down; ${CLUSTER}; ${GROUP}; conclave snapshot save kafka.snapshot; conclave down`,
+    },
+  },
   'src/docs/guides/platforms.md': {
     'node print-settings.js': {
       before: `${TOPICS} > ~/shop.yaml; echo 'console.log("num.partitions=3")' > print-settings.js`,
