@@ -8,6 +8,7 @@ import { runArrivals } from '../load/arrivals.js';
 import { realClock } from '../load/clock.js';
 import { readStateBytes } from '../load/growth.js';
 import { runClosedLoop, type LoopResult } from '../load/closed-loop.js';
+import { delayLinks } from './link-delays.js';
 import type { BenchmarkOptions, Load, LoadContext } from './types.js';
 
 /** The defaults of `timeoutMs`. A call of the cluster ends sooner than `operation` says, by its own deadline. */
@@ -18,6 +19,7 @@ const DRAIN_MS = 5_000;
 interface Run {
   readonly clients: number;
   readonly rate?: number;
+  readonly linkDelayMs?: number;
   readonly durationMs: number;
   readonly isWarmUp?: boolean;
   /** Wraps only the measured part. */
@@ -46,6 +48,11 @@ export async function prepareLoad(
   const context = createContext(cluster, await step('setup', () => load.setup?.(createContext(cluster, undefined))));
   const maxCalls = load.maxOperations ?? Number.POSITIVE_INFINITY;
   let sequence = 0;
+  let linkDelayMs: number | undefined;
+  const setLinkDelay = async (delayMs: number | undefined): Promise<void> => {
+    linkDelayMs = delayMs;
+    if (delayMs !== undefined) await delayLinks(cluster, delayMs);
+  };
   const loop = ({ clients, rate, durationMs, isWarmUp = false }: Run, end: AbortController): Promise<LoopResult> => {
     const call = (): PromiseLike<unknown> => {
       const result = load.operation(context, sequence++);
@@ -66,14 +73,21 @@ export async function prepareLoad(
     readStateBytes: load.isRepeatable === true ? null : () => readStateBytes(cluster).catch(() => Number.NaN),
     async run(run) {
       await clock.waitUntil(0); // lets a signal in between short runs
+      if (run.linkDelayMs !== linkDelayMs) await setLinkDelay(run.linkDelayMs);
       await step('beforeRun', () => load.beforeRun?.(context));
+      // A hook may have healed the links.
+      if ('beforeRun' in load || 'afterRun' in load) await setLinkDelay(linkDelayMs);
       const plannedMs = run.durationMs + (run.rate === undefined ? 0 : DRAIN_MS);
       const measured = (): Promise<LoopResult> => step('operation', (end) => loop(run, end), plannedMs);
       const result = await (run.around?.(measured) ?? measured());
       await step('afterRun', () => load.afterRun?.(context));
       return result;
     },
-    teardown: () => step('teardown', () => load.teardown?.(context)),
+    async teardown() {
+      // The load is torn down even if its cluster has failed.
+      if (linkDelayMs !== undefined) await setLinkDelay(0).catch(() => undefined);
+      return step('teardown', () => load.teardown?.(context));
+    },
   };
 }
 

@@ -1,6 +1,7 @@
 /** Measures one row of the table: the warm-up, the runs, and their statistics. */
 import { must } from '../../src/errors/assert.js';
 import { messageOf } from '../../src/errors/errors.js';
+import type { Usage } from '../../src/platform/core-times.js';
 import type { Clock } from '../load/clock.js';
 import type { LoopResult } from '../load/closed-loop.js';
 import { GrowthWatch } from '../load/growth.js';
@@ -10,6 +11,7 @@ import type { WarmUp } from '../load/warm-up.js';
 import { median, sum } from '../report/figure.js';
 import type { PreparedLoad } from './load-runs.js';
 import type { ResolvedOptions } from './options.js';
+import { otherCpuBetween } from './other-programs.js';
 import type { Measurement, Throughput } from './types.js';
 
 /** An offered rate counts as reached from this share on. */
@@ -17,17 +19,31 @@ const REACHED_SHARE = 0.95;
 /** The longest warm-up of a load that allows only one run for it. */
 const SINGLE_WARM_UP_MS = 1_000;
 
-type Combination = Pick<Measurement, 'load' | 'nodes' | 'clients' | 'durability' | 'rate'>;
+type Combination = Pick<Measurement, 'load' | 'nodes' | 'clients' | 'durability' | 'rate' | 'linkDelayMs'>;
 type Failures = Pick<LoopResult, 'failed' | 'firstError'>;
 
-export function nameOf({ load, nodes, clients, durability, rate }: Combination): string {
-  const offered = rate === undefined ? '' : `, at ${rate.toLocaleString('en-US')}/s`;
-  return `${load}, ${nodes} ${nodes === 1 ? 'node' : 'nodes'}, ${countText(clients)}, ${durability}${offered}`;
+interface Instruments {
+  readonly warmUp: WarmUp;
+  readonly clock: Clock;
+  /** Absent if the clock is simulated. */
+  readonly readUsage?: () => Usage;
 }
 
-/** The combinations of `clients` and `rate`, which are all measured on one cluster. */
-export function levelsOf({ clients: counts, rate: rates }: ResolvedOptions): Pick<Combination, 'clients' | 'rate'>[] {
-  return counts.flatMap((clients) => rates?.map((rate) => ({ clients, rate })) ?? [{ clients }]);
+/** Saved rows are found by their names. A delay of 0 is not named, so that it compares with a run without delays. */
+export function nameOf({ load, nodes, clients, durability, rate, linkDelayMs = 0 }: Combination): string {
+  const delay = linkDelayMs === 0 ? '' : `, ${linkDelayMs} ms delay`;
+  const offered = rate === undefined ? '' : `, at ${rate.toLocaleString('en-US')}/s`;
+  return `${load}, ${nodes} ${nodes === 1 ? 'node' : 'nodes'}, ${countText(clients)}, ${durability}${delay}${offered}`;
+}
+
+/** The combinations of `clients`, `rate` and `linkDelayMs`, which are all measured on one cluster. */
+export function levelsOf({
+  clients: counts,
+  rate: rates,
+  linkDelayMs: delays,
+}: ResolvedOptions): Pick<Combination, 'clients' | 'rate' | 'linkDelayMs'>[] {
+  const levels = counts.flatMap((clients) => rates?.map((rate) => ({ clients, rate })) ?? [{ clients }]);
+  return delays?.flatMap((linkDelayMs) => levels.map((level) => ({ ...level, linkDelayMs }))) ?? levels;
 }
 
 /** `sides`: this build's load, and then the checkout's. */
@@ -35,7 +51,7 @@ export async function measure(
   sides: readonly PreparedLoad[],
   combination: Combination,
   { warmUpMs, runMs, repeats, onWarmUp }: ResolvedOptions,
-  { warmUp, clock }: { readonly warmUp: WarmUp; readonly clock: Clock },
+  { warmUp, clock, readUsage }: Instruments,
 ): Promise<Measurement> {
   const { maxOperations, readStateBytes } = must(sides[0], 'this build has a load');
   const builds = sides.map((side) => ({ side, runs: [] as LoopResult[], warmUpFailures: [] as Failures[] }));
@@ -50,10 +66,12 @@ export async function measure(
   if (warmUpMs !== undefined) for (const run of unmeasured) await repeatFor(warmUpMs, run, clock);
   else if (maxOperations === undefined) areLevel = await warmUp.untilLevel(unmeasured, onWarmUp, growth);
   else for (const run of unmeasured) await run(SINGLE_WARM_UP_MS);
+  const usageBefore = readUsage?.();
   // Neither build always runs first. No call between the runs goes unmeasured, since it could hide a stall.
   for (let round = 0; round < repeats; round += 1)
     for (const { side, runs } of round % 2 === 0 ? builds : builds.toReversed())
       runs.push(await side.run({ ...combination, durationMs: runMs }));
+  const otherCpu = readUsage && usageBefore && otherCpuBetween(usageBefore, readUsage());
   const [own, checkout] = builds.map(({ runs, warmUpFailures }, position): Throughput => {
     const failures = failuresOf(warmUpFailures);
     return {
@@ -64,7 +82,7 @@ export async function measure(
       ...(maxOperations !== undefined && { maxOperations }),
     };
   });
-  return { ...combination, ...must(own, 'this build has run'), ...(checkout && { checkout }) };
+  return { ...combination, ...must(own, 'this build has run'), ...otherCpu, ...(checkout && { checkout }) };
 }
 
 /** A run can end early at `maxOperations`, so a warm-up of a given length may need many. */

@@ -6,6 +6,7 @@ import type { Answer } from '../report/compare.js';
 import { colourOf, picture, round, text, width } from '../report/svg.js';
 import { drawLines, type Line } from '../report/svg-lines.js';
 import { nameOf } from './measurement.js';
+import { notesOnOtherPrograms } from './other-programs.js';
 import type { BenchmarkResult, Measurement, Throughput } from './types.js';
 
 const MAX_COLUMNS = 100;
@@ -26,17 +27,18 @@ function timeText(us: number | null | undefined): string {
 /** One row for each measurement, and notes on failures, the warm-up, uneven runs and rates that were not reached. */
 export function formatTable({ measurements }: BenchmarkResult): string {
   const hasRates = measurements.some(({ rate }) => rate !== undefined);
+  const hasDelays = measurements.some(({ linkDelayMs }) => linkDelayMs !== undefined);
   const results = ['OPS/S', 'P50', 'P99', 'MAX'];
   const figures = hasRates ? ['RATE', ...results] : [...results, 'CPU/OP'];
-  const headings = ['OPERATION', 'NODES', 'CLIENTS', 'STORAGE', ...figures, 'SPREAD'];
-  const rows = [headings, ...measurements.map((each) => cellsOf(each, hasRates))];
+  const headings = ['OPERATION', 'NODES', 'CLIENTS', 'STORAGE', ...(hasDelays ? ['DELAY'] : []), ...figures, 'SPREAD'];
+  const rows = [headings, ...measurements.map((each) => cellsOf(each, hasRates, hasDelays))];
   const wide = layOut(rows, MAX_COLUMNS);
   const lines = wide.every((line) => line.length <= MAX_COLUMNS) ? wide : layOut(rows, MAX_NAME_LENGTH);
   const notes = measurements.flatMap((each) => [
     ...notesOn(oneLine(nameOf(each)), each),
     ...(each.checkout ? notesOn(`${oneLine(nameOf(each))}, in the checkout`, each.checkout) : []),
   ]);
-  return [lines.join('\n'), ...notes].join('\n\n');
+  return [lines.join('\n'), ...notes, ...notesOnOtherPrograms(measurements)].join('\n\n');
 }
 
 /** The first row has the headings. The columns are closer than in the CLI's tables, so that ten of them fit. */
@@ -52,13 +54,14 @@ function layOut(rows: readonly string[][], maxNameLength: number): string[] {
   );
 }
 
-function cellsOf(row: Measurement, hasRates: boolean): string[] {
+function cellsOf(row: Measurement, hasRates: boolean, hasDelays: boolean): string[] {
   const offered = row.rate === undefined ? '-' : countText(row.rate);
   return [
     oneLine(row.load),
     String(row.nodes),
     countText(row.clients),
     row.durability,
+    ...(hasDelays ? [`${row.linkDelayMs ?? 0} ms`] : []),
     ...(hasRates ? [row.schedule?.isReached === false ? `*${offered}` : offered] : []),
     (row.isLevel === false ? '~' : '') + countText(row.operationsPerSecond),
     ...[row.latency?.p50Us, row.latency?.p99Us, row.latency?.longestUs].map(timeText),

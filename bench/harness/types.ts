@@ -40,7 +40,7 @@ export interface Load<State = unknown> {
 
 export type Loads<State = unknown> = Load<State> | readonly Load<State>[];
 
-/** Every combination of `nodes`, `clients`, `rate` and `durability` is measured. */
+/** Every combination of `nodes`, `clients`, `rate`, `durability` and `linkDelayMs` is measured. */
 export interface BenchmarkOptions {
   /** Default: [3]. */
   readonly nodes?: readonly number[];
@@ -48,6 +48,11 @@ export interface BenchmarkOptions {
   readonly clients?: readonly number[];
   /** Operations to offer each second. Latency then counts from the scheduled time, and `clients` is an upper limit. */
   readonly rate?: readonly number[];
+  /**
+   * The delay of each direction of every link between nodes, which begins after `setup`. The defaults of `runMs` and of
+   * the cluster's timeouts rise to fit the longest one.
+   */
+  readonly linkDelayMs?: readonly number[];
   /** Gives each load its own cluster, as for a module's loads. By default the loads share one. */
   readonly isolate?: boolean;
   /** The time limit of each hook, and of the last operations of a run. */
@@ -121,6 +126,10 @@ export interface Measurement extends Throughput {
   readonly durability: Durability;
   /** The offered rate, if it was fixed. */
   readonly rate?: number;
+  /** The delay of each direction of a link, if the option `linkDelayMs` was set. */
+  readonly linkDelayMs?: number;
+  /** The share of all cores that other programs used during the runs. Absent if the runs were too short to tell. */
+  readonly otherCpuPercent?: number;
   /** The same on the build of `checkout`. */
   readonly checkout?: Throughput;
 }

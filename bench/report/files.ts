@@ -1,6 +1,6 @@
-/** The files of `--json`, `--compare` and `--charts`. */
+/** The files of `--json`, `--csv`, `--compare` and `--charts`. */
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { messageOf } from '../../src/errors/errors.js';
 import { isObject } from '../../src/input/objects.js';
 import { decodeText } from '../../src/input/text-input.js';
@@ -17,14 +17,20 @@ export interface SavedRun extends Circumstances {
   readonly error?: string;
 }
 
+interface Paths extends Pick<Settings, 'compare' | 'charts' | 'json'> {
+  readonly csv?: string | null;
+}
+
 /** Checks all files before anything is measured. Returns the run to compare with. Throws a `UsageError`. */
-export function openFiles({ compare, charts, json }: Pick<Settings, 'compare' | 'charts' | 'json'>): SavedRun | null {
+export function openFiles({ compare, charts, json, csv = null }: Paths): SavedRun | null {
+  if (csv !== null && [json, compare].some((path) => path !== null && resolve(path) === resolve(csv)))
+    throw new UsageError(`--csv would replace the saved run ${csv}. Name another file.`);
   try {
     const before = compare === null ? null : readRun(compare);
     if (charts !== null) mkdirSync(charts, { recursive: true });
-    if (json !== null) {
-      mkdirSync(dirname(json), { recursive: true });
-      closeSync(openSync(json, 'a'));
+    for (const path of [json, csv].filter((each) => each !== null)) {
+      mkdirSync(dirname(path), { recursive: true });
+      closeSync(openSync(path, 'a'));
     }
     return before;
   } catch (error) {

@@ -12,6 +12,8 @@ export interface LineChart {
   readonly vertical: string;
   /** Whether the axes are linear. Otherwise both are logarithmic. */
   readonly isLinear?: boolean;
+  /** Evenly spaced labels for the horizontal axis. The `x` of a point is then an index into them. */
+  readonly categories?: readonly string[];
   /** Whether each entry of the legend needs a whole row. */
   readonly hasLongNames?: boolean;
   /** At least one, each with at least one point; all numbers above 0. */
@@ -21,7 +23,19 @@ export interface LineChart {
 const plotHeight = 296;
 const area = { left: 78, right: 18, top: 92, bottom: 52 };
 
-export function drawLines({ title, horizontal, vertical, isLinear, hasLongNames, lines }: LineChart): string {
+/** Several charts stand one below the other. */
+export function drawLines(...charts: readonly LineChart[]): string {
+  const parts: string[] = [];
+  let height = 0;
+  for (const panel of charts.map(drawPanel)) {
+    parts.push(`<g transform="translate(0 ${height})">`, ...panel.parts, '</g>');
+    height += panel.height;
+  }
+  return picture(charts.map(({ title }) => title).join('; '), height, parts);
+}
+
+function drawPanel(chart: LineChart): { height: number; parts: string[] } {
+  const { title, horizontal, vertical, isLinear, categories, hasLongNames, lines } = chart;
   const span = hasLongNames ? legend.columns : 1;
   const rows = Math.ceil((lines.length * span) / legend.columns);
   const top = area.top + (rows - 1) * legend.rowHeight;
@@ -29,12 +43,12 @@ export function drawLines({ title, horizontal, vertical, isLinear, hasLongNames,
   const xs = lines.flatMap(({ points }) => points.map(({ x }) => x));
   const ys = lines.flatMap(({ points }) => points.map(({ y }) => y));
   const ticks = {
-    x: [...new Set(xs)].sort((a, b) => a - b),
+    x: [...new Set(categories?.keys() ?? xs)].sort((a, b) => a - b),
     y: isLinear ? stepsUpTo(Math.max(...ys)) : powersAround(ys),
   };
-  const toX = scale(ticks.x, area.left + 16, width - area.right - 16, isLinear);
+  const toX = scale(ticks.x, area.left + 16, width - area.right - 16, categories !== undefined || isLinear);
   const toY = scale(ticks.y, height - area.bottom, top, isLinear);
-  return picture(title, height, [
+  const parts = [
     text(area.left, 26, title, 'class="title"'),
     text((area.left + width - area.right) / 2, height - 12, horizontal, 'text-anchor="middle"'),
     text(-(top + height - area.bottom) / 2, 16, vertical, 'text-anchor="middle" transform="rotate(-90)"'),
@@ -42,10 +56,13 @@ export function drawLines({ title, horizontal, vertical, isLinear, hasLongNames,
       `<path class="grid" d="M${area.left} ${toY(y)}H${width - area.right}"/>`,
       text(area.left - 8, toY(y) + 4, shortNumber(y), 'text-anchor="end"'),
     ]),
-    ...ticks.x.map((x) => text(toX(x), height - area.bottom + 18, shortNumber(x), 'text-anchor="middle"')),
+    ...ticks.x.map((x) =>
+      text(toX(x), height - area.bottom + 18, categories?.[x] ?? shortNumber(x), 'text-anchor="middle"'),
+    ),
     ...lines.map((line, at) => legendEntry(line.name, at * span, area.left, (x, y) => stroke(at, `M${x} ${y}h20`))),
     ...lines.map((line, at) => drawLine(line, at, toX, toY)),
-  ]);
+  ];
+  return { height, parts };
 }
 
 /** The powers of ten from below the smallest value to above the largest. */

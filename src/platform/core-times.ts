@@ -48,7 +48,7 @@ function meter<Reading>(read: () => Reading, between: (before: Reading, now: Rea
   };
 }
 
-function readUsage(): Usage {
+export function readUsage(): Usage {
   const own = process.cpuUsage();
   let idleMs = 0;
   let busyMs = 0;

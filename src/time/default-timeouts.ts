@@ -5,3 +5,6 @@ export const DEFAULT_TIMEOUT_MS = 5_000;
 
 /** For calls that wait for the user's clients, which can take many seconds to join a group or to retry. */
 export const CLIENT_WAIT_TIMEOUT_MS = 30_000;
+
+/** The default of the option `electionTimeoutMs`. */
+export const DEFAULT_ELECTION_TIMEOUT_MS = 300;

@@ -1,0 +1,24 @@
+/** How busy other programs keep the machine: its CPU time, minus that of this process. Pure. */
+import type { Usage } from '../../src/platform/core-times.js';
+import type { Measurement } from './types.js';
+
+/** The system counts CPU time in ticks of up to 16 ms, so a shorter total says little. */
+const MIN_TOTAL_MS = 400;
+const BUSY_PERCENT = 15;
+
+export function otherCpuBetween(before: Usage, now: Usage): Pick<Measurement, 'otherCpuPercent'> {
+  const busyMs = now.busyMs - before.busyMs;
+  const totalMs = busyMs + now.idleMs - before.idleMs;
+  const othersMs = Math.max(0, busyMs - (now.ownMs - before.ownMs));
+  return totalMs < MIN_TOTAL_MS ? {} : { otherCpuPercent: Math.round((100 * othersMs) / totalMs) };
+}
+
+/** One note for the whole table, or none. */
+export function notesOnOtherPrograms(rows: readonly Measurement[]): string[] {
+  const busy = rows.map(({ otherCpuPercent = 0 }) => otherCpuPercent).filter((percent) => percent >= BUSY_PERCENT);
+  if (busy.length === 0) return [];
+  const during = rows.length === 1 ? '' : ` during ${busy.length} of ${rows.length} rows`;
+  return [
+    `Other programs kept the machine busy${during}, with up to ${Math.max(...busy)} % of its CPU time.\n  Measure again on an idle machine.`,
+  ];
+}

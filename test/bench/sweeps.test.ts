@@ -1,0 +1,137 @@
+/** A sweep over link delays, and its results as CSV, as curves, and with a note on a busy machine. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { fitTimeouts } from '../../bench/harness/link-delays.js';
+import { nameOf } from '../../bench/harness/measurement.js';
+import { resolveOptions } from '../../bench/harness/options.js';
+import { otherCpuBetween } from '../../bench/harness/other-programs.js';
+import {
+  benchmark,
+  drawCurves,
+  formatCsv,
+  formatTable,
+  type Load,
+  type LoadContext,
+  type Measurement,
+} from '../../bench/index.js';
+import { runCommand } from '../support/cli/command.js';
+
+const test = suite('sweeps');
+
+function row(fields: Partial<Measurement> = {}): Measurement {
+  const latency = { p50Us: 1500, p90Us: 2000, p99Us: 3000, p999Us: 4000, longestUs: 5000 };
+  const figures = {
+    operationsPerSecond: 12_345.678_91,
+    repeats: [1],
+    spreadPercent: 2,
+    latency,
+    cpuUs: null,
+    failed: 0,
+  };
+  return { load: 'mix', nodes: 3, clients: 256, durability: 'memory', ...figures, ...fields };
+}
+
+test('every link is delayed in the runs, even after a hook has replaced its faults, but not in setup and teardown', async () => {
+  const seen: string[] = [];
+  const record = async ({ cluster }: LoadContext): Promise<void> => {
+    const directions = (await cluster.metrics()).links.flatMap((link) => link.directions);
+    const faults = directions
+      .map((direction) => Object.values(direction.faults).sort().join('+'))
+      .sort()
+      .join();
+    if (seen.at(-1) !== faults) seen.push(faults);
+  };
+  const load: Load = {
+    name: 'reads',
+    setup: record,
+    beforeRun: ({ cluster }) => cluster.link(1, 2).setFaults({ duplicateRate: 1 }, { from: 1 }),
+    operation: ({ store }) => store.listBrokers(),
+    afterRun: record,
+    teardown: record,
+  };
+  const result = await benchmark(load, { linkDelayMs: [0, 200], clients: [1], warmUpMs: 0, runMs: 100, repeats: 1 });
+  assert.equal(seen, [',,,,,', ',,,,,1', '1+200,200,200,200,200,200', ',,,,,1']);
+  assert.ok((result.measurements[1]?.latency?.p50Us ?? 0) > 390_000);
+  assert.match(formatTable(result), /STORAGE +DELAY.*\n.*memory +0 ms.*\n.*memory +200 ms/);
+});
+
+test('the length of a run and the timeouts fit the longest delay, unless they are set', () => {
+  const slow = { linkDelayMs: [0, 250] };
+  assert.equal(
+    [slow, { ...slow, runMs: 7 }, { linkDelayMs: [5] }].map((each) => resolveOptions(each).runMs),
+    [5_000, 7, 400],
+  );
+  assert.equal(fitTimeouts(slow), { electionTimeoutMs: 2_500, proposalTimeoutMs: 10_000 });
+  assert.is(fitTimeouts(slow, { electionTimeoutMs: 99 }).electionTimeoutMs, 99);
+  for (const linkDelayMs of [[], [-1], [5, 5], [5_001], 5 as never])
+    assert.throws(() => resolveOptions({ linkDelayMs }), /linkDelayMs/);
+});
+
+test('only a row without a delay has the name of a row in an earlier saved run', () => {
+  assert.is(nameOf(row({ linkDelayMs: 0 })), 'mix, 3 nodes, 256 clients, memory');
+  assert.is(nameOf(row({ linkDelayMs: 5 })), 'mix, 3 nodes, 256 clients, memory, 5 ms delay');
+});
+
+test('CSV has plain numbers, and names stay text', () => {
+  const cells = { mix: 'mix', '=1+1': "'=1+1", ' @a': "' @a", '-a,"b"': `"'-a,""b"""` };
+  for (const [load, cell] of Object.entries(cells))
+    assert.is(
+      formatCsv({ measurements: [row({ load })] }).split('\n')[1],
+      `${cell},3,256,memory,0,,12345.679,1500,3000,5000,,2,0,,,,`,
+    );
+  assert.match(
+    formatCsv({ measurements: [row({ checkout: row({ operationsPerSecond: 77 }) })] }),
+    /checkout.operationsPerSecond.*\n.*,77,/,
+  );
+});
+
+test('curves need three values, run from left to right, and omit rows without a result', () => {
+  const measurements = [3, 5].flatMap((nodes) =>
+    [50, 0, 5].map((linkDelayMs) => row({ load: '<a>', nodes, linkDelayMs })),
+  );
+  measurements.push(row({ load: 'failing', linkDelayMs: 0, operationsPerSecond: 0, latency: null }));
+  const files = drawCurves({ measurements });
+  assert.equal(
+    [...files].map(([name, svg]) => [name, svg.match(/<circle/g)?.length]),
+    [
+      ['throughput-by-link-delay.svg', 6],
+      ['latency-by-link-delay.svg', 12],
+    ],
+  );
+  for (const svg of files.values()) {
+    assert.match(svg, />0<.*\n.*>5<.*\n.*>50<.*\n.*>3 nodes<.*\n.*>5 nodes</);
+    assert.not.match(svg, /NaN|Infinity|undefined|<a>/);
+  }
+});
+
+test('only the CPU time of other programs gets a note', () => {
+  const table = (ownMs: number, busyMs: number): string => {
+    const others = otherCpuBetween({ ownMs: 0, busyMs: 0, idleMs: 0 }, { ownMs, busyMs, idleMs: 0 });
+    return formatTable({ measurements: [row(others), row()] });
+  };
+  assert.match(table(1_000, 2_000), 'busy during 1 of 2 rows, with up to 50 %');
+  assert.not.match(table(1_900, 2_000) + table(5, 20), 'busy');
+});
+
+test('the command writes the CSV and the curves', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-sweep-'));
+  try {
+    const csv = join(folder, 'rows.csv');
+    const words =
+      'bench ops --only getPartition --nodes 1 --link-delay-ms 0,1,2 --warm-up-ms 0 --run-ms 50 --repeats 1';
+    const { stderr } = await runCommand([...words.split(' '), '--csv', csv, '--charts', folder]);
+    assert.equal(
+      readdirSync(folder).sort(),
+      ['latency-by-link-delay.svg', 'rows.csv', 'throughput-by-link-delay.svg', 'throughput.svg'],
+      stderr,
+    );
+    assert.match(readFileSync(csv, 'utf8'), /^load,.*\n(getPartition,1,256,memory,[012],.*\n){3}$/);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test.run();
