@@ -14,7 +14,7 @@ type Check = (written: unknown) => void;
 const ADVICE = 'That may have undone newer changes. Pass only the fields that you want to change.';
 
 /** Returns `form` itself, unless the operation writes back a record. `data`: as the caller has passed it. */
-export function withStaleRecordCheck(form: ResultForm<Write>, type: string, data: unknown): ResultForm<Write> {
+export function withStaleRecordCheck(form: ResultForm<Write>, type: unknown, data: unknown): ResultForm<Write> {
   const check = checkOf(type, data as { readonly change: object });
   if (check === null) return form;
   return (index, result, write) => {
@@ -24,7 +24,7 @@ export function withStaleRecordCheck(form: ResultForm<Write>, type: string, data
   };
 }
 
-function checkOf(type: string, data: { readonly change: object }): Check | null {
+function checkOf(type: unknown, data: { readonly change: object }): Check | null {
   try {
     if (type === 'update_broker') return checkOfBroker(data.change);
     return type === 'update_partition' ? checkOfPartition(data.change) : null;

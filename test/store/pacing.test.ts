@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { clientLimits } from '../../src/store/limits.js';
+import { write } from '../simulation/detectors/client.js';
 import { eventually } from '../support/deadline.js';
 import { withBench, type Bench } from './client-suite.js';
 import type { FakeNode } from './fake-node.js';
@@ -93,5 +94,9 @@ test(
     await node.receivesReads(maxInFlightReads + 1);
   }),
 );
+
+test('paced writes take effect once and in order, while leaders change and sessions are evicted', async () => {
+  for (let seed = 1; seed <= 100; seed += 1) await write(seed, 1 + (seed % batchIntervalMs));
+});
 
 test.run();

@@ -15,6 +15,7 @@ import { createRandom, drawChance, drawInteger, type Random } from '../../../src
 import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
 import type { Result } from '../../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
+import { ManualClock } from '../../store/manual-clock.js';
 import { demand } from './finding.js';
 import { encodeCommand, Recorder } from './recorder.js';
 
@@ -34,9 +35,10 @@ interface WriteCall {
   repeated: boolean;
 }
 
-export async function write(seed: number): Promise<void> {
+/** `stepMs`: how far each step advances the clock that paces the batches. With 0, at most two are in flight. */
+export async function write(seed: number, stepMs = 0): Promise<void> {
   const run = new ClientRun(createRandom(seed));
-  for (let step = 0; step < STEPS; step += 1) run.step();
+  for (let step = 0; step < STEPS; step += 1) run.step(stepMs);
   run.settleDown();
   await settled();
   run.repeatUnknown();
@@ -60,7 +62,9 @@ class ClientRun {
   readonly #calls: WriteCall[] = [];
   readonly #writers: Writer[] = Array.from({ length: WRITERS }, () => ({ nodeId: null, session: null }));
   readonly #aborts: AbortController[] = [];
+  readonly #clock = new ManualClock();
   readonly #proposals = new Proposals({
+    clock: this.#clock,
     aborts: new AbortWatch(),
     leaderId: () => (this.#queue === null ? null : this.#terms),
     neverSent: (cause) => neverSent(cause, null, null),
@@ -82,7 +86,7 @@ class ClientRun {
     this.#state = createReplicatedState(this.#recorder, { voters: [], learners: [] }, drawInteger(random, 1, 6));
   }
 
-  step(): void {
+  step(stepMs: number): void {
     const kind = drawInteger(this.#random, 0, 20);
     if (kind < 6) this.#submit(drawInteger(this.#random, 0, WRITERS));
     else if (kind < 10) this.#flush();
@@ -91,6 +95,7 @@ class ClientRun {
     else if (kind < 18) this.#changeLeader();
     else if (kind < 19) this.#aborts.pop()?.abort();
     this.#now += 1;
+    this.#clock.advance(stepMs);
     this.#proposals.endDue(this.#now);
   }
 
