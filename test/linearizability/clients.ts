@@ -82,6 +82,11 @@ export class Clients {
     await store.close();
   }
 
+  /** Makes one call at this node, beside the drawn ones. */
+  async call(node: number, call: MetadataCall): Promise<void> {
+    await this.#perform(0, this.#storeOf(node), call, { timeoutMs: CONCLUDING_TIMEOUT_MS });
+  }
+
   grant(calls: number): void {
     this.#granted += calls;
     this.#grantedInAll += calls;

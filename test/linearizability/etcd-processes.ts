@@ -5,6 +5,7 @@
 import { must } from '../../src/errors/assert.js';
 import { ClusterError, connectStore, type ConnectedStore } from '../../src/index.js';
 import { eventually } from '../support/deadline.js';
+import { startRelay, type Relay } from '../support/etcd/relay.js';
 import type { AskedStore } from './attempt.js';
 import type { AskedNodes } from './clients.js';
 
@@ -12,6 +13,8 @@ const CONTROLLER_TIMEOUT_MS = 400;
 const SNAPSHOT_ENTRIES = 300;
 const TRAILING_ENTRIES = 50;
 const PATIENCE_MS = 30_000;
+/** The process that reaches etcd through relays. */
+export const RELAYED_PROCESS = 1;
 
 export interface EtcdProcessesOptions {
   readonly endpoints: readonly string[];
@@ -24,15 +27,18 @@ export interface EtcdProcessesOptions {
 export class EtcdProcesses implements AskedNodes, AsyncDisposable {
   readonly nodeIds: readonly number[];
   readonly #options: EtcdProcessesOptions;
+  readonly #relays: readonly Relay[];
   readonly #stores = new Map<number, ConnectedStore>();
 
   static async open(options: EtcdProcessesOptions): Promise<EtcdProcesses> {
-    const processes = new EtcdProcesses(options);
+    const relays = await Promise.all(options.endpoints.map((endpoint) => startRelay(endpoint)));
+    const processes = new EtcdProcesses(options, relays);
     await Promise.all(processes.nodeIds.map((id) => processes.reopen(id)));
     return processes;
   }
 
-  private constructor(options: EtcdProcessesOptions) {
+  private constructor(options: EtcdProcessesOptions, relays: readonly Relay[]) {
+    this.#relays = relays;
     this.#options = options;
     this.nodeIds = Array.from({ length: options.processes }, (_, place) => place + 1);
   }
@@ -53,6 +59,12 @@ export class EtcdProcesses implements AskedNodes, AsyncDisposable {
     };
   }
 
+  /** Holds back what etcd sends to the relayed process, until the returned function is called. */
+  holdResponses(): () => void {
+    const releases = this.#relays.map((relay) => relay.holdResponses());
+    return () => releases.forEach((release) => release());
+  }
+
   async close(id: number): Promise<void> {
     const store = this.#stores.get(id);
     this.#stores.delete(id);
@@ -63,7 +75,7 @@ export class EtcdProcesses implements AskedNodes, AsyncDisposable {
     const { endpoints, prefix } = this.#options;
     const store = await connectStore({
       engine: 'etcd',
-      endpoints,
+      endpoints: id === RELAYED_PROCESS ? this.#relays.map(({ endpoint }) => endpoint) : endpoints,
       prefix,
       startTimeoutMs: PATIENCE_MS,
       proposalTimeoutMs: PATIENCE_MS,
@@ -100,5 +112,6 @@ export class EtcdProcesses implements AskedNodes, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.nodeIds.map((id) => this.close(id)));
+    for (const relay of this.#relays) relay[Symbol.dispose]();
   }
 }

@@ -1,23 +1,25 @@
 /**
- * One run on a real etcd: clients of several processes, and a nemesis that kills members of etcd and closes stores. At
- * the end it makes every available check, as in a run on a cluster's threads.
+ * One run on a real etcd: clients of several processes, and a nemesis that kills members of etcd, holds back its
+ * responses and closes stores. At the end it makes every available check, as in a run on a cluster's threads.
  */
 import { must } from '../../src/errors/assert.js';
 import { createRandom, drawInteger, type Random } from '../../src/random/random.js';
 import { withDeadline } from '../support/deadline.js';
 import type { EtcdCluster, EtcdMember } from '../support/etcd/etcd-cluster.js';
 import { Clients } from './clients.js';
-import { EtcdProcesses } from './etcd-processes.js';
+import { EtcdProcesses, RELAYED_PROCESS } from './etcd-processes.js';
 import { examine, type Examination } from './examine.js';
 import type { HistoryOperation } from './history.js';
 import { metadataModel, type MetadataCall } from './metadata-model.js';
-import { createWorkload } from './workload.js';
+import { createWorkload, visibleWrite, type Workload } from './workload.js';
 
 export interface EtcdRunOptions {
   readonly seed: number;
   readonly operations: number;
   readonly processes: number;
   readonly readsAre: 'linearizable' | 'local';
+  /** By default, all. */
+  readonly faults?: readonly string[];
 }
 
 export interface EtcdRun {
@@ -32,11 +34,15 @@ export interface EtcdRun {
 const RUN_TIMEOUT_MS = 300_000;
 /** During a fault, this many attempts without an answer are enough. */
 const UNANSWERED_ENOUGH = 12;
+const HELD_ROUNDS = 8;
+const READS_PER_ROUND = 3;
 
 interface Scenario {
   readonly etcd: EtcdCluster;
   readonly processes: EtcdProcesses;
   readonly random: Random;
+  readonly clients: Clients;
+  readonly workload: Workload;
 }
 
 /** Starts a fault. Resolves with a function that ends it. */
@@ -47,6 +53,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   memberKilled: ({ etcd, random }) => kill([drawn(etcd.members, random)]),
   majorityKilled: ({ etcd }) => kill(etcd.members.slice(1)),
   allKilled: ({ etcd }) => kill(etcd.members),
+  responsesHeld: readAroundWrites,
   storeClosed: ({ processes, random }) => close(processes, drawn(processes.nodeIds, random)),
   controllerClosed: async ({ processes, random }) =>
     close(processes, (await processes.controller()) ?? drawn(processes.nodeIds, random)),
@@ -70,11 +77,12 @@ async function exercise({
   options: EtcdRunOptions;
 }): Promise<EtcdRun> {
   const { seed, operations } = options;
-  const clients = new Clients(processes, createWorkload(createRandom(seed + 1)), `run-${seed}`);
+  const workload = createWorkload(createRandom(seed + 1));
+  const clients = new Clients(processes, workload, `run-${seed}`);
   await clients.prepare();
-  const faults = Object.entries(FAULTS);
+  const faults = Object.entries(FAULTS).filter(([name]) => options.faults?.includes(name) ?? true);
   const share = Math.ceil(operations / (2 * faults.length));
-  const scenario = { etcd, processes, random: createRandom(seed) };
+  const scenario = { etcd, processes, random: createRandom(seed), clients, workload };
   for (const [, fault] of shuffled(faults, scenario.random)) {
     clients.grant(share);
     await clients.flow(Math.floor(share / 3), UNANSWERED_ENOUGH);
@@ -93,6 +101,27 @@ async function exercise({
   const examination = examine(history, metadataModel);
   const problems = [...examination.objections, ...violations, ...examination.missed];
   return { history, faults: faults.map(([name]) => name), unknownOutcomes, examination, problems };
+}
+
+/**
+ * One process reads again and again while another writes, and gets etcd's responses only afterwards. On loopback, a
+ * response would otherwise arrive before another write can be acknowledged, so it would never be outdated.
+ */
+async function readAroundWrites({ processes, clients, workload }: Scenario): ReturnType<Fault> {
+  // The drawn calls would queue up in the held process, ahead of these reads.
+  await clients.flow(Infinity, Infinity);
+  for (let round = 0; round < HELD_ROUNDS; round += 1) {
+    const release = processes.holdResponses();
+    const reads: Promise<void>[] = [];
+    for (let count = 0; count < READS_PER_ROUND; count += 1) {
+      const { read, write } = visibleWrite(workload);
+      reads.push(clients.call(RELAYED_PROCESS, read));
+      await clients.call(RELAYED_PROCESS + 1, write);
+    }
+    release();
+    await Promise.all(reads);
+  }
+  return () => Promise.resolve();
 }
 
 async function kill(members: readonly EtcdMember[]): Promise<() => Promise<unknown>> {

@@ -54,6 +54,15 @@ export function drawCall(workload: Workload): MetadataCall {
   return ofBroker ? drawBrokerWrite(workload, id) : drawTopicWrite(workload, topic);
 }
 
+/** A write that always succeeds, and a read whose result it changes. */
+export function visibleWrite(workload: Workload): { write: MetadataCall; read: MetadataCall } {
+  const config = { retentionMs: workload.clock };
+  return {
+    write: write(workload, 'update_topic', { name: OFFSETS_TOPIC, config }),
+    read: { kind: 'read', query: { type: 'get_topic', name: OFFSETS_TOPIC } },
+  };
+}
+
 /** Records the epochs in a partition's answer for all clients. */
 export function learn(workload: Workload, value: unknown): void {
   if (typeof value !== 'object' || value === null || !('leaderEpoch' in value)) return;

@@ -12,7 +12,7 @@ const test = suite('the simulations of etcd');
 
 const results = resultsInTable();
 for (const [place, defect] of SEEDED_DEFECTS.entries()) {
-  if (defect.detector !== 'etcd snapshots') continue;
+  if (defect.detector !== 'etcd snapshots' && defect.file !== 'etcd/log/read-barrier') continue;
   test(`it finds the planted defect: ${defect.name}`, async () => {
     assert.ok(await searchDefect(defect, results[place]?.seeds));
   });

@@ -65,6 +65,14 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   },
   {
     row: 77,
+    name: 'a read is confirmed by a request that was sent before it',
+    file: 'etcd/log/read-barrier',
+    text: 'const batches = this.#asked;',
+    replacement: 'const batches = [...this.#asked, ...this.#waiting.splice(0)];',
+    detector,
+  },
+  {
+    row: 77,
     name: 'reads that wait are forgotten when the log is joined anew',
     file: 'etcd/log/read-barrier',
     text: '[...this.#asked, ...this.#waiting].map(({ batch }) => batch.id)',

@@ -17,6 +17,7 @@ const MAX_PROCESSES = 4;
 /** All processes must be healthy this long after the faults have ended. */
 const HEALTHY_WITHIN_MS = 60_000;
 const POLL_INTERVAL_MS = 250;
+const STALLED_READS = 4;
 const CONTROLLER_RATE = 0.4;
 
 export interface LogFigures {
@@ -117,7 +118,8 @@ class LogRun {
       snapshots: [4, () => any.store.demandSnapshot()],
       writes: [36, () => any.host.write(drawInteger(random, 1, 30))],
       controlled: [15, () => this.#processes.forEach(({ store }) => store.propose(drawInteger(random, 1, 4)))],
-      reads: [17, () => any.host.read(drawChance(random, 0.5))],
+      reads: [14, () => any.host.read(drawChance(random, 0.5))],
+      responsesStall: [3, () => this.#readWhileStalled(any, until)],
       storeStalls: [7, () => any.stallStore(until)],
       watchStalls: [4, () => any.connection.stallWatch(until)],
       watchBreaks: [2, () => any.connection.cutWatch()],
@@ -135,6 +137,14 @@ class LogRun {
       return draw < 0;
     });
     drawn?.[1]();
+  }
+
+  /** Later reads arrive while the outdated response for an earlier one is on its way. */
+  #readWhileStalled({ connection, host }: LogProcess, untilMs: number): void {
+    const { time } = this.#world;
+    connection.stallResponses(untilMs);
+    for (let count = 0; count < STALLED_READS; count += 1)
+      time.after(time.delay(untilMs - time.now), () => host.read(false));
   }
 
   /** Often chooses the controller, since most failures begin with it. */

@@ -44,6 +44,7 @@ export class Connection {
   #pumping = false;
   #cutUntilMs = 0;
   #watchStallsUntilMs = 0;
+  #responsesStallUntilMs = 0;
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
@@ -63,7 +64,7 @@ export class Connection {
     if (!this.#isDown && !drawChance(random, faults.lossRate)) {
       time.after(this.#delay(), () => {
         const result = this.#perform(txn);
-        time.after(this.#delay(), () => {
+        time.at(Math.max(this.#responsesStallUntilMs, time.now) + this.#delay(), () => {
           deliver('succeeded' in result ? { kind: 'answered', id, result } : { kind: 'failed', id, failure: result });
         });
       });
@@ -113,6 +114,12 @@ export class Connection {
   /** Until then, the watch sends nothing, and does not end. */
   stallWatch(untilMs: number): void {
     this.#watchStallsUntilMs = untilMs;
+  }
+
+  /** Until then, etcd performs this process's requests, but nothing comes back. So its responses are outdated. */
+  stallResponses(untilMs: number): void {
+    this.#responsesStallUntilMs = untilMs;
+    this.stallWatch(untilMs);
   }
 
   cutWatch(): void {

@@ -92,12 +92,15 @@ export class HostDouble {
     }
   }
 
+  /** Also called when a read is confirmed, since a store that happens to be further on would hide too low an index. */
+  checkReadIndex(id: number, index: number): void {
+    const least = this.#asked.get(id) ?? 0;
+    demand(index >= least, 'linearizable reads', () => `read at ${index}, asked when the log ended at ${least}`);
+  }
+
   readAnswered(id: number, index: number): void {
-    const least = this.#asked.get(id);
-    if (least === undefined) return;
-    demand(index >= least, 'linearizable reads', () => `answered at ${index}, asked when the log ended at ${least}`);
-    this.#asked.delete(id);
-    this.answeredReads += 1;
+    this.checkReadIndex(id, index);
+    if (this.#asked.delete(id)) this.answeredReads += 1;
   }
 
   #admit(admission: number | null): void {

@@ -147,6 +147,7 @@ export class LogProcess {
         });
         return;
       case 'toStore':
+        if (effect.message.kind === 'reads') this.host.checkReadIndex(effect.message.batch.id, effect.message.index);
         this.#toStore.send(() => {
           if (!this.#isGone) this.store.take(effect.message);
         });
