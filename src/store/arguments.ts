@@ -8,6 +8,7 @@ import { unknownName } from '../input/known-names.js';
 import type { Shape } from './known-arguments.js';
 import { clientLimits } from './limits.js';
 import { isReturnedField } from './returned-records.js';
+import { misplaced } from './misplaced-argument.js';
 
 /** Types of values that JSON omits. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol']);
@@ -32,7 +33,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 function checkNames(given: unknown, { fields, names, records, aliases }: Shape): Fields {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
-    throw invalid('An argument must be an object.');
+    throw misplaced('An argument must be an object.');
   for (const name of Object.keys(given)) {
     if (Object.hasOwn(fields, name) || isReturnedField(name, given, records)) continue;
     if (LEFT_OUT.has(typeof (given as Fields)[name]) || Object.values(aliases ?? {}).includes(name)) continue;

@@ -27,8 +27,7 @@ import { StoreViews } from './store-views.js';
 import type { Holding } from './store-views.js';
 import type { Watch } from './watch.js';
 import type { Write, Writer } from './write.js';
-
-const MISPLACED_ARGUMENT = /^(An argument|options|data) must be an object/;
+import { isMisplaced } from './misplaced-argument.js';
 
 /** The result for one topic of several. */
 export type TopicResult = { name: string; topic: TopicInfo } | { name: string; error: ClusterError };
@@ -305,6 +304,6 @@ function refuse(thrown: unknown, usage: string | undefined): Promise<never> {
   // A bug in this program, not in the caller's.
   if (thrown instanceof AssertionError) throw thrown;
   const error = unreadable(thrown);
-  if (usage === undefined || !MISPLACED_ARGUMENT.test(error.message)) return Promise.reject(error);
+  if (usage === undefined || !isMisplaced(error)) return Promise.reject(error);
   return Promise.reject(invalid(`${error.message} Call it as ${usage}.`, error.details));
 }
