@@ -1,6 +1,7 @@
 /** What every file of routes receives. Types only. */
 import type { Cluster, MetadataStore } from '../index.js';
 import type { ServiceLimits } from './limits.js';
+import type { CallMetrics } from './results/call-metrics.js';
 import type { Served, TestTrace } from './served.js';
 
 type Lend = (
@@ -36,6 +37,8 @@ export interface ApplicationOptions {
   allowedHosts?: readonly string[] | undefined;
   /** Whether the header Idempotency-Key serves as a call's request id. */
   readsIdempotencyKey?: boolean | undefined;
+  /** Replaces the limit `callBodyBytes`. */
+  maxCallBytes?: number | undefined;
 }
 
 export interface ServiceOptions extends Partial<Lending>, ApplicationOptions {
@@ -55,6 +58,8 @@ export interface CommonParts {
   readonly limits: ServiceLimits;
   /** On a clock that never goes back. */
   readonly startedAtMs: number;
+  /** Only with a user's definition. */
+  readonly callMetrics?: CallMetrics;
 }
 
 /** For the routes that need Kafka's metadata. */

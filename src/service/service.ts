@@ -3,6 +3,7 @@
  * makes direct calls never loads the code for HTTP. `routes.ts` contains the routes.
  */
 import { createServer, type Server } from 'node:http';
+import { warn } from '../errors/warn.js';
 import { listen, type Listening } from '../platform/listen.js';
 import { clearTimeout, performance, setTimeout, withRealTicks } from '../time/real-time.js';
 import { bracketed } from './http/bracketed.js';
@@ -11,6 +12,7 @@ import { errorBody } from './requests/error-response.js';
 import type { HttpApp } from './http/http-app.js';
 import { serviceLimits, type ServiceLimits } from './limits.js';
 import type { CommonParts, ServiceOptions } from './parts.js';
+import { CallMetrics } from './results/call-metrics.js';
 import { routesOf } from './routes/routes.js';
 import { servedOf, type Servable } from './served.js';
 import { Drain } from './http/drain.js';
@@ -29,10 +31,18 @@ export interface Service {
 export async function startService(
   given: Servable,
   options: ServiceOptions,
-  limits: ServiceLimits = serviceLimits,
+  defaults: ServiceLimits = serviceLimits,
 ): Promise<Service> {
   const served = servedOf(given);
-  const parts: CommonParts = { served, options, limits, startedAtMs: performance.now() };
+  const limits = { ...defaults, callBodyBytes: options.maxCallBytes ?? defaults.callBodyBytes };
+  const definition = served.machine?.definition;
+  const parts: CommonParts = {
+    served,
+    options,
+    limits,
+    startedAtMs: performance.now(),
+    ...(definition && { callMetrics: new CallMetrics(definition) }),
+  };
   const routes = routesOf(parts);
   const drain = new Drain();
   let loading: Promise<HttpApp> | undefined;
@@ -75,6 +85,12 @@ function createHttpServer(load: () => Promise<HttpApp>, { options, limits }: Com
     );
   });
   server.maxConnections = limits.connections;
+  server.once('drop', () =>
+    warn(
+      `The HTTP service refuses new connections, including those of health checks, while ${limits.connections} are open. ` +
+        "Make the callers' connection pools smaller, or put a proxy in front of the service.",
+    ),
+  );
   return server;
 }
 

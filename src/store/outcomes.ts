@@ -35,7 +35,7 @@ export function otherOperation({ options: { requestId } }: Write): ClusterError 
   const message =
     'The request id belongs to another operation. That one has had its effect. ' +
     'A retry needs the same name and arguments, with their fields in the same order.';
-  return invalid(message, { requestId });
+  return invalid(message, { requestId, reason: 'reusedRequestId' });
 }
 
 /** For reads, and for writes that were never sent: they have no effect. `problem`: why nothing could be done. */

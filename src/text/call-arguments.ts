@@ -63,10 +63,11 @@ export function readArgument(text: string): unknown {
 
 /** Returns a clause about the first word that begins like an object or an array but is not JSON, or null. */
 export function findBrokenJson(words: readonly string[], declared: readonly DeclaredArgument[] = []): string | null {
-  const position = words.findIndex(
-    (word, at) =>
-      declared[at]?.types?.includes('string') !== true && /^\s*[[{]/.test(word) && readArgument(word) === word,
-  );
+  const position = words.findIndex((word, at) => {
+    const types = declared[at]?.types ?? [];
+    const isText = types.includes('string') && !types.includes(/^\s*\[/.test(word) ? 'array' : 'object');
+    return !isText && /^\s*[[{]/.test(word) && readArgument(word) === word;
+  });
   return position === -1 ? null : `Argument ${position + 1} begins like JSON, but is not valid JSON`;
 }
 

@@ -9,6 +9,7 @@ import { startCluster, type Cluster } from '../../src/index.js';
 import bank from '../support/machines/bank-machine.js';
 import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.js';
 import { withCluster } from '../support/clusters.js';
+import { seats, SEATS_MODULE } from '../support/machines/seats-machine.js';
 import { hotel, HOTEL_MODULE } from '../support/machines/hotel-machine.js';
 import { withService } from '../support/service/service.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
@@ -122,6 +123,18 @@ inBrowser('declared arguments have fields, and blanks and empty lines are kept',
           assert.match(await page.getByRole('region', { name }).getByText("'a b'").last().innerText(), "'a   b'");
         await call(page, 'echo', 'a', '', 'b', '');
         await result.getByText('[ "a", "", "b" ]').waitFor();
+      }),
+    ),
+  ),
+);
+
+inBrowser('an empty optional field is left out, also before a filled one', () =>
+  withCluster('seats', { nodes: 1, stateMachine: SEATS_MODULE }, (runner) =>
+    withService({ name: 'seats', definition: seats, runner }, {}, ({ url }) =>
+      withPage(browser(), { url }, async (page) => {
+        await page.getByLabel('limit?: number').fill('2');
+        await press(page, 'Call');
+        await page.getByRole('status', { name: 'Result' }).getByText('"1: ,undefined,2"').waitFor();
       }),
     ),
   ),

@@ -1,13 +1,15 @@
 /** `conclave call`: runs a command or a query of the user's state machine, or lists them. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
-import type { CallList } from '../../service/routes/machine-routes.js';
+import type { CallList } from '../../service/routes/machine-calls.js';
 import {
   declaredFor,
   findBrokenJson,
   findUnsafeNumber,
+  jsonTypeOf,
   labelOf,
   listRespelledNumbers,
+  readArgument,
   readArguments,
   type DeclaredArgument,
 } from '../../text/call-arguments.js';
@@ -29,8 +31,8 @@ Examples:
   $ conclave call deposit ann 5 --request-id payment-17
 
 Each argument is read as JSON, or else as a string. One that the definition's args declare as a
-string stays text. The result is printed as JSON. If your code throws, its message goes to stderr,
-and the exit code is 1.`;
+string stays text, if the list of calls shows that type. The result is printed as JSON. If your
+code throws, its message goes to stderr, and the exit code is 1.`;
 
 type Row = readonly [name: string, kind: string];
 
@@ -81,10 +83,24 @@ async function call(remote: Remote, request: CallRequest, warn: (text: string) =
   return send(remote, request, args).catch(async (error: unknown) => {
     if (!(error instanceof ServiceError) || error.details['reason'] !== 'refusedArguments') throw error;
     // A refused call has not reached the log.
-    const typed = readArguments(words, declared ?? (await readDeclared(remote, name)));
-    if (isDeepStrictEqual(typed, args)) throw error;
-    return send(remote, request, typed);
+    const known = declared ?? (await readDeclared(remote, name));
+    const typed = readArguments(words, known);
+    const explain = (refusal: unknown): never => withQuotingAdvice(refusal, words, known);
+    return isDeepStrictEqual(typed, args) ? explain(error) : send(remote, request, typed).catch(explain);
   });
+}
+
+/** A schema without a JSON Schema does not tell its type, so a word such as 17 may have been meant as a string. */
+function withQuotingAdvice(
+  error: unknown,
+  words: readonly string[],
+  declared: readonly DeclaredArgument[] = [],
+): never {
+  if (!(error instanceof ServiceError)) throw error;
+  const word = words[declared.findIndex(({ name, types }) => name === error.details['argument'] && !types)];
+  if (word === undefined || !['number', 'boolean', 'null'].includes(jsonTypeOf(readArgument(word)))) throw error;
+  const advice = `To pass ${word} as a string, write it in both kinds of quotes: '"${word}"'`;
+  throw new CommandError(`${asSentence(error.message)} ${advice}`, error.exitCode);
 }
 
 function warningsOf(words: readonly string[], declared?: readonly DeclaredArgument[]): string[] {

@@ -2,6 +2,7 @@
 import { Option, type Command } from 'commander';
 import type { ApplicationOptions } from '../../service/parts.js';
 import { usageError } from '../errors.js';
+import { countUpTo } from '../options.js';
 import { parseTokenOf } from '../remote/verbs.js';
 
 export interface ParsedApplicationOptions {
@@ -10,6 +11,7 @@ export interface ParsedApplicationOptions {
   callToken?: string;
   allowHost?: string[];
   idempotencyKey?: boolean;
+  maxCallBytes?: number;
 }
 
 export function addApplicationOptions(command: Command): Command {
@@ -20,11 +22,16 @@ export function addApplicationOptions(command: Command): Command {
         .argParser((given) => parseTokenOf('--call-token', given)),
     )
     .addOption(
-      new Option('--allow-host <names>', 'further names for the Host header; repeat it, or use commas')
+      new Option('--allow-host <names>', 'further names for the Host and Origin headers; repeat it, or use commas')
         .env('CONCLAVE_ALLOW_HOST')
         .argParser(addHosts),
     )
-    .option('--idempotency-key', 'take the header Idempotency-Key as the request id of a call that has none');
+    .option('--idempotency-key', 'take the header Idempotency-Key as the request id of a call that has none')
+    .option(
+      '--max-call-bytes <bytes>',
+      'refuse a call with a larger body, such as 65536 (default and maximum: 1048576)',
+      countUpTo(1_048_576),
+    );
 }
 
 function addHosts(text: string, before: readonly string[] = []): string[] {
@@ -42,11 +49,14 @@ function parseHost(name: string): string {
 
 /** Throws a usage `CommandError`. */
 export function applicationOptionsOf(options: ParsedApplicationOptions): ApplicationOptions {
-  const { token, callToken, allowHost, idempotencyKey, stateMachine } = options;
+  const { token, callToken, allowHost, idempotencyKey, maxCallBytes, stateMachine } = options;
   if (callToken !== undefined) checkCallToken(callToken, token);
   if (idempotencyKey === true && stateMachine === undefined)
     throw usageError('--idempotency-key requires --state-machine.');
+  if (maxCallBytes !== undefined && stateMachine === undefined)
+    throw usageError('--max-call-bytes requires --state-machine.');
   return {
+    ...(maxCallBytes !== undefined && { maxCallBytes }),
     ...(callToken !== undefined && { callToken }),
     ...(allowHost !== undefined && { allowedHosts: allowHost }),
     ...(idempotencyKey === true && { readsIdempotencyKey: true }),

@@ -53,9 +53,11 @@ export async function checkAddress(listen: ListenAddress | null): Promise<void> 
 
 /** Starts the service and prints its address. */
 export async function serve(served: Servable, serving: Serving, stderr: Screen): Promise<Service> {
-  const { listen, token, readOnly, version, lending, callToken, allowedHosts, readsIdempotencyKey } = serving;
+  const { listen, token, readOnly, version, lending, callToken, allowedHosts, readsIdempotencyKey, maxCallBytes } =
+    serving;
   const address = listen ?? DEFAULT_ADDRESS;
-  const options = { ...address, token, readOnly, version, callToken, allowedHosts, readsIdempotencyKey, ...lending };
+  const forApplications = { callToken, allowedHosts, readsIdempotencyKey, maxCallBytes };
+  const options = { ...address, token, readOnly, version, ...forApplications, ...lending };
   // Loaded only now, since no other work of the command needs HTTP.
   const { startService } = await import('../../service/service.js');
   try {

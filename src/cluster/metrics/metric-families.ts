@@ -19,7 +19,7 @@ import {
   type Samples,
 } from './metric-samples.js';
 
-interface MetricFamily {
+export interface MetricFamily {
   readonly name: string;
   readonly type: 'gauge' | 'counter' | 'histogram';
   readonly help: string;

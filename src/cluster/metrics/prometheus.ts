@@ -3,23 +3,23 @@
  * `metric-families.ts` lists the metrics.
  */
 import type { HistogramCounts } from '../../metrics/histogram.js';
-import { metricFamilies } from './metric-families.js';
-import type { Labels } from './metric-samples.js';
+import { metricFamilies, type MetricFamily } from './metric-families.js';
+import type { Labels, Sample } from './metric-samples.js';
 import type { ClusterMetrics } from './metrics.js';
 
 /** The body of `GET /metrics`. Families without samples are left out. */
 export function prometheusText(metrics: ClusterMetrics): string {
-  const lines: string[] = [];
-  for (const { name, type, help, samples } of metricFamilies) {
-    const reported = samples(metrics);
-    if (reported.length === 0) continue;
-    lines.push(`# HELP ${name} ${escapeHelp(help)}`, `# TYPE ${name} ${type}`);
-    for (const { labels, value } of reported) {
-      if (typeof value === 'number') lines.push(sampleLine(name, labelText(labels), value));
-      else lines.push(...histogramLines(name, labelText(labels), value));
-    }
+  return `${metricFamilies.flatMap((family) => familyLines(family, family.samples(metrics))).join('\n')}\n`;
+}
+
+export function familyLines({ name, type, help }: Omit<MetricFamily, 'samples'>, samples: readonly Sample[]): string[] {
+  if (samples.length === 0) return [];
+  const lines = [`# HELP ${name} ${escapeHelp(help)}`, `# TYPE ${name} ${type}`];
+  for (const { labels, value } of samples) {
+    if (typeof value === 'number') lines.push(sampleLine(name, labelText(labels), value));
+    else lines.push(...histogramLines(name, labelText(labels), value));
   }
-  return `${lines.join('\n')}\n`;
+  return lines;
 }
 
 function histogramLines(name: string, labels: string, { bounds, counts, sum }: HistogramCounts): string[] {

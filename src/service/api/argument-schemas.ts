@@ -1,25 +1,93 @@
-/** The JSON Schema of a call's declared arguments, as a part of the OpenAPI document. */
-import type { DeclaredArgument } from '../../text/call-arguments.js';
+/**
+ * The JSON Schemas of declared arguments, as parts of one OpenAPI document. Generators read only references to whole
+ * components, so every schema that is referred to becomes one.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { StandardSchema } from '../../typed/definition.js';
+import { isOptional } from '../results/declared-arguments.js';
+import { reachableFrom, resolve, type JsonSchema } from '../results/json-schemas.js';
+import { acceptedSchema } from './accepted-schema.js';
 
-export interface ArgumentsSchema {
-  readonly schema: Readonly<Record<string, unknown>> & { readonly minItems: number };
-  /** The schemas that it refers to, by their names among the document's components. */
-  readonly components: (readonly [name: string, schema: object])[];
+type Declared = Readonly<Record<string, StandardSchema>>;
+
+export class ArgumentSchemas {
+  readonly components: Record<string, object> = {};
+  /** By content, so that calls which share a named schema get one type. */
+  readonly #references = new Map<string, string>();
+  readonly #typeNames = new Set<string>();
+
+  /** `id`: the call's operation id, with which the names of its components begin. */
+  asTuple(id: string, declared: Declared): object {
+    const prefixItems = Object.entries(declared).map(([title, standard], position) => {
+      return { ...this.#embed(`${id}.${position + 1}`, acceptedSchema(standard)), title };
+    });
+    const minItems = Object.values(declared).findLastIndex((standard) => !isOptional(standard)) + 1;
+    const items = prefixItems.length === 0 ? { items: {} } : { prefixItems };
+    return { type: 'array', ...items, minItems, maxItems: prefixItems.length };
+  }
+
+  /** Objects become components too, since they would otherwise be anonymous structs in Go. */
+  byName(id: string, declared: Declared): object {
+    const entries = Object.entries(declared);
+    const fields = entries.map(([name, standard]) => {
+      const schema = this.#embed(`${id}.${name}`, acceptedSchema(standard));
+      return [name, 'properties' in schema ? { $ref: this.#add(`${id}.${name}`, schema) } : schema] as const;
+    });
+    const required = entries.flatMap(([name, standard]) => (isOptional(standard) ? [] : name));
+    const schema = { type: 'object', properties: Object.fromEntries(fields), required, additionalProperties: false };
+    return { $ref: this.#add(`${id}.args`, schema) };
+  }
+
+  /** Changes `root`, whose references are relative to itself, and returns what stands for it in the document. */
+  #embed(name: string, root: JsonSchema): JsonSchema {
+    for (const schema of reachableFrom(root, root)) simplify(schema, root);
+    const schemas = reachableFrom(root, root);
+    const moved = new Map<unknown, string>();
+    for (const { $ref } of schemas) {
+      const target = resolve(root, $ref);
+      if (target === undefined || moved.has($ref)) continue;
+      // The suffix keeps a name such as Error or Client apart from the document's and the generator's own types.
+      const given = /^#\/\$defs\/([a-z][^/]*)$/i.exec($ref as string)?.[1];
+      const wanted = given === undefined ? `${name}${target === root ? '' : '.part'}` : `${given}Input`;
+      const content = JSON.stringify([wanted, reachableFrom(target, root)]);
+      const reference = this.#references.get(content) ?? this.#add(wanted, target);
+      this.#references.set(content, reference);
+      moved.set($ref, reference);
+    }
+    for (const schema of schemas) {
+      if (moved.has(schema['$ref'])) schema['$ref'] = moved.get(schema['$ref']);
+      delete schema['$defs'];
+      delete schema['$id'];
+    }
+    return moved.has('#') ? { $ref: moved.get('#') } : root;
+  }
+
+  /** Returns its reference. Generators drop case and punctuation from a name, which must be unique even then. */
+  #add(wanted: string, schema: object): string {
+    const typeNameOf = (name: string): string => name.replaceAll(/[\W_]/g, '').toLowerCase();
+    const allowed = wanted.replaceAll(/[^\w.-]/g, '_');
+    let name = allowed;
+    for (let count = 2; this.#typeNames.has(typeNameOf(name)); count += 1) name = `${allowed}.other${count}`;
+    this.#typeNames.add(typeNameOf(name));
+    this.components[name] = schema;
+    return `#/components/schemas/${name}`;
+  }
 }
 
-/** `id`: unique in the document, and the start of each component's name. */
-export function argumentsSchema(id: string, declared: readonly DeclaredArgument[]): ArgumentsSchema {
-  const components: ArgumentsSchema['components'] = [];
-  const prefixItems = declared.map(({ name, schema = {} }, position) => {
-    const component = `${id}.${position + 1}`;
-    const text = JSON.stringify(schema);
-    // A reference is relative to its own schema, but would be resolved in the whole document.
-    const moved = text.replaceAll('"$ref":"#', `"$ref":"#/components/schemas/${component}`);
-    if (moved === text) return { ...schema, title: name };
-    components.push([component, JSON.parse(moved) as object]);
-    return { $ref: `#/components/schemas/${component}`, title: name };
-  });
-  const minItems = declared.findLastIndex(({ optional }) => !optional) + 1;
-  const items = declared.length === 0 ? { items: {} } : { prefixItems };
-  return { schema: { type: 'array', ...items, minItems, maxItems: declared.length }, components };
+/** Rewrites two forms on which generators fail, without changing what they allow. */
+function simplify(schema: JsonSchema, root: JsonSchema): void {
+  const { items, prefixItems, $ref } = schema;
+  // openapi-python-client rejects a document with `items: false`.
+  if (items === false) {
+    schema['maxItems'] ??= Array.isArray(prefixItems) ? prefixItems.length : 0;
+    delete schema['items'];
+  }
+  // openapi-typescript turns the recursive union of all JSON values into a type that does not compile.
+  const anyJson = [
+    ...['string', 'number', 'boolean', 'null'].map((type) => ({ type })),
+    { type: 'array', items: { $ref } },
+    { type: 'object', propertyNames: { type: 'string' }, additionalProperties: { $ref } },
+  ];
+  const target = resolve(root, $ref);
+  if (target !== undefined && isDeepStrictEqual(target['anyOf'], anyJson)) delete target['anyOf'];
 }

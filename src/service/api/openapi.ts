@@ -1,20 +1,38 @@
 /** Describes the table of operations in OpenAPI 3.1. */
 import { must } from '../../errors/assert.js';
-import { labelOf, type DeclaredArgument } from '../../text/call-arguments.js';
-import type { ArgumentOptions } from '../../typed/definition.js';
+import { declaredFor, labelOf, type DeclaredArguments } from '../../text/call-arguments.js';
+import { schemasOf } from '../../typed/calls/arguments.js';
+import { callNamesOf } from '../../typed/calls/methods.js';
+import type { ArgumentOptions, StateMachineDefinition } from '../../typed/definition.js';
 import type { ErrorBody } from '../requests/error-response.js';
+import { findMovedArgument } from '../requests/named-arguments.js';
 import { describeArguments } from '../results/declared-arguments.js';
-import { argumentsSchema, type ArgumentsSchema } from './argument-schemas.js';
+import { ArgumentSchemas } from './argument-schemas.js';
 import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
-import { boolean, object, record, recordsIn, string, described, int32, type Fields, type Shape } from './shape.js';
+import {
+  boolean,
+  requestId,
+  object,
+  record,
+  recordsIn,
+  string,
+  described,
+  int32,
+  type Fields,
+  type Shape,
+} from './shape.js';
 
 const FAILURE = record<ErrorBody>('Failure', {
   error: record<ErrorBody['error']>('Error', { code: string, message: string, retryable: boolean, details: object }),
 });
-const TIMEOUT = { 'Conclave-Timeout-Ms': described(int32, 'How long the client waits for the response.') };
+const TIMEOUT = {
+  'Conclave-Timeout-Ms': described({ ...int32, limits: { minimum: 1 } }, 'How long the client waits for the response.'),
+};
 
+const CALL_ROUTE = 'POST /v1/calls/:name';
+const CALL = must(OPERATIONS.get(CALL_ROUTE), CALL_ROUTE);
 const CALL_HEADERS = {
-  'Idempotency-Key': described(string, 'With up --idempotency-key, the request id of a call whose body has none.'),
+  'Idempotency-Key': described(requestId, 'With up --idempotency-key, the request id of a call whose body has none.'),
 };
 
 const PLAIN = {
@@ -44,9 +62,28 @@ export function openApiDocument(version: string, definition?: ArgumentOptions | 
       };
     }
   }
-  const calls = Object.entries(describeArguments(definition ?? {}).args ?? {}).map(describeCall);
-  for (const { path, post } of calls) paths[path] = { post };
-  const shapes = [...OPERATIONS.values()].flatMap(({ body = {}, gives }) => [
+  const schemas = new ArgumentSchemas();
+  const { args } = describeArguments(definition ?? {});
+  for (const [name, declared] of Object.entries(definition?.args ?? {}))
+    Object.assign(paths, callPath(name, args, schemas.asTuple(callId(name), declared)));
+  return documentOf({ title: 'Conclave', version }, paths, [...OPERATIONS.values()], schemas);
+}
+
+/** Only the calls of the version in force, with their arguments by name wherever the service takes names. */
+export function callsDocument(definition: StateMachineDefinition, inForce: StateMachineDefinition): object {
+  const paths = {};
+  const schemas = new ArgumentSchemas();
+  const { args } = describeArguments(inForce);
+  for (const name of callNamesOf(inForce)) {
+    const declared = schemasOf(inForce, name);
+    const form = findMovedArgument(definition, name) === undefined ? 'byName' : 'asTuple';
+    Object.assign(paths, callPath(name, args, declared && schemas[form](callId(name), declared)));
+  }
+  return documentOf({ title: inForce.name, version: `${inForce.version ?? 1}` }, paths, [CALL], schemas);
+}
+
+function documentOf(info: object, paths: object, operations: Operation[], { components }: ArgumentSchemas): object {
+  const shapes = operations.flatMap(({ body = {}, gives }) => [
     ...Object.values(body),
     ...(typeof gives === 'object' ? [gives] : []),
   ]);
@@ -56,35 +93,38 @@ export function openApiDocument(version: string, definition?: ArgumentOptions | 
   });
   return {
     openapi: '3.1.0',
-    info: { title: 'Conclave', version },
+    info,
     // Only a service that was started with a token needs one.
     security: [{}, { token: [] }],
     paths,
     components: {
       securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
-      schemas: Object.fromEntries([...schemas, ...calls.flatMap(({ components }) => components)]),
+      schemas: { ...Object.fromEntries(schemas), ...components },
     },
   };
 }
 
-function describeCall([name, declared]: [string, readonly DeclaredArgument[]]): Pick<ArgumentsSchema, 'components'> & {
-  path: string;
-  post: object;
-} {
-  const route = 'POST /v1/calls/:name';
-  const operation = must(OPERATIONS.get(route), route);
+function callId(name: string): string {
+  return `call_${name.replaceAll(/\W/g, (other) => `-${other.charCodeAt(0)}-`)}`;
+}
+
+/** `args`: the schema of that field in the body. A call that declares no arguments takes any array. */
+function callPath(
+  name: string,
+  all: DeclaredArguments | undefined,
+  args: object = { type: 'array', items: {} },
+): object {
+  const declared = declaredFor(name, all);
   const path = `/v1/calls/${encodeURIComponent(name)}`;
-  const operationId = `call_${name.replaceAll(/\W/g, (other) => `-${other.charCodeAt(0)}-`)}`;
-  const { schema: args, components } = argumentsSchema(operationId, declared);
-  const required = args.minItems > 0;
-  const schema = { ...objectOf(operation.body ?? {}, required ? ['args'] : [], { args }), additionalProperties: false };
+  const required = declared?.some(({ optional }) => !optional) ?? false;
+  const schema = { ...objectOf(CALL.body ?? {}, required ? ['args'] : [], { args }), additionalProperties: false };
   const post = {
-    operationId,
-    tags: Object.entries(SUBJECTS).flatMap(([subject, operations]) => (route in operations ? subject : [])),
-    ...withDescription(path, { ...operation, does: `runs ${name}(${declared.map(labelOf).join(', ')})` }),
+    operationId: callId(name),
+    tags: Object.entries(SUBJECTS).flatMap(([subject, operations]) => (CALL_ROUTE in operations ? subject : [])),
+    ...withDescription(path, { ...CALL, does: `runs ${name}(${declared?.map(labelOf).join(', ') ?? '…'})` }),
     requestBody: { required, content: { 'application/json': { schema } } },
   };
-  return { path, post, components };
+  return { [path]: { post } };
 }
 
 function withDescription(path: string, operation: Operation): object {
@@ -101,7 +141,7 @@ function withDescription(path: string, operation: Operation): object {
       ...parameters(parametersOf(path), 'path'),
       ...parameters(query, 'query'),
       ...parameters(waits ? TIMEOUT : {}, 'header'),
-      ...parameters(path.startsWith('/v1/calls/') ? CALL_HEADERS : {}, 'header'),
+      ...parameters(body === CALL.body ? CALL_HEADERS : {}, 'header'),
     ],
     ...(body && {
       requestBody: {
@@ -139,6 +179,6 @@ function formOf(shape: Shape): object {
     case 'record':
       return { $ref: `#/components/schemas/${shape.name}` };
     default:
-      return PLAIN[shape.kind];
+      return { ...PLAIN[shape.kind], ...shape.limits };
   }
 }

@@ -1,4 +1,5 @@
 /** The forms of values in requests and responses. They become JSON Schema, and types in each launcher's language. */
+import { clientLimits } from '../../store/limits.js';
 
 interface Marks {
   /** The field may be absent. */
@@ -7,6 +8,8 @@ interface Marks {
   /** 0 or false means something different from an absent field. */
   readonly isZeroMeant?: boolean;
   readonly about?: string;
+  /** Keywords of JSON Schema for a string or a number, such as `minimum`. */
+  readonly limits?: Readonly<Record<string, number>>;
 }
 
 export type Fields = Readonly<Record<string, Shape>>;
@@ -33,6 +36,7 @@ export const boolean: Shape = { kind: 'boolean' };
 /** In Base64. */
 export const bytes: Shape = { kind: 'bytes' };
 export const any: Shape = { kind: 'any' };
+export const requestId: Shape = { ...string, limits: { minLength: 1, maxLength: clientLimits.maxRequestIdBytes } };
 
 export const enumOf = (...words: string[]): Shape => ({ kind: 'enum', words });
 export const listOf = (of: Shape): Shape => ({ kind: 'list', of });

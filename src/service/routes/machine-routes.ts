@@ -1,41 +1,29 @@
 /** The routes of a user's definition: its calls, and the pages of its state. */
 import { ClusterError } from '../../index.js';
-import { readArgument, type DeclaredArguments } from '../../text/call-arguments.js';
+import { readArgument } from '../../text/call-arguments.js';
 import { formatOf } from '../../typed/calls/methods.js';
 import type { Step } from '../../typed/state-pages.js';
 import type { CommonParts } from '../parts.js';
-import { readInteger, readOf, waitOf } from '../requests/body.js';
+import { readInteger, waitOf } from '../requests/body.js';
 import { errorBody, errorStatus, invalid, Refusal } from '../requests/error-response.js';
 import type { Context, RouteTable } from '../requests/route-table.js';
 import { toJsonValue } from '../results/json-value.js';
 import type { Served, ServedMachine } from '../served.js';
 import { DEFAULT_ROWS, MAX_ROWS } from './browse-routes.js';
-import { MachineCalls, versionsOf, type DefinedMachine } from './machine-calls.js';
-import type { Description } from '../../typed/format.js';
-import { describeArguments } from '../results/declared-arguments.js';
-
-/** The calls of the version in force. */
-export interface CallList {
-  readonly name: string;
-  readonly version: number;
-  readonly commands: readonly string[];
-  readonly queries: readonly string[];
-  /** Absent if the definition has no `args`. */
-  readonly args?: DeclaredArguments;
-}
+import { MachineCalls, type DefinedMachine } from './machine-calls.js';
 
 export function addMachineRoutes(app: RouteTable, { served, options }: CommonParts): void {
   const { machine } = served;
-  const isInForce = async (name: string, context: Context): Promise<boolean> => {
-    const { commands, queries } = await listCalls(defined(machine), context);
-    return commands.includes(name) || queries.includes(name);
-  };
-  let calls: MachineCalls | undefined;
-  app.get('/v1/calls', async (context) => context.json(await listCalls(defined(machine), context)));
+  let created: MachineCalls | undefined;
+  const calls = (): MachineCalls => (created ??= new MachineCalls(defined(machine), options));
+  app.get('/v1/calls', async (context) => context.json(await calls().list(context)));
+  app.get('/v1/calls/openapi.json', async (context) => {
+    const { callsDocument } = await import('../api/openapi.js');
+    return context.json(callsDocument(defined(machine).definition, await calls().versionInForce(context)));
+  });
   app.post('/v1/calls/:name', async (context) => {
-    calls ??= new MachineCalls(defined(machine), options, isInForce);
     try {
-      return context.json({ result: toJsonValue(await calls.run(context)) });
+      return context.json({ result: toJsonValue(await calls().run(context)) });
     } catch (error) {
       if (!isUnavailable(error, served)) throw error;
       return context.json(errorBody(error), 503);
@@ -62,14 +50,6 @@ function defined(machine: ServedMachine | null): DefinedMachine {
   if (definition !== null) return { ...machine, definition };
   const reason = `The state machine "${name}" works with bytes, and only one from defineStateMachine() has calls and a readable state.`;
   throw new Refusal('OtherStateMachine', reason);
-}
-
-async function listCalls({ definition, runner }: DefinedMachine, context: Context): Promise<CallList> {
-  const format = formatOf(definition);
-  const request = format.encodeCall(format.BuiltInQuery.describe, []);
-  const { name, version, commands } = (await runner.query(request, readOf(context))) as Description;
-  const inForce = versionsOf(definition).find((each) => (each.version ?? 1) === version);
-  return { name, version, commands, queries: Object.keys(inForce?.queries ?? {}), ...describeArguments(inForce) };
 }
 
 /** A local read, so that it also shows a node without a majority, or one whose state differs. */

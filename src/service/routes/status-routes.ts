@@ -12,10 +12,11 @@ import type { RouteTable } from '../requests/route-table.js';
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 /** The counters: for Prometheus, and as the table of actors. */
-export function addMetricsRoutes(app: RouteTable, { served, limits }: CommonParts): void {
-  app.get('/metrics', async (context) =>
-    context.text(prometheusText(await served.handle.metrics()), 200, { 'Content-Type': METRICS_TYPE }),
-  );
+export function addMetricsRoutes(app: RouteTable, { served, limits, callMetrics }: CommonParts): void {
+  app.get('/metrics', async (context) => {
+    const text = prometheusText(await served.handle.metrics()) + (callMetrics?.prometheusText() ?? '');
+    return context.text(text, 200, { 'Content-Type': METRICS_TYPE });
+  });
   app.get('/v1/actors', async (context) => {
     const before = await served.handle.metrics({ metadata: false });
     await new Promise((resolve) => setTimeout(resolve, limits.actorsMs));

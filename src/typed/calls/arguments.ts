@@ -4,6 +4,7 @@ import { unknownName } from '../../input/known-names.js';
 import { isObject } from '../../input/objects.js';
 import { asSentence, counted } from '../../text/words.js';
 import { findConversion } from './conversion.js';
+import { callNamesOf, versionsOf } from './methods.js';
 import type { AnyDefinition, ArgumentOptions, SchemaIssue, StandardSchema } from '../definition.js';
 import { childPath, copyValue, formatPath, rootPath, type Path } from '../values/values.js';
 
@@ -39,14 +40,34 @@ function isSchema(value: unknown): boolean {
   return typeof (value as Partial<StandardSchema> | null)?.['~standard']?.validate === 'function';
 }
 
+/** The schemas of a call's arguments, by name and in order. Undefined if the call declares none. */
+export function schemasOf(
+  { args }: ArgumentOptions,
+  call: string,
+): Readonly<Record<string, StandardSchema>> | undefined {
+  return args !== undefined && Object.hasOwn(args, call) ? args[call] : undefined;
+}
+
+/** A warning about the calls that have `args` only in an earlier version, or null. */
+export function describeLostChecks(definition: AnyDefinition): string | null {
+  const versions = versionsOf(definition);
+  const lost = callNamesOf(definition).filter((call) => versions.findIndex((each) => schemasOf(each, call)) > 0);
+  if (lost.length === 0) return null;
+  return (
+    `Version ${definition.version} of "${definition.name}" has no args for ${lost.map((call) => `${call}()`).join(', ')}, ` +
+    'so it does not check arguments that an earlier version checked. Declare them again: a version does not inherit the args of previous.'
+  );
+}
+
 /** Null if the call may be sent. */
 export function findRefusal(
-  { args }: ArgumentOptions,
+  definition: ArgumentOptions,
   call: string,
   values: readonly unknown[],
 ): ArgumentRefusal | null {
-  if (args === undefined || !Object.hasOwn(args, call)) return null;
-  const schemas = Object.entries(args[call] ?? {});
+  const declared = schemasOf(definition, call);
+  if (declared === undefined) return null;
+  const schemas = Object.entries(declared);
   const refuse = (argument: string | null, problem: string): ArgumentRefusal => {
     const names = schemas.map(([name]) => name).join(', ');
     return { argument, message: `Cannot call ${call}(${names}): ${asSentence(problem)}` };
@@ -98,12 +119,14 @@ export function findProblem(name: string, schema: StandardSchema, value: unknown
   return `the schema ${conversion}, but schemas only check. Defaults and conversions belong in the handler`;
 }
 
+/** The keys that lead from the argument to the value of an issue. */
+export function keysOf(issue: SchemaIssue | undefined): unknown[] {
+  return Array.from(issue?.path ?? [], (step) => (isObject(step) ? step['key'] : step));
+}
+
 function describeIssue(root: Path, value: unknown, issue: SchemaIssue | undefined): string {
   let path = root;
-  for (const step of issue?.path ?? []) {
-    const key = isObject(step) ? step['key'] : step;
-    path = childPath(path, typeof key === 'number' ? [] : {}, key);
-  }
+  for (const key of keysOf(issue)) path = childPath(path, typeof key === 'number' ? [] : {}, key);
   const reason = issue === undefined ? '' : `: ${issue.message}`;
   return `${formatPath(path)} is ${value === undefined ? 'missing' : 'invalid'}${reason}`;
 }

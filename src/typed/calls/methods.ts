@@ -1,7 +1,7 @@
 /** Builds the objects that have one method for each command or query of a definition. */
 import { ADVICE } from '../../errors/advice.js';
 import { invalid } from '../../errors/errors.js';
-import type { StateMachineDefinition } from '../definition.js';
+import type { AnyDefinition, StateMachineDefinition } from '../definition.js';
 import type { Description, Format } from '../format.js';
 
 /**
@@ -21,6 +21,16 @@ export function storedNameOf({ name }: StateMachineDefinition): string {
 
 export function formatOf(definition: StateMachineDefinition): Format {
   return Reflect.get(definition, FORMAT) as Format;
+}
+
+/** The newest comes first. On etcd, an earlier version stays in force until the upgrade. */
+export function versionsOf<Definition extends AnyDefinition>(definition: Definition): Definition[] {
+  const { previous } = definition;
+  return [definition, ...(previous === undefined ? [] : versionsOf(previous as Definition))];
+}
+
+export function callNamesOf({ commands, queries }: AnyDefinition): string[] {
+  return Object.keys({ ...commands, ...queries });
 }
 
 /** The commands and queries of a client's definition. */

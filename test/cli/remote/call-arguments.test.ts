@@ -9,7 +9,9 @@ import { startCluster, type Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { printed, runCommand } from '../../support/cli/command.js';
 import { hotel, HOTEL_MODULE } from '../../support/machines/hotel-machine.js';
-import { ask, servableOf } from '../../support/service/service.js';
+import { seats, SEATS_MODULE } from '../../support/machines/seats-machine.js';
+import { withCluster } from '../../support/clusters.js';
+import { ask, servableOf, withService } from '../../support/service/service.js';
 
 const test = suite('calls with declared arguments');
 
@@ -66,5 +68,19 @@ test('the command warns when it respells a number, and takes no argument for --v
   assert.equal([refused.exitCode, refused.stderr.includes('put -- before it')], [2, true]);
   assert.equal(JSON.parse(await printed(...call('--request-id', '-Vx', 'echo', '--', '-Vq81x'))), ['-Vq81x']);
 });
+
+test('the refusal of a date says that JSON has none', async () => {
+  for (const args of [['2030-01-01'], { day: 0 }])
+    assert.match((await ask(service, 'POST /v1/calls/year', { body: { args } })).text, 'JSON has no such value');
+  assert.not.match((await ask(service, 'POST /v1/calls/nights')).text, 'JSON');
+});
+
+test('the command advises quotes for an unknown type, and warns of broken JSON where JSON is allowed', () =>
+  withCluster('seats', { nodes: 1, stateMachine: SEATS_MODULE }, (runner) =>
+    withService({ name: 'seats', definition: seats, runner }, {}, async ({ url }) => {
+      assert.match((await runCommand(['call', '--url', url, 'note', '17'])).stderr, `'"17"'`);
+      assert.match((await runCommand(['call', '--url', url, 'note', 'ann', '{to:bob}'])).stderr, 'not valid JSON');
+    }),
+  ));
 
 test.run();

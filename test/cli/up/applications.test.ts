@@ -19,7 +19,7 @@ const bank = fileURLToPath(new URL('../../support/machines/bank-machine.js', imp
 
 test('the variables give an application its token and its host names', () =>
   withUp(
-    ['--nodes=1', '--state-machine', bank, '--idempotency-key'],
+    ['--nodes=1', '--state-machine', bank, '--idempotency-key', '--max-call-bytes=100'],
     async (up) => {
       const statuses: number[] = [];
       for (const Host of ['bank.default.svc:7400', 'bank.example', 'other.bank.example']) {
@@ -32,6 +32,8 @@ test('the variables give an application its token and its host names', () =>
         statuses.push((await ask(up, 'POST /v1/calls/deposit', { headers, body: { args: ['ann', 5] } })).status);
       }
       assert.equal(statuses, [200, 200, 403]);
+      const large = { headers: { Authorization: 'Bearer caller' }, body: '{}'.padEnd(101) };
+      assert.is((await ask(up, 'POST /v1/calls/deposit', large)).status, 413);
       assert.is(await printed('call', 'balance', 'ann', '--token=caller', '--url', up.url), '5\n');
     },
     {
@@ -49,6 +51,8 @@ test('flags that would not do what they say are refused', () => {
     ['--allow-host=*.example', /wildcard/],
     ['--allow-host=bank.example:80', /port/],
     ['--idempotency-key', /requires --state-machine/],
+    ['--max-call-bytes=100', /requires --state-machine/],
+    ['--max-call-bytes=1048577', /from 1 to 1048576/],
     ['--check --exit-when-unready=1s', /--check/],
   ] as const;
   for (const [flags, message] of lines)

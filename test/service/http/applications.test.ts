@@ -37,7 +37,7 @@ async function deposit(service: Service, account: string, key?: string, requestI
 
 test('the call token opens the calls, and no other route', () =>
   withService(machine, TOKENS, async (service) => {
-    const open = ['GET /livez', 'GET /readyz', 'GET /v1/calls', 'POST /v1/calls/:name'];
+    const open = ['GET /livez', 'GET /readyz', 'GET /v1/calls', 'GET /v1/calls/openapi.json', 'POST /v1/calls/:name'];
     const lookalikes = ['calls/../heal', 'calls/%2e%2e/heal', 'calls/notes/more', 'callsx'].map(
       (path) => `POST /v1/${path}`,
     );

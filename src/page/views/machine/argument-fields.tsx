@@ -40,7 +40,7 @@ export function ArgumentFields({ declared, texts, onText }: ArgumentFieldsProps)
 }
 
 /** Throws an `ApiFailure` for text that would not arrive as it was meant. */
-export function argumentsIn(texts: ArgumentTexts, declared: readonly DeclaredArgument[] | undefined): unknown[] {
+export function argumentsIn(texts: ArgumentTexts, declared: readonly DeclaredArgument[] | undefined): object {
   const words = declared === undefined ? linesOf(texts.get(null) ?? '') : fieldsOf(texts, declared);
   const broken = findBrokenJson(words, declared);
   if (broken !== null) {
@@ -53,7 +53,11 @@ export function argumentsIn(texts: ArgumentTexts, declared: readonly DeclaredArg
   const args = readArguments(words, declared);
   const problem = findUnsafeNumber(args);
   if (problem !== null) throw new ApiFailure('InvalidArgument', problem);
-  return args;
+  const given = (declared ?? []).flatMap(({ name, optional }, position) =>
+    optional && (words[position] ?? '') === '' ? [] : [[name, args[position]] as const],
+  );
+  // Only names can skip an argument, but an array also works while two versions order them differently.
+  return declared === undefined || given.length === args.length ? args : Object.fromEntries(given);
 }
 
 /** An empty line is an empty string. The last line break begins no further line. */

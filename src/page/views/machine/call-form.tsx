@@ -1,7 +1,7 @@
 /** The form that runs a command or a query, and shows its result. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { CallList } from '../../../service/routes/machine-routes.js';
+import type { CallList } from '../../../service/routes/machine-calls.js';
 import { declaredFor } from '../../../text/call-arguments.js';
 import { useAbilities } from '../../abilities.js';
 import { pathOf, read } from '../../api.js';

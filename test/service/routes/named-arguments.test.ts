@@ -1,0 +1,88 @@
+/** Arguments by name, also across an upgrade on either engine. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connectStateMachine, type ConnectedStateMachine } from '../../../src/index.js';
+import type { Service } from '../../../src/service/service.js';
+import { withCluster } from '../../support/clusters.js';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
+import { seats, seats2, SEATS_MODULE } from '../../support/machines/seats-machine.js';
+import { ask, withService } from '../../support/service/service.js';
+import { warningsOf } from '../../support/warnings.js';
+
+const test = suite('service: arguments by name');
+const withEtcd = onEtcd(test, 'arguments by name on etcd', { size: 1 });
+const V1 = { stateMachine: SEATS_MODULE, proposalTimeoutMs: 60_000 };
+const V2 = { ...V1, stateMachine: new URL('?v2', SEATS_MODULE) };
+
+/** The result, or the status with the error as JSON. */
+async function call(service: Service, name: string, args: unknown, requestId?: string): Promise<string> {
+  const { status, body, text } = await ask(service, `POST /v1/calls/${name}`, { body: { args, requestId } });
+  return status === 200 ? (body as { result: string }).result : `${status} ${text}`;
+}
+
+async function beforeUpgrade(service: Service): Promise<void> {
+  assert.is(await call(service, 'hold', { limit: 2, show: 's' }, 'skips'), '1: s,undefined,2');
+  assert.is(await call(service, 'hold', ['s'], 'array'), '2: s');
+  assert.is(await call(service, 'sell', { seat: 'A1' }, 'removed'), '3: A1');
+  assert.match(await call(service, 'hold', { show: 's', buyer: 'ann' }), /^400 .*Unknown argument.*"buyer"/);
+  assert.not.match((await ask(service, 'GET /v1/calls/openapi.json')).text, 'buyer');
+}
+
+async function afterUpgrade(service: Service): Promise<void> {
+  assert.is(await call(service, 'hold', { show: 's', limit: 2 }, 'skips'), '1: s,undefined,2');
+  assert.is(await call(service, 'hold', { show: 's' }, 'array'), '2: s');
+  for (const args of [['A1'], { seat: 'A1' }]) assert.is(await call(service, 'sell', args, 'removed'), '3: A1');
+  assert.is(await call(service, 'hold', { show: 's', buyer: 'ann' }), '4: s,undefined,undefined,ann');
+  assert.match(await call(service, 'swap', { to: 'a' }, 'id'), /^400 .*another position.*may have taken effect/);
+  assert.is(await call(service, 'swap', ['a']), '5: a');
+  assert.match((await ask(service, 'GET /v1/calls/openapi.json')).text, /buyer.*call_swap.*prefixItems/);
+}
+
+test('wrong names and values are refused, and inherited properties are no arguments', () =>
+  withCluster('seats', { nodes: 1, ...V1 }, (runner) =>
+    withService({ name: 'seats', definition: seats, runner }, {}, async (service) => {
+      assert.is(await call(service, 'sell', {}, 'id'), '1: ');
+      const refusals: [name: string, args: unknown, expected: string][] = [
+        ['hold', { limit: 2 }, 'show is missing'],
+        ['hold', { show: 's', row: null }, 'row is invalid'],
+        ['hold', { show: 's', limit: 2 ** 60 }, 'no safe integer'],
+        ['hold', JSON.parse('{"__proto__":{"show":"s"}}'), '"argument":"__proto__"'],
+        ['hold', 's', 'must be an array'],
+        ['settle', { secret: 's' }, 'declares no args'],
+        ['sell', { seat: 'A1' }, '"reason":"reusedRequestId"'],
+      ];
+      for (const [name, args, expected] of refusals)
+        assert.match(await call(service, name, args, 'id'), new RegExp(`^400 .*${expected}`));
+    }),
+  ));
+
+test('a retry may use either form after an upgrade, whose start names the call that has lost its checks', async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'conclave-named-'));
+  const warnings = await warningsOf(async () => {
+    await withCluster('version 1', { nodes: 1, dataDir, ...V1 }, (runner) =>
+      withService({ name: 'seats', definition: seats, runner }, {}, beforeUpgrade),
+    );
+    await withCluster('version 2', { nodes: 1, dataDir, ...V2 }, (runner) =>
+      withService({ name: 'seats', definition: seats2, runner }, {}, afterUpgrade),
+    );
+  }).finally(() => rmSync(dataDir, { recursive: true }));
+  assert.equal(warnings.join().match(/has no args.*?, so/g), ['has no args for note(), so']);
+});
+
+withEtcd('the version in force orders the names until the upgrade', async ({ endpoints }) => {
+  const connect = (options: typeof V1): Promise<ConnectedStateMachine> =>
+    connectStateMachine({ engine: 'etcd', endpoints, prefix: '/seats', ...options });
+  const older = await connect(V1);
+  const runner = await connect(V2);
+  await withService({ name: 'seats', definition: seats2, runner }, {}, async (service) => {
+    await beforeUpgrade(service);
+    assert.match(await call(service, 'swap', { to: 'a' }), 'another position');
+    await runner.upgrade();
+    await afterUpgrade(service);
+  }).finally(() => Promise.all([older.close(), runner.close()]));
+});
+
+test.run();
