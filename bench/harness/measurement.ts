@@ -1,7 +1,6 @@
 /** Measures one row of the table: the warm-up, the runs, and their statistics. */
 import { must } from '../../src/errors/assert.js';
 import { messageOf } from '../../src/errors/errors.js';
-import type { Usage } from '../../src/platform/core-times.js';
 import type { Clock } from '../load/clock.js';
 import type { LoopResult } from '../load/closed-loop.js';
 import { GrowthWatch } from '../load/growth.js';
@@ -11,7 +10,7 @@ import type { WarmUp } from '../load/warm-up.js';
 import { median, sum } from '../report/figure.js';
 import type { PreparedLoad } from './load-runs.js';
 import type { ResolvedOptions } from './options.js';
-import { otherCpuBetween } from './other-programs.js';
+import type { OtherCpu } from './other-programs.js';
 import type { Measurement, Throughput } from './types.js';
 
 /** An offered rate counts as reached from this share on. */
@@ -26,7 +25,7 @@ interface Instruments {
   readonly warmUp: WarmUp;
   readonly clock: Clock;
   /** Absent if the clock is simulated. */
-  readonly readUsage?: () => Usage;
+  readonly meterOtherCpu?: () => () => OtherCpu;
 }
 
 /** Saved rows are found by their names. A delay of 0 is not named, so that it compares with a run without delays. */
@@ -51,7 +50,7 @@ export async function measure(
   sides: readonly PreparedLoad[],
   combination: Combination,
   { warmUpMs, runMs, repeats, onWarmUp }: ResolvedOptions,
-  { warmUp, clock, readUsage }: Instruments,
+  { warmUp, clock, meterOtherCpu }: Instruments,
 ): Promise<Measurement> {
   const { maxOperations, readStateBytes } = must(sides[0], 'this build has a load');
   const builds = sides.map((side) => ({ side, runs: [] as LoopResult[], warmUpFailures: [] as Failures[] }));
@@ -66,12 +65,12 @@ export async function measure(
   if (warmUpMs !== undefined) for (const run of unmeasured) await repeatFor(warmUpMs, run, clock);
   else if (maxOperations === undefined) areLevel = await warmUp.untilLevel(unmeasured, onWarmUp, growth);
   else for (const run of unmeasured) await run(SINGLE_WARM_UP_MS);
-  const usageBefore = readUsage?.();
+  const readOtherCpu = meterOtherCpu?.();
   // Neither build always runs first. No call between the runs goes unmeasured, since it could hide a stall.
   for (let round = 0; round < repeats; round += 1)
     for (const { side, runs } of round % 2 === 0 ? builds : builds.toReversed())
       runs.push(await side.run({ ...combination, durationMs: runMs }));
-  const otherCpu = readUsage && usageBefore && otherCpuBetween(usageBefore, readUsage());
+  const otherCpu = readOtherCpu?.();
   const [own, checkout] = builds.map(({ runs, warmUpFailures }, position): Throughput => {
     const failures = failuresOf(warmUpFailures);
     return {

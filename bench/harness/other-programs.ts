@@ -1,12 +1,20 @@
-/** How busy other programs keep the machine: its CPU time, minus that of this process. Pure. */
-import type { Usage } from '../../src/platform/core-times.js';
+/** How busy other programs keep the machine: its CPU time, minus that of this process. */
+import { readUsage, type Usage } from '../../src/platform/core-times.js';
 import type { Measurement } from './types.js';
 
 /** The system counts CPU time in ticks of up to 16 ms, so a shorter total says little. */
 const MIN_TOTAL_MS = 400;
 const BUSY_PERCENT = 15;
 
-export function otherCpuBetween(before: Usage, now: Usage): Pick<Measurement, 'otherCpuPercent'> {
+export type OtherCpu = Pick<Measurement, 'otherCpuPercent'>;
+
+/** The result reads the share since this call. */
+export function meterOtherCpu(): () => OtherCpu {
+  const before = readUsage();
+  return () => otherCpuBetween(before, readUsage());
+}
+
+export function otherCpuBetween(before: Usage, now: Usage): OtherCpu {
   const busyMs = now.busyMs - before.busyMs;
   const totalMs = busyMs + now.idleMs - before.idleMs;
   const othersMs = Math.max(0, busyMs - (now.ownMs - before.ownMs));

@@ -19,6 +19,8 @@ const LEFT_ALIGNED = new Set(['OPERATION', 'STORAGE']);
 const countText = (count: number): string =>
   count < 100 ? String(Number(count.toPrecision(3))) : Math.round(count).toLocaleString('en-US');
 
+const delayText = ({ linkDelayMs = 0 }: Measurement): string => `${linkDelayMs} ms`;
+
 function timeText(us: number | null | undefined): string {
   if (typeof us !== 'number') return '-';
   return us < 999_500 ? durationText(us) : `${countText(us / 1e6)} s`;
@@ -61,7 +63,7 @@ function cellsOf(row: Measurement, hasRates: boolean, hasDelays: boolean): strin
     String(row.nodes),
     countText(row.clients),
     row.durability,
-    ...(hasDelays ? [`${row.linkDelayMs ?? 0} ms`] : []),
+    ...(hasDelays ? [delayText(row)] : []),
     ...(hasRates ? [row.schedule?.isReached === false ? `*${offered}` : offered] : []),
     (row.isLevel === false ? '~' : '') + countText(row.operationsPerSecond),
     ...[row.latency?.p50Us, row.latency?.p99Us, row.latency?.longestUs].map(timeText),

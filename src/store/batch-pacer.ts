@@ -21,8 +21,8 @@ export class BatchPacer {
   }
 
   /**
-   * Whether the caller may send a batch now. Call it only while calls are waiting. If it is too early, a timer schedules
-   * the next flush. At the limit of batches there is no timer, since only a response makes room.
+   * Whether the caller may send a batch now. Call it only while calls are waiting. If it is too early, a timer
+   * schedules the next flush. At the limit of batches there is no timer, since only a response makes room.
    */
   admit(batchesInFlight: number): boolean {
     if (batchesInFlight >= clientLimits.maxInFlightBatches) return false;

@@ -1,5 +1,4 @@
 /** While a node does not respond, further batches follow at an interval, within the node's credit. */
-import { setImmediate } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { clientLimits } from '../../src/store/limits.js';
@@ -23,7 +22,7 @@ function withLeader(body: (bench: Bench, node: FakeNode, clock: ManualClock) => 
 
 /** Lets the router flush, and its messages arrive. */
 async function flushed(): Promise<void> {
-  for (let turn = 0; turn < 3; turn += 1) await setImmediate();
+  for (let turn = 0; turn < 3; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 }
 
 test(
