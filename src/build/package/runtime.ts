@@ -9,7 +9,7 @@ interface Lock {
 }
 
 /** The manual with its pictures and recipes, and the types. Only npm's tarball has them. */
-const DOCUMENTATION = /\.(md|png|d\.ts)$|^test\//;
+const DOCUMENTATION = /\.(md|png|d\.ts)$|^bench\/charts\/|^test\//;
 const PROGRAM = /\.([cm]?js|json)$/;
 const LICENCE = /(^|\/)(licen[cs]e|notice|copying)[^/]*$/i;
 const NOT_LOADED = /(^|\/)(node_modules|tests?|docs|examples?|benchmarks?|\.[^/]+)\//;
