@@ -84,6 +84,13 @@ test('behind a proxy, a page with an allowed name passes, unless the browser mar
     }
   }));
 
+test('an event stream asks a proxy not to buffer it', () =>
+  withService(machine, {}, async ({ url }) => {
+    const { headers, body } = await fetch(`${url}/v1/events`);
+    await body?.cancel();
+    assert.is(headers.get('X-Accel-Buffering'), 'no');
+  }));
+
 test('accepted calls are free, but wrong tokens use up the rate, which then hides the right one', () =>
   withService(machine, { ...TOKENS, limits: { burstRequests: 2, requestsPerSecond: 0.001 } }, async (service) => {
     const statuses: number[] = [];
