@@ -9,13 +9,13 @@ import type { Page } from '../../support/project/pages.js';
 import { readProjectFile } from '../../support/project/repository.js';
 import { describeClusterFlags, describeCommands } from './commands.js';
 import { describeHelpers, describeLauncherOptions } from './helpers.js';
-import { describeRoutes } from './routes.js';
+import { describeKafkaRoutes, describeRoutes } from './routes.js';
 
 const REFERENCES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   'src/docs/reference/helpers.md': { helpers: describeHelpers },
   'src/docs/reference/launchers.md': { options: describeLauncherOptions },
   'src/docs/reference/command.md': { commands: describeCommands, 'cluster-flags': describeClusterFlags },
-  'src/docs/reference/http.md': { routes: describeRoutes },
+  'src/docs/reference/http.md': { routes: describeRoutes, 'kafka-routes': describeKafkaRoutes },
 };
 
 const RECIPE_BLOCK = /^(<!-- recipe: (\S+) -->\n\n```\w+\n)[^]*?^```$/gm;

@@ -3,11 +3,25 @@ import { capital } from '../../../src/launchers/generator/calls.js';
 import { SUBJECTS, type Operation } from '../../../src/service/api/operations.js';
 import { optionTable, rowsOf } from './options.js';
 
+/** The routes that need neither brokers nor Kafka's metadata. */
+const OF_EVERY_CLUSTER =
+  / \/(livez|readyz|metrics|v1\/(openapi|health|status|actors|events|faults|calls|state|verify|snapshot|nodes|log|links|partition|heal))\b/;
+
 export function describeRoutes(): string {
+  return describeSubjects((route) => OF_EVERY_CLUSTER.test(route), { requests: 'Faults' });
+}
+
+export function describeKafkaRoutes(): string {
+  return describeSubjects((route) => !OF_EVERY_CLUSTER.test(route), { cluster: 'Metadata, tests and schemas' });
+}
+
+/** `headings`: for the subjects whose names do not fit the selected routes. */
+function describeSubjects(isSelected: (route: string) => boolean, headings: Record<string, string>): string {
   return Object.entries(SUBJECTS)
-    .map(([subject, operations]) => {
-      const lines = Object.entries(operations).map(([route, operation]) => describeRoute(route, operation));
-      return `### ${capital(subject)}\n\n${lines.join('\n')}`;
+    .flatMap(([subject, operations]) => {
+      const selected = Object.entries(operations).filter(([route]) => isSelected(route));
+      const lines = selected.map(([route, operation]) => describeRoute(route, operation));
+      return lines.length === 0 ? [] : `### ${headings[subject] ?? capital(subject)}\n\n${lines.join('\n')}`;
     })
     .join('\n\n');
 }
