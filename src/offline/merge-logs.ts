@@ -7,6 +7,7 @@ import { must } from '../errors/assert.js';
 import { sliceRun, type EntryRun } from '../consensus/raft/entries.js';
 import type { LogPosition } from '../consensus/raft/log.js';
 import { endOf, entriesOf, type Stretch, type SurvivingLog } from './surviving-log.js';
+import { assertWholeLog } from './invariants.js';
 
 /** Indexes of consecutive entries that no node has intact. */
 export interface Gap {
@@ -40,7 +41,9 @@ export function mergeLogs(logs: readonly SurvivingLog[], base: LogPosition): Mer
   const { path, missing } = walkBack(logs, end, base);
   const gaps = gapsOf(missing.reverse());
   const whole = path.reverse().filter(({ position }) => position.index < (gaps[0]?.from ?? Infinity));
-  return { base, entries: runsOf(whole), last: whole.at(-1)?.position ?? base, end, gaps };
+  const entries = runsOf(whole);
+  assertWholeLog(base, entries, gaps[0] === undefined ? end.index : gaps[0].from - 1);
+  return { base, entries, last: whole.at(-1)?.position ?? base, end, gaps };
 }
 
 /** Walks from the end to the base, and collects the intact entries and the indexes of the missing ones. */

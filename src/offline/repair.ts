@@ -7,6 +7,7 @@
 import { configurationsIn } from '../consensus/raft/configuration.js';
 import type { LogPosition } from '../consensus/raft/log.js';
 import type { Configuration } from '../consensus/raft/messages.js';
+import { assert } from '../errors/assert.js';
 import { ClusterError } from '../errors/errors.js';
 import { makeNewFolder, nodeFolder, takeNewFolders } from '../consensus/storage/data-folder.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
@@ -58,7 +59,7 @@ interface Inspection {
   readonly snapshot: FoundSnapshot | null;
 }
 
-function repairCluster(cluster: StoredCluster): RepairReport {
+export function repairCluster(cluster: StoredCluster): RepairReport {
   const inspections = cluster.file.nodes.map((id) => inspect(cluster, id));
   const snapshot = newest(inspections);
   const logs = inspections.map(({ log }) => log);
@@ -180,10 +181,14 @@ interface Restored {
 function rebuild(cluster: StoredCluster, identity: StorageIdentity, { merged, snapshot, term }: Restored): void {
   const { disk, dataDir } = cluster;
   const base: LogPosition = { index: merged.base.index, term: merged.base.term };
+  assert(base.index === (snapshot?.description.index ?? 0), 'the log continues its snapshot');
   makeNewFolder(disk, dataDir, identity, (folder) => {
     if (snapshot !== null) copySnapshot(disk, snapshot.path, folder, { identity, description: snapshot.description });
     const { entries } = merged;
-    createLogFiles({ disk, folder, identity, durability: 'fsync' }, { term, vote: null, base, entries });
+    createLogFiles(
+      { disk, folder, identity, durability: 'fsync', ...cluster.logOptions },
+      { term, vote: null, base, entries },
+    );
   });
 }
 

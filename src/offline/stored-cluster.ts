@@ -21,12 +21,15 @@ import type { StorageIdentity } from '../consensus/storage/storage.js';
 import { invalid } from '../errors/errors.js';
 import { absolutePath } from './absolute-path.js';
 import { entriesFrom } from './surviving-log.js';
+import { assertWholeLog } from './invariants.js';
 
 export interface StoredCluster {
   readonly disk: Disk;
   /** An absolute path. */
   readonly dataDir: string;
   readonly file: ClusterFile;
+  /** For the logs that a tool writes. Only tests use smaller segments. */
+  readonly logOptions?: { readonly segmentBytes: number };
 }
 
 /**
@@ -37,9 +40,7 @@ export async function changeStoredCluster<T>(folder: string, work: (cluster: Sto
   const dataDir = folderOfCluster(folder);
   const lock = await lockFolder(dataDir);
   try {
-    const cluster = openCluster(createNodeDisk({ lock }), dataDir);
-    takeNewFolders(cluster.disk, dataDir, cluster.file);
-    return work(cluster);
+    return work(openForChange(createNodeDisk({ lock }), dataDir));
   } finally {
     lock.release();
   }
@@ -58,10 +59,18 @@ function folderOfCluster(folder: string): string {
   throw invalid(`${dataDir} contains no cluster.`);
 }
 
-function openCluster(disk: Disk, dataDir: string): StoredCluster {
+/** The tools' decisions take the result, and reach files only through its disk. */
+export function openCluster(disk: Disk, dataDir: string): StoredCluster {
   const file = readClusterFile(disk, dataDir);
   if (file === null) throw invalid(`${dataDir} contains no cluster.`);
   return { disk, dataDir, file };
+}
+
+/** First completes the change of a tool that was interrupted. */
+export function openForChange(disk: Disk, dataDir: string): StoredCluster {
+  const cluster = openCluster(disk, dataDir);
+  takeNewFolders(disk, dataDir, cluster.file);
+  return cluster;
 }
 
 /** The data of an intact node. */
@@ -92,5 +101,8 @@ export function contentOf({ snapshot, log }: StoredNode): StoredContent {
   const base = { index, term };
   // A log with another term at this index is older than the snapshot, which has replaced it.
   if (log.terms.at(index)?.term !== term) return { base, entries: [], last: base };
-  return { base, entries: entriesFrom(log.entries, index + 1), last: log.terms.last() };
+  const entries = entriesFrom(log.entries, index + 1);
+  const last = log.terms.last();
+  assertWholeLog(base, entries, last.index);
+  return { base, entries, last };
 }

@@ -35,14 +35,16 @@ interface Damage {
 export async function verifyFolder(dataDir: string, onNode?: (node: number) => void): Promise<FolderReport> {
   const folder = absolutePath(dataDir, 'dataDir');
   if (!existsSync(`${folder}/cluster.json`)) refuseOrphans(createNodeDisk(), folder);
-  return readStoredCluster(folder, (cluster) => {
-    const intact: StoredNode[] = [];
-    const nodes = cluster.file.nodes.map((node) => {
-      onNode?.(node);
-      return verifyNode(cluster, node, intact);
-    });
-    return { nodes, hasMajority: isMajorityOfVoters(cluster, intact), divergence: compareStoredSnapshots(cluster) };
+  return readStoredCluster(folder, (cluster) => verifyNodes(cluster, onNode));
+}
+
+export function verifyNodes(cluster: StoredCluster, onNode?: (node: number) => void): FolderReport {
+  const intact: StoredNode[] = [];
+  const nodes = cluster.file.nodes.map((node) => {
+    onNode?.(node);
+    return verifyNode(cluster, node, intact);
   });
+  return { nodes, hasMajority: isMajorityOfVoters(cluster, intact), divergence: compareStoredSnapshots(cluster) };
 }
 
 /** Adds the node to `intact` if it is. */

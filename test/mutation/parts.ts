@@ -35,8 +35,18 @@ export const PARTS: readonly Part[] = [
   {
     folder: 'src/offline',
     // The others are shells around `node:fs`, or only print.
-    files: ['compare-snapshots', 'merge-logs', 'recover', 'repair', 'stored-cluster', 'stored-state', 'surviving-log'],
-    tests: ['offline/'],
+    files: [
+      'choose-snapshot',
+      'compare-snapshots',
+      'merge-logs',
+      'recover',
+      'repair',
+      'stored-cluster',
+      'stored-state',
+      'surviving-log',
+      'verify-folder',
+    ],
+    tests: ['offline/decisions/', 'offline/merge-logs'],
   },
   { folder: 'src/service/http', files: ['guards', 'drain'], tests: ['service/http/'] },
 ];

@@ -56,31 +56,6 @@ test('the state is read from the log alone, or from a snapshot and the log after
   }
 });
 
-test('one of three nodes may be damaged or without files, but not two', () =>
-  withDataDir(async (dataDir) => {
-    const state = await filled(dataDir);
-    damageLog(dataDir, 1);
-    assert.equal((await readMetadata(dataDir)).state, state);
-    damageLog(dataDir, 3);
-    assert.is(await codeOf(readMetadata(dataDir)), 'CorruptLog');
-    for (const id of [1, 3]) rmSync(join(dataDir, `node-${id}`), { recursive: true });
-    assert.is(await codeOf(readMetadata(dataDir)), 'InvalidArgument');
-  }));
-
-test('the node is chosen whose log reaches furthest', () =>
-  withDataDir(async (dataDir) => {
-    const states: ClusterMetadata[] = [];
-    await withCluster('one behind', { dataDir, nodes: 3, durability: 'os' }, async (cluster) => {
-      const store = cluster.store();
-      await cluster.waitForHealthy();
-      await cluster.transferLeadership(2);
-      await cluster.node(1).kill();
-      await registerBrokers(store, 3);
-      states.push(await store.metadata());
-    });
-    assert.equal((await readMetadata(dataDir)).state, states[0]);
-  }));
-
 test('refused: a folder without a cluster, one in use, one of another state machine', () =>
   withDataDir(async (dataDir) => {
     assert.is(await codeOf(readMetadata(dataDir)), 'InvalidArgument');

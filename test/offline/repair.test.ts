@@ -120,25 +120,6 @@ test('if each damaged record is intact on some node, everything is restored', ()
     );
   }));
 
-test('a record damaged on all nodes is reported by index, and nothing is changed', () =>
-  withDataDir(async (dataDir) => {
-    await filled(dataDir);
-    for (const [id, from] of [
-      [1, 10],
-      [2, 20],
-      [3, 15],
-    ] as const)
-      damageEntries(dataDir, id, from, 22);
-    const before = contentOf(dataDir);
-    const report = await repair(dataDir);
-    assert.equal([report.lost, report.lastIndex], [[{ from: 20, to: 22 }], 19]);
-    assert.equal(
-      report.nodes.map(({ state }) => state),
-      ['damaged', 'damaged', 'damaged'],
-    );
-    assert.equal(contentOf(dataDir), before);
-  }));
-
 test('if the ends of all logs are damaged, the marks reveal what is lost, or that it is unknown', () =>
   withDataDir(async (dataDir) => {
     const last = await filled(dataDir);
@@ -153,30 +134,6 @@ test('if the ends of all logs are damaged, the marks reveal what is lost, or tha
     ]);
   }));
 
-test('an entry that only one node may have had was never acknowledged, and is removed', () =>
-  withDataDir(async (dataDir) => {
-    let shared = 0;
-    await withCluster('a minority', { dataDir, nodes: 3 }, async (cluster) => {
-      const leader = await cluster.waitForLeader();
-      const followers = cluster.nodeIds.filter((id) => id !== leader.id);
-      await registerBrokers(cluster.store(), 1);
-      await equalState(cluster);
-      shared = (await leader.status()).lastLogIndex;
-      await Promise.all(followers.map((id) => cluster.node(id).kill()));
-      const lone = cluster.store({ node: leader.id });
-      assert.ok(await codeOf(lone.registerBroker({ id: 9, addr: 'h:9' }, { timeoutMs: 100 })));
-      await leader.kill();
-      damageEnd(dataDir, leader.id, shared + 1);
-      damageEntries(dataDir, followers[0] ?? 0, 1, 1);
-    });
-    const report = await repair(dataDir);
-    assert.equal([report.lost, report.lastIndex], [[], shared]);
-    await withCluster('repaired', { dataDir }, async (cluster) => {
-      await equalState(cluster);
-      assert.is((await cluster.store().listBrokers()).length, 1);
-    });
-  }));
-
 test('a damaged snapshot is restored from a node that has it intact, like damaged segments and identities', () =>
   withDataDir(async (dataDir) => {
     await filled(dataDir, 15);
@@ -189,30 +146,6 @@ test('a damaged snapshot is restored from a node that has it intact, like damage
       report.nodes.map(({ state }) => state),
       ['repaired', 'repaired', 'repaired'],
     );
-    await assertWhole(dataDir);
-  }));
-
-test('if all snapshots are damaged, logs that reach back to the first entry are enough', () =>
-  withDataDir(async (dataDir) => {
-    await filled(dataDir, 15);
-    for (const id of [1, 2, 3]) damageSnapshot(dataDir, id);
-    assert.equal((await repair(dataDir)).lost, []);
-    await assertWhole(dataDir);
-  }));
-
-test('a snapshot with valid checksums but without a valid state counts as damaged, since no node starts with it', () =>
-  withDataDir(async (dataDir) => {
-    await filled(dataDir, 15);
-    for (const id of [1, 2, 3]) {
-      rewriteSnapshot(dataDir, id, (content) => content.replace('"numPartitions":1', '"numPartitions":0'));
-    }
-    assert.is(await codeOf(startCluster({ dataDir })), 'CorruptLog');
-    const { nodes, lost } = await repair(dataDir);
-    assert.equal(lost, []);
-    for (const { state, damages } of nodes) {
-      assert.is(state, 'repaired');
-      assert.match(damages[0]?.reason ?? '', /not the state at entry/);
-    }
     await assertWhole(dataDir);
   }));
 

@@ -42,6 +42,20 @@ export interface Disk {
   readonly bootId: string;
 }
 
+/** The same disk, on which every folder has this id. */
+export function withFolderId(disk: Disk, id: string): Disk {
+  return {
+    open: (path, mode) => disk.open(path, mode),
+    list: (folder) => disk.list(folder),
+    makeFolder: (path) => disk.makeFolder(path),
+    rename: (from, to) => disk.rename(from, to),
+    remove: (path) => disk.remove(path),
+    syncFolder: (path) => disk.syncFolder(path),
+    folderId: () => id,
+    bootId: disk.bootId,
+  };
+}
+
 /** Closes what was opened if `use` fails. */
 export function closingOnFailure<T>(opened: { close(): void }, use: () => T): T {
   try {

@@ -1,0 +1,119 @@
+/** The snapshots of a data folder: whether they differ, which one is copied, and what a check reports. */
+import { throws } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { RECOVER_FROM_NODE } from '../../../src/consensus/state-machine/state-difference.js';
+import { chooseSnapshot } from '../../../src/offline/choose-snapshot.js';
+import { compareStoredSnapshots } from '../../../src/offline/compare-snapshots.js';
+import { verifyNodes } from '../../../src/offline/verify-folder.js';
+import { folderOf, type DataFolder, type NodeFiles } from './data-folder.js';
+
+const test = suite('stored snapshots');
+
+const at = (snapshot: string, suffix = '.'): NodeFiles => ({ log: snapshot, snapshot, suffix });
+/** Fills several blocks of a file. */
+const LONG = 'x'.repeat(150_000);
+
+function compare(folder: DataFolder): string | null {
+  const difference = compareStoredSnapshots(folder.readOnly().cluster);
+  assert.is(folder.disk.openFiles, 0);
+  return difference && `${difference.path} at ${difference.index}: ${difference.groups.join(' | ')}`;
+}
+
+test('equal snapshots, and those at different indexes, show no difference', () => {
+  assert.is(compare(folderOf([at('+a', LONG), at('+a', LONG), at('+ab'), '+ab', null])), null);
+});
+
+test('a difference is found on any node, whatever its length and its place in the file', () => {
+  for (const [usual, odd] of [
+    ['.', '!'],
+    ['.', '..'],
+    ['..', '.'],
+    [`${LONG}.`, `${LONG}!`],
+  ]) {
+    const found = [1, 2, 3].map((oddId) =>
+      compare(folderOf([1, 2, 3].map((id) => at('+a', id === oddId ? odd : usual)))),
+    );
+    assert.equal(
+      found,
+      ['1 | 2,3', '1,3 | 2', '1,2 | 3'].map((groups) => `state.text at 2: ${groups}`),
+    );
+  }
+});
+
+test('the latest difference is reported, and a recovery is advised only if no newer snapshot would hide it', () => {
+  const [older, newer] = [
+    [at('+a'), at('+a', '!')],
+    [at('+ab'), at('+ab', '!')],
+  ];
+  for (const [nodes, expected] of [
+    [
+      [...older, ...newer],
+      [3, true],
+    ],
+    [
+      [...newer, ...older],
+      [3, true],
+    ],
+    [
+      [...older, at('+ab')],
+      [2, false],
+    ],
+  ] as const) {
+    const difference = compareStoredSnapshots(folderOf(nodes).cluster);
+    assert.equal([difference?.index, difference?.message.includes(RECOVER_FROM_NODE)], expected);
+  }
+});
+
+test('damaged and foreign snapshots are no difference, and hide none', () => {
+  for (const [suffix, expected] of [
+    [LONG, null],
+    ['!', 'state.text at 2: 2 | 3'],
+  ] as const) {
+    const beside = (first: NodeFiles): DataFolder => folderOf([first, at('+a', LONG), at('+a', suffix)]);
+    assert.is(compare(beside({ ...at('+a'), clusterId: 'other' })), expected);
+    assert.is(compare(beside({ ...at('+a'), content: 'no state' })), expected);
+    assert.is(compare(beside(at('+a')).damageFile(1, 'snapshot')), expected);
+    assert.is(compare(beside(at('+a', `${LONG}middle${LONG}`)).damageFile(1, 'snapshot', 'middle')), expected);
+  }
+});
+
+test('the snapshots of a state machine with bytes may differ', () => {
+  assert.is(compare(folderOf([at('+a'), at('+a', '!')], 'bytes')), null);
+});
+
+function choose({ cluster }: DataFolder): object {
+  const { node, missing } = chooseSnapshot(cluster);
+  return { node, missing };
+}
+
+test('a copy takes the newest intact snapshot, and counts the later writes without their retries', () => {
+  const folder = folderOf([at('+a'), at('+ab'), { log: '+abbcc+d', snapshot: '+' }, null]);
+  assert.equal(choose(folder), { node: 2, missing: 2 });
+  assert.equal(choose(folder.damageFile(2, 'snapshot', 'a.b.')), { node: 1, missing: 3 });
+  assert.equal(choose(folderOf([at('+a')])), { node: 1, missing: 0 });
+  assert.equal(choose(folderOf([{ log: '+abc+de', snapshot: '+a' }]).damageEntries(1, 4)), { node: 1, missing: 3 });
+});
+
+test('a copy says why there is no snapshot to take', () => {
+  throws(() => choose(folderOf(['+a'])), { code: 'InvalidArgument' });
+  throws(() => choose(folderOf([at('+a')]).damageFile(1, 'snapshot')), { code: 'CorruptLog' });
+  throws(() => choose(folderOf([at('+a'), at('+ab')]).failReadsOf(2)), { code: 'StorageFailed' });
+});
+
+test('a check counts only the nodes that could start', () => {
+  const check = ({ cluster }: DataFolder): unknown[] => {
+    const { nodes, hasMajority } = verifyNodes(cluster);
+    return [
+      ...nodes.map((node) => (node.state === 'intact' ? `${node.snapshotIndex}..${node.lastIndex}` : node.state)),
+      hasMajority,
+    ];
+  };
+  const folder = folderOf([{ log: '+ab', snapshot: '+a' }, '+a', null]).readOnly();
+  assert.equal(check(folder), ['2..3', '0..2', 'wiped', true]);
+  assert.equal(check(folder.damageEntries(2, 1)), ['2..3', 'damaged', 'wiped', false]);
+  assert.equal(check(folderOf([{ ...at('+a'), content: 'no state' }])), ['damaged', false]);
+  throws(() => check(folderOf(['+!'], null)), { code: 'UnsupportedVersion' });
+});
+
+test.run();
