@@ -35,4 +35,28 @@ test('it proposes rules only once its state contains everything from before its 
   assert.is(controllerHolder.takeProposal(moment, 4), null, 'they are in force');
 });
 
+test('the controller wakes up and proposes only while a leader with a current state takes proposals', () => {
+  const steps: string[] = [];
+  const controllerHolder = new ControllerHolder({
+    ...idleController,
+    lead: () => steps.push('lead'),
+    resign: () => steps.push('resign'),
+    takeProposals: () => [Uint8Array.of(1)],
+    nextWakeUp: () => 50,
+  });
+  const leading = { role: 'leader', term: 3, leader: 1, admission: 8, committedInTerm: true } as const;
+  for (const [change, expected] of [
+    [{ committedInTerm: false }, [undefined, Infinity]],
+    [{}, [8, 50, 'lead']],
+    [{ admission: null }, [undefined, Infinity]],
+    [{ admission: 9 }, [9, 50]],
+    [{ term: 5 }, [8, 50, 'lead']],
+    [{ role: 'follower' }, [undefined, Infinity, 'resign']],
+  ] as const) {
+    assert.is(controllerHolder.update({ ...leading, ...change }, moment), expected.length > 2);
+    const admission = controllerHolder.takeProposal(moment, 3)?.admission;
+    assert.equal([admission, controllerHolder.nextWakeUp(moment), ...steps.splice(0)], expected);
+  }
+});
+
 test.run();
