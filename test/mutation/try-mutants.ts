@@ -25,17 +25,25 @@ export class MutantTrials {
     this.#copy = copy;
   }
 
-  /** Runs every test on the unchanged code, to learn its cost and which mutants it reaches. */
+  /**
+   * Runs every test on the unchanged code, to learn its cost and which mutants it reaches. It runs them backwards, and
+   * leaves out those that need an earlier test: they would compare a mutant with the unchanged code.
+   */
   async measure(progress: (line: string) => void): Promise<void> {
     const loaded = await this.#load(undefined);
     if (loaded.failure !== null) throw new Error(`The tests fail to load without any mutation: ${loaded.failure}`);
     this.#hitsWhileLoading = loaded.hits;
     this.#loadLimitMs = COST_MS.factor * loaded.costMs + COST_MS.margin;
-    for (const [position, name] of loaded.names.entries()) {
-      progress(`${position} of ${loaded.names.length} tests measured`);
+    const failed: [position: number, name: string][] = [];
+    for (const [position, name] of [...loaded.names.entries()].reverse()) {
+      progress(`${this.#tests.length} of ${loaded.names.length} tests measured`);
       const result = await this.#perform({ work: position }, UNCHANGED_LIMIT_MS);
-      if (result.failure !== null) throw new Error(`"${name}" fails without any mutation: ${result.failure}`);
-      this.#tests.push({ ...result, position, name });
+      if (result.failure === null) this.#tests.push({ ...result, position, name });
+      else failed.unshift([position, name]);
+    }
+    for (const [position, name] of failed) {
+      const { failure } = await this.#perform({ work: position }, UNCHANGED_LIMIT_MS);
+      if (failure !== null) throw new Error(`"${name}" fails without any mutation: ${failure}`);
     }
     this.#tests.sort((a, b) => a.costMs - b.costMs);
   }
