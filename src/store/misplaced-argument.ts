@@ -1,4 +1,4 @@
-/** The error for an argument that should be an object. Most often, the caller has put its arguments in another order. */
+/** The error for an argument that should be an object. Most often, the caller has mixed up their order. */
 import { invalid, type ClusterError } from '../errors/errors.js';
 
 export function misplaced(message: string): ClusterError {

@@ -4,7 +4,7 @@
  * whole process, so only one trial may run at a time.
  */
 import { Worker } from 'node:worker_threads';
-import { clearInterval, setInterval } from 'node:timers';
+import { clearTimeout, setTimeout } from '../../src/time/real-time.js';
 import type { Trial, TrialResult } from './mutant-thread.js';
 
 const POLL_INTERVAL_MS = 250;
@@ -31,14 +31,15 @@ export class TestThread {
 
   async perform(trial: Trial, limitMs: number): Promise<TimedResult> {
     const before = this.#spentMs();
-    const watchdog = setInterval(() => {
+    const watchdog = setTimeout(() => {
       if (this.#spentMs() - before > limitMs) this.#fail('it does not end');
+      else watchdog.refresh();
     }, POLL_INTERVAL_MS);
     const result = await new Promise<TrialResult>((resolve) => {
       this.#settle = resolve;
       this.#worker.postMessage(trial);
     });
-    clearInterval(watchdog);
+    clearTimeout(watchdog);
     const costMs = this.#spentMs() - before;
     if (this.hasEnded) await this.end();
     return { ...result, costMs };

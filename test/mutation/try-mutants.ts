@@ -49,8 +49,8 @@ export class MutantTrials {
   }
 
   /**
-   * The name of a test that notices the mutant, or null. It must fail with the mutant, pass without it, and fail with it
-   * again, so that neither a missed deadline nor what an earlier trial has left behind counts.
+   * The name of a test that notices the mutant, or null. It must fail with the mutant, pass without it, and fail with
+   * it again, so that neither a missed deadline nor what an earlier trial has left behind counts.
    */
   async findNoticingTest(mutant: string): Promise<string | null> {
     const isStatic = mutant in this.#hitsWhileLoading;

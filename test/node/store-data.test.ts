@@ -80,7 +80,8 @@ test('a request for the index alone runs no query, and shifts no other result', 
 
 test('results go to the owner of their session, and nothing goes to a broker that has ended', () => {
   const driven = new DrivenStore();
-  const [ending, staying]: [StoreToHost[], StoreToHost[]] = [[], []];
+  const ending: StoreToHost[] = [];
+  const staying: StoreToHost[] = [];
   for (const [broker, messages] of [
     [2, ending],
     [3, staying],

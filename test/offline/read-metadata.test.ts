@@ -3,14 +3,14 @@
  * after its next start.
  * @long It starts several clusters.
  */
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readMetadata, startCluster, type ClusterMetadata, type ClusterOptions } from '../../src/index.js';
 import { must } from '../../src/errors/assert.js';
 import { codeOf, registerBrokers, withCluster } from '../support/clusters.js';
-import { damageLog, nodeFolders, withDataDir } from '../support/storage/data-dirs.js';
+import { nodeFolders, withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('read metadata');
 const counterMachine = new URL('../support/machines/counter-machine.js', import.meta.url);

@@ -3,7 +3,7 @@
  * are listed.
  * @long It repairs a folder with every kind of damage.
  */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -12,7 +12,7 @@ import { repair, startCluster, type Cluster } from '../../src/index.js';
 import { readSurvivingLog, type SurvivingLog } from '../../src/offline/surviving-log.js';
 import { createNodeDisk } from '../../src/consensus/storage/node-disk.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../support/clusters.js';
-import { damageEnd, damageEntries, damageSnapshot, rewriteSnapshot } from '../support/storage/damaged-files.js';
+import { damageEnd, damageEntries, damageSnapshot } from '../support/storage/damaged-files.js';
 import { damageLog, withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('repair');
@@ -83,17 +83,6 @@ async function assertWhole(dataDir: string): Promise<void> {
 
 function survivingLog(dataDir: string, id: number): SurvivingLog {
   return readSurvivingLog(createNodeDisk(), join(dataDir, `node-${id}`));
-}
-
-/** Every file below a folder with its bytes. */
-function contentOf(folder: string): [string, string][] {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry): [string, string] => {
-      const path = join(entry.parentPath, entry.name);
-      return [path, readFileSync(path, 'base64')];
-    })
-    .sort(([one], [other]) => (one < other ? -1 : 1));
 }
 
 test('if each damaged record is intact on some node, everything is restored', () =>

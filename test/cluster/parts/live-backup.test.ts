@@ -1,4 +1,4 @@
-/** A backup of a running cluster has every acknowledged write, and outlasts a power failure. The test plays the nodes. */
+/** A live backup has every acknowledged write, and outlasts a power failure. The test plays the nodes. */
 import { rejects } from 'node:assert/strict';
 import fs from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';

@@ -90,6 +90,7 @@ function writeNode({ disk, dataDir, file }: StoredCluster, id: number, node: Nod
     const { storage } = openLogFiles(options, { index: 0, term: 0, configuration: bootstrap });
     for (const run of runsOf(node.log))
       storage.persist({
+        sequence: run.firstIndex,
         term: node.term ?? run.term,
         vote: member(1),
         snapshot: null,

@@ -59,8 +59,7 @@ test('a damaged last entry is dropped only if no majority of the voters can have
 });
 
 test('either mark shows where a damaged log has ended, and without both the loss is unknown', () => {
-  const [inside, beside] = ['/data/node-1/synced', '/data/synced-node-1'];
-  for (const mark of [inside, beside]) {
+  for (const mark of ['/data/node-1/synced', '/data/synced-node-1']) {
     const folder = folderOf(['+abc']).damageEntries(1, 3, 4);
     folder.disk.open(mark, 'write').write([new Uint8Array(1024)], 0);
     assert.equal(lostIn(folder), ['3..4']);

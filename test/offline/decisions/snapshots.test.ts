@@ -42,10 +42,8 @@ test('a difference is found on any node, whatever its length and its place in th
 });
 
 test('the latest difference is reported, and a recovery is advised only if no newer snapshot would hide it', () => {
-  const [older, newer] = [
-    [at('+a'), at('+a', '!')],
-    [at('+ab'), at('+ab', '!')],
-  ];
+  const older = [at('+a'), at('+a', '!')];
+  const newer = [at('+ab'), at('+ab', '!')];
   for (const [nodes, expected] of [
     [
       [...older, ...newer],

@@ -2,7 +2,6 @@
 import { on, once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Drain } from '../../../src/service/http/drain.js';
@@ -46,7 +45,7 @@ async function open(drain = new Drain()) {
 /** Begins the stop, and returns a function that says whether it is over. */
 function stop(drain: Drain): () => Promise<boolean> {
   const finished = drain.finishCalls({ ...serviceLimits, lastCallsMs: 60_000 }).then(() => true);
-  return () => Promise.race([finished, nextTurn(false)]);
+  return () => Promise.race([finished, new Promise<false>((resolve) => setImmediate(resolve, false))]);
 }
 
 const respond = (outgoing: ServerResponse, text = 'paid'): Promise<unknown> => once(outgoing.end(text), 'finish');
@@ -67,7 +66,8 @@ test('a stop waits for the call of every connection, and tells each caller to re
 
 test('a pipelined call is awaited after the one before it has its response', async () => {
   using connection = await open();
-  const [first, second] = [await connection.call(), await connection.call()];
+  const first = await connection.call();
+  const second = await connection.call();
   await respond(first, 'first');
   const isOver = stop(connection.drain);
   assert.not.ok(await isOver());
