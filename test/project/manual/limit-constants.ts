@@ -3,6 +3,8 @@
  * constant is `FILE NAME`, where FILE is the end of a path in `src`.
  */
 export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
+  'A request id is forgotten': ['request-id-table MAX_REQUEST_IDS'],
+  'the body of a call': ['service/limits callBodyBytes'],
   'A cluster has at most': ['catalog MAX_RUNNING_BROKERS', 'raft/limits MAX_NODES'],
   'each broker holds at most': ['running-brokers MAX_BYTES_IN_MEMORY', 'shared-disk MAX_BYTES'],
   'segments open': ['open-files MAX_OPEN_FILES'],

@@ -152,7 +152,7 @@ test('a read-only service passes reads, and leaves posted calls to their route',
 });
 
 test('a body must be JSON, and within the limit', () =>
-  new GuardedApp({ limits: { bodyBytes: 10 } }).expect(
+  new GuardedApp({ limits: { callBodyBytes: 10 } }).expect(
     [CALL, 'passed', { 'content-length': '10', 'content-type': 'Application/JSON ; charset=utf-8' }],
     [CALL, 'TooLarge', { 'content-length': '11', 'content-type': 'application/json' }],
     [CALL, 'UnsupportedMediaType', { 'content-length': '2', 'content-type': 'text/plain; application/json' }],
