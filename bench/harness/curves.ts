@@ -86,7 +86,8 @@ function chartsOf(rows: readonly Measurement[], dimension: Dimension, figure: Fi
   const points = lines.flatMap((line) => line.points);
   const ys = points.map(({ y }) => y);
   const isLinear = Math.max(...ys) <= MAX_LINEAR_RATIO * Math.min(...ys);
-  const hollow = points.some(({ isHollow }) => isHollow) ? ' (a hollow point has a ~ or * in the table)' : '';
+  const doubt = first.rate === undefined ? 'still warming up' : 'still warming up, or rate not reached';
+  const hollow = points.some(({ isHollow }) => isHollow) ? ` (hollow point: ${doubt})` : '';
   return Array.from({ length: Math.ceil(lines.length / colours.length) }, (_, chart) => ({
     title: `${figure.title} of ${load}${shared && `: ${shared}`}`,
     horizontal: dimension.axis + hollow,
