@@ -17,3 +17,4 @@ export type {
   Throughput,
 } from './harness/types.js';
 export type { Latency } from './load/latency.js';
+export type { WarmUpProgress } from './load/warm-up.js';

@@ -11,7 +11,7 @@ import { listPartitionsOf } from './image.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
 import { partitionId } from './model.js';
 
-interface RecordEvent<Kind extends string, Kept> {
+export interface RecordEvent<Kind extends string, Kept> {
   readonly kind: Kind;
   /** The id of a broker or group, the name of a topic, or "topic:partition". */
   readonly key: string;

@@ -19,7 +19,7 @@ import type { CommittedCall } from './workloads/user-postconditions.js';
 import { UserWorkload } from './workloads/user-workload.js';
 import type { Workload } from './workloads/workload.js';
 
-export type { CommandCounts, CommittedCall, Draw, StateMachine };
+export type { CommandCounts, CommittedCall, DefinitionWorkloadOptions, Draw, StateMachine };
 
 export interface SimulateOptions<Machine extends StateMachine = StateMachine>
   extends UserOptions<Machine>, RunOptions {}
@@ -29,7 +29,7 @@ export interface SimulateDefinitionOptions<State = object, Commands = object, Qu
   extends DefinitionWorkloadOptions<State, Commands, Queries, Readonly<State>[]>, RunOptions {}
 
 /* oxlint-disable typescript/no-explicit-any -- a state machine of the type `any` can be of either kind */
-interface UntypedSimulateOptions extends RunOptions, Pick<SimulateOptions, 'compareSnapshots'> {
+export interface UntypedSimulateOptions extends RunOptions, Pick<SimulateOptions, 'compareSnapshots'> {
   /** Only `any` is assignable to this, as from an `import()` of a URL. */
   readonly stateMachine: { readonly [Symbol.species]: never };
   readonly operations: (random: Draw, commands: any) => Uint8Array;
@@ -39,7 +39,7 @@ interface UntypedSimulateOptions extends RunOptions, Pick<SimulateOptions, 'comp
 }
 /* oxlint-enable typescript/no-explicit-any */
 
-interface RunOptions {
+export interface RunOptions {
   /** The number of seeds. Default: 100. The run stops at the first failure. */
   readonly seeds?: number;
   /** The first seed. Default: 1. */

@@ -51,7 +51,7 @@ export interface StandardSchema {
   };
 }
 
-interface SchemaResult {
+export interface SchemaResult {
   readonly value?: unknown;
   readonly issues?: readonly SchemaIssue[] | undefined;
 }

@@ -20,11 +20,18 @@ import { DefinedReplica } from './replica.js';
 import { versionOf } from './versions/versions.js';
 
 export type {
+  CheckOptions,
   CommandContext,
+  DefinitionOptions,
   QueryContext,
+  Replica as StateMachineReplica,
+  SchemaIssue,
+  SchemaResult,
+  StandardSchema,
   StateMachineClient,
   StateMachineDefinition,
   StateMachineWatcher,
+  VersionOptions,
 } from './definition.js';
 export { copy } from './drafts/copy.js';
 export { currentNodeId } from './node-id.js';

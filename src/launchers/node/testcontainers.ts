@@ -9,7 +9,7 @@ import { TestCluster } from './client/test-cluster.js';
 
 type Port = number | string | { readonly container: number; readonly host: number };
 /** The argument of the lifecycle hooks. */
-interface Inspection {
+export interface Inspection {
   readonly name: string;
   readonly hostname: string;
   readonly labels: Record<string, string>;

@@ -18,6 +18,7 @@ import type { EitherCluster, UntypedCluster, UntypedOptions } from './clusters/u
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.
 export type { EitherCluster, StartingCluster, StartingMachineCluster, UntypedCluster };
+export type * from './public-types.js';
 
 /** What uvu passes to each hook and test of a suite. */
 export interface UvuContext {

@@ -61,7 +61,7 @@ export function readGenerator(
   };
 }
 
-function drawsOf(random: Random): Draw {
+export function drawsOf(random: Random): Draw {
   return {
     fraction: () => drawFraction(random),
     integer: (from, to) => drawInteger(random, from, to),

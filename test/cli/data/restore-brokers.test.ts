@@ -1,0 +1,82 @@
+/**
+ * The guide's restore of a cluster with brokers, groups and a schema registry.
+ * @long It runs the command many times.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { printed, runCommand, startCommand } from '../../support/cli/command.js';
+import { withUp } from '../../support/cli/up.js';
+import { withCluster } from '../../support/clusters.js';
+import { readCodeBlocks } from '../../support/project/pages.js';
+import { readProjectFile } from '../../support/project/repository.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+
+const test = suite('the restore of a cluster with brokers');
+const OPTIONS = { nodes: 1, brokers: 1, schemaRegistry: true, proposalTimeoutMs: 60_000 };
+const WITH_REGISTRY = ['up', '--listen=127.0.0.1:0', '--port=0', '--schema-registry=127.0.0.1:0'];
+
+const commandsIn = (text: string): string[] =>
+  Array.from(text.matchAll(/^ *conclave ((?:partition|group) [^#\n]*)/gm), ([, words = '']) => words.trim());
+
+test('the printed commands are those of the guide, and let a group read every new message', () =>
+  withDataDir(async (folder) => {
+    const file = `${folder}/backup`;
+    const dataDir = `${folder}/restored`;
+    await withCluster('source', OPTIONS, async (cluster) => {
+      await cluster.store().createTopic('pay', { partitions: 1, replicationFactor: 1 });
+      await cluster.topic('pay').send([{ value: 'a' }, { value: 'b' }]);
+      await cluster.resetOffsets('billing', { to: 'latest', topics: ['pay'] });
+      await cluster.saveSnapshot(file);
+    });
+    const { stderr } = await runCommand(['snapshot', 'restore', file, '--data', dataDir, '--nodes=1']);
+    const guide = readCodeBlocks(readProjectFile('src/docs/guides/operate.md') ?? '');
+    const commands = guide.flatMap(({ code }) => commandsIn(code));
+    assert.equal(commandsIn(stderr.replace('GROUP', 'billing')), commands);
+    const refused = await runCommand([...WITH_REGISTRY, '--data', dataDir]);
+    assert.is(refused.exitCode, 1);
+    assert.match(refused.stderr, /Start without the registry, .*--unclean --all/);
+    await withUp(['--port=0', '--data', dataDir], async ({ url }) => {
+      for (const command of commands) await printed(...command.split(' '), '--url', url);
+    });
+    await withCluster('restored', { ...OPTIONS, dataDir }, async (cluster) => {
+      await cluster.topic('pay').send(['c', 'd', 'e'].map((value) => ({ value })));
+      assert.is((await cluster.resetOffsets('billing', { shiftBy: 0 }))[0]?.offset, 0);
+    });
+  }));
+
+test('the election goes on after the limit of one operation', () =>
+  withDataDir(async (dataDir) => {
+    await withCluster('offline', { nodes: 1, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
+      const store = cluster.store();
+      const register = (logs: string) =>
+        store.registerBroker({ id: 1, addr: 'b:1', incarnationId: logs, logsId: logs, takesOver: true });
+      await register('first');
+      for (const name of ['a', 'b']) await store.createTopic(name, { partitions: 5_001, replicationFactor: 1 });
+      await register('second');
+    });
+    await withUp(['--brokers=0', '--data', dataDir], async ({ url }) => {
+      const elected = await printed('partition', 'elect', '--unclean', '--all', '-o', 'json', '--url', url);
+      assert.is((JSON.parse(elected) as unknown[]).length, 10_002);
+    });
+  }));
+
+test('SIGTERM ends the wait for a topic of schemas whose broker does not run', () =>
+  withDataDir(async (dataDir) => {
+    await withCluster('source', { nodes: 1, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
+      const store = cluster.store();
+      await store.registerBroker({ id: 1, addr: '127.0.0.1:1' });
+      await store.createTopic('_schemas', {
+        partitions: 1,
+        replicationFactor: 1,
+        config: { extra: { 'cleanup.policy': 'compact' } },
+      });
+    });
+    const up = startCommand([...WITH_REGISTRY, '--brokers=2', '--timeout=100s', '--data', dataDir]);
+    await up.waitForOutput('the topics', (_, stderr) => /partitions? in \d+ ms/.test(stderr));
+    const signalledAt = performance.now();
+    up.child.kill('SIGTERM');
+    assert.is((await up.ended).exitCode, 143);
+    assert.ok(performance.now() - signalledAt < 25_000, 'the registry itself would wait for 30 seconds');
+  }));
+
+test.run();

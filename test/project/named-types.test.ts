@@ -1,0 +1,78 @@
+/**
+ * A package that emits declarations must be able to name the type of every member that it takes from Conclave.
+ * @long It loads the declarations of all entry points into the compiler.
+ */
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import ts from 'typescript';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
+
+const test = suite('the types that the public API names');
+
+function entryPoints(): string[] {
+  const { exports } = JSON.parse(readProjectFile('package.json') ?? '') as {
+    exports: Record<string, { types?: string }>;
+  };
+  return Object.values(exports).flatMap(({ types }) =>
+    types === undefined
+      ? []
+      : join(fileURLToPath(repositoryRoot), types.replace('dist/types/', '').replace(/\.d\.ts$/, '.ts')),
+  );
+}
+
+const fileOf = (symbol?: ts.Symbol) => symbol?.declarations?.[0]?.getSourceFile().fileName;
+const isOwn = (symbol?: ts.Symbol): boolean => fileOf(symbol)?.includes('/node_modules/') === false;
+const isPublic = (member: ts.Symbol): boolean =>
+  isOwn(member) && !member.name.startsWith('#') && !member.getJsDocTags().some(({ name }) => name === 'internal');
+
+/** Each type that the exported symbols lead to, with the path of a member that has it. */
+function reachedTypes(checker: ts.TypeChecker, exported: ReadonlySet<ts.Symbol>): Map<ts.Type, string> {
+  const reached = new Map<ts.Type, string>();
+  const add = (path: string, ...types: ts.Type[]) =>
+    types.forEach((type) => reached.has(type) || reached.set(type, path));
+  for (const symbol of exported)
+    add(symbol.name, checker.getDeclaredTypeOfSymbol(symbol), checker.getTypeOfSymbol(symbol));
+  for (const [type, path] of reached) {
+    if (type.aliasSymbol && (!isOwn(type.aliasSymbol) || exported.has(type.aliasSymbol)))
+      add(path, ...(type.aliasTypeArguments ?? []));
+    if (type.isUnionOrIntersection()) add(path, ...type.types);
+    if ((type.flags & ts.TypeFlags.Object) === 0) continue;
+    const reference = type as ts.TypeReference;
+    if ((reference.objectFlags & ts.ObjectFlags.Reference) !== 0 && reference.target !== type) {
+      add(path, reference.target, ...checker.getTypeArguments(reference));
+      continue;
+    }
+    for (const member of type.getProperties().filter(isPublic))
+      add(`${path}.${member.name}`, checker.getTypeOfSymbol(member));
+    for (const index of checker.getIndexInfosOfType(type)) add(path, index.type);
+    for (const call of type.getCallSignatures())
+      add(path, call.getReturnType(), ...call.parameters.map((each) => checker.getTypeOfSymbol(each)));
+  }
+  return reached;
+}
+
+test('an entry point exports each interface and class that a public member names', () => {
+  const files = entryPoints();
+  const program = ts.createProgram(files, { module: ts.ModuleKind.NodeNext, types: [], lib: ['lib.esnext.d.ts'] });
+  const checker = program.getTypeChecker();
+  const resolve = (symbol: ts.Symbol) =>
+    symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+  const modules = program.getSourceFiles().filter(({ fileName }) => files.includes(fileName));
+  const exported = new Set(
+    modules
+      .flatMap((file) => checker.getSymbolAtLocation(file) ?? [])
+      .flatMap((module) => checker.getExportsOfModule(module).map(resolve)),
+  );
+  assert.is(modules.length, files.length);
+  const missing = new Set<string>();
+  for (const [{ symbol }, member] of reachedTypes(checker, exported)) {
+    // The compiler spells out an alias that it cannot name, but not an interface or a class.
+    const needsName = isOwn(symbol) && (symbol.flags & (ts.SymbolFlags.Interface | ts.SymbolFlags.Class)) !== 0;
+    if (needsName && !exported.has(symbol)) missing.add(`${symbol.name} in ${fileOf(symbol)}, for ${member}`);
+  }
+  assert.ok(missing.size === 0, [...missing].join('\n'));
+});
+
+test.run();
