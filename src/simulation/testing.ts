@@ -13,13 +13,18 @@ import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.js';
 import { addResult, checksRun, createTotals, type Totals } from './totals.js';
 import type { CommandCounts } from './workloads/call-outcomes.js';
-import { DefinitionWorkload, type DefinitionWorkloadOptions } from './workloads/user-definition.js';
+import { searchOneReplica } from './workloads/generated/one-replica.js';
+import {
+  DefinitionWorkload,
+  type DefinitionWorkloadOptions,
+  type GeneratedCallsOptions,
+} from './workloads/user-definition.js';
 import type { Draw, UserOptions } from './workloads/user-options.js';
 import type { CommittedCall } from './workloads/user-postconditions.js';
 import { UserWorkload } from './workloads/user-workload.js';
 import type { Workload } from './workloads/workload.js';
 
-export type { CommandCounts, CommittedCall, DefinitionWorkloadOptions, Draw, StateMachine };
+export type { CommandCounts, CommittedCall, DefinitionWorkloadOptions, Draw, GeneratedCallsOptions, StateMachine };
 
 export interface SimulateOptions<Machine extends StateMachine = StateMachine>
   extends UserOptions<Machine>, RunOptions {}
@@ -113,6 +118,13 @@ export function simulate(options: UntypedSimulateOptions): SimulateReport;
 export function simulate<State, Commands, Queries>(
   options: DefinitionWorkloadOptions<State, Commands, Queries> & RunOptions,
 ): SimulateReport;
+export function simulate(
+  options: Omit<UntypedSimulateOptions, 'operations'> &
+    Pick<SimulateDefinitionOptions, 'maxClockStepMs' | 'clockTickMs'>,
+): SimulateReport;
+export function simulate<State, Commands, Queries>(
+  options: GeneratedCallsOptions<State, Commands, Queries> & RunOptions,
+): SimulateReport;
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
 export function simulate(given: object): SimulateReport {
   const options = given as SimulateOptions | SimulateDefinitionOptions;
@@ -121,17 +133,42 @@ export function simulate(given: object): SimulateReport {
   const workload = hasDefinition(options) ? new DefinitionWorkload(options) : new UserWorkload(options);
   const common = { workload, checksProgress: false, ...runOptionsOf(options) };
   const totals = createTotals();
-  let last: SimulationResult | undefined;
-  for (let seed = from; seed < from + seeds && last?.failure === undefined; seed += 1) {
-    if (workload instanceof DefinitionWorkload) workload.seed = seed;
-    last = simulateOne({ ...common, seed, ...(log === undefined ? {} : { log }) });
-    addResult(totals, last);
-  }
+  let explainFailure: (() => SimulateFailure) | undefined;
+  for (let seed = from; seed < from + seeds && explainFailure === undefined; seed += 1)
+    explainFailure = runSeed({ ...common, seed }, totals, log);
   // Read first, since the runs that shrink a failure must not count.
   const report = reportOf(totals, workload);
-  const failure = last?.failure && explain({ ...common, seed: last.seed }, last.failure);
+  const failure = explainFailure?.();
   workload.warnings(failure !== undefined).forEach((message) => warn(message));
   return failure === undefined ? report : { ...report, failure };
+}
+
+/** Adds to `totals`. For a failure, it returns the function that shrinks and describes it. */
+function runSeed(
+  options: SimulationOptions,
+  totals: Totals,
+  log: RunOptions['log'],
+): (() => SimulateFailure) | undefined {
+  const { workload, seed, only } = options;
+  if (workload instanceof DefinitionWorkload) {
+    workload.seed = seed;
+    const found = workload.generatesCalls && only === undefined ? searchOneReplica(workload, seed, log) : undefined;
+    if (found !== undefined) {
+      totals.seeds += 1;
+      const { check, message } = found;
+      return () => ({
+        seed,
+        check,
+        message: message + adviceOf(options, check),
+        steps: [],
+        replay: { from: seed, seeds: 1 },
+      });
+    }
+  }
+  const result = simulateOne({ ...options, ...(log === undefined ? {} : { log }) });
+  addResult(totals, result);
+  const { failure } = result;
+  return failure && (() => explain(options, failure));
 }
 
 function runOptionsOf({ nodes, only }: RunOptions): Pick<SimulationOptions, 'nodes' | 'only'> {
@@ -152,7 +189,8 @@ function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): voi
   refuseUnknown(options, NAMES, 'option');
   const { seeds, from, nodes, compareSnapshots = true } = options as SimulateOptions;
   checkFunction('stateMachine', options.stateMachine, "creates a state machine, such as its module's default export");
-  checkFunction('operations', options.operations, 'returns the bytes of the next operation');
+  if (!hasDefinition(options) || (options.operations as unknown) !== undefined)
+    checkFunction('operations', options.operations, 'returns the bytes of the next operation');
   if (seeds !== undefined) checkNumber('seeds', seeds, 1);
   if (from !== undefined) checkNumber('from', from, 0);
   if (nodes !== undefined) checkNumber('nodes', nodes, 1, MAXIMUM_NODES);

@@ -103,6 +103,22 @@ installed('a definition runs in threads and in the simulator, from either kind o
   assert.equal(await program('defined.mjs', text), { stdout: '2n undefined\n3n undefined\n', stderr: '' });
 });
 
+installed('generated calls get strings for a pattern, also where only CommonJS can be loaded', async () => {
+  const text = `
+    const validate = (value) => (/^[A-Z]{3}$/.test(value) ? { value } : { issues: [] });
+    const jsonSchema = { input: () => ({ type: 'string', pattern: '^[A-Z]{3}$' }) };
+    const stateMachine = require('conclave/state-machine').defineStateMachine({
+      name: 'codes',
+      state: () => ({ codes: [] }),
+      args: { add: { code: { '~standard': { validate, jsonSchema } } } },
+      commands: { add: ({ codes }, code) => codes.push(code) },
+    });
+    const invariants = { few: ({ codes }) => codes.length < 2 };
+    console.log(require('conclave/testing').simulate({ stateMachine, invariants }).failure.check);`;
+  const output = await runProgram(here().folder, process.execPath, ['--no-experimental-require-module', '-e', text]);
+  assert.equal(output, { stdout: 'invariant: few\n', stderr: '' });
+});
+
 installed('the command prints its version, and passes its own failover check', async () => {
   const { version } = JSON.parse(must(readProjectFile('package.json'), 'it is there')) as { version: string };
   assert.equal(await command('--version'), { stdout: `${version}\n`, stderr: '' });

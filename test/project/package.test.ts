@@ -213,6 +213,8 @@ void client.add(1);
 // @ts-expect-error -- no such command
 void client.remove;
 simulate({ stateMachine: tally, operations: (_, { add }) => add('tea'), invariants: { few: ({ counts }) => counts.size < 2 } });
+simulate({ stateMachine: tally, invariants: { few: ({ counts }) => counts.size < 2 } });
+simulate({ stateMachine: JSON.parse(''), invariants: { few: ({ counts }) => counts.size < 2 } });
 export const container: Promise<StartedKafkaContainer> = new KafkaContainer('kafka').withKraft().start();
 export const servers: string[] = testCluster({ topics: ['orders'], betweenTests: 'keep' }).bootstrapServers;
 const untyped = testCluster(JSON.parse('{}'));

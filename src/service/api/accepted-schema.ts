@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { StandardSchema } from '../../typed/definition.js';
-import { jsonSchemaOf, reachableFrom, subschemasOf, type JsonSchema } from '../results/json-schemas.js';
+import { jsonSchemaOf, reachableFrom, subschemasOf, type JsonSchema } from '../../typed/calls/json-schemas.js';
 
 const SAME_VALUE = /^(allOf|anyOf|oneOf|\$ref)/;
 

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { StandardSchema } from '../../typed/definition.js';
 import { isOptional } from '../results/declared-arguments.js';
-import { reachableFrom, resolve, type JsonSchema } from '../results/json-schemas.js';
+import { reachableFrom, resolve, type JsonSchema } from '../../typed/calls/json-schemas.js';
 import { acceptedSchema } from './accepted-schema.js';
 
 type Declared = Readonly<Record<string, StandardSchema>>;

@@ -3,7 +3,7 @@ import { isObject } from '../../input/objects.js';
 import { jsonTypeOf, type DeclaredArgument, type DeclaredArguments } from '../../text/call-arguments.js';
 import { findProblem } from '../../typed/calls/arguments.js';
 import type { ArgumentOptions, StandardSchema } from '../../typed/definition.js';
-import { jsonSchemaOf, resolve, type JsonSchema } from './json-schemas.js';
+import { jsonSchemaOf, resolve, type JsonSchema } from '../../typed/calls/json-schemas.js';
 
 /** Empty for a definition without `args`. */
 export function describeArguments({ args }: ArgumentOptions = {}): { args?: DeclaredArguments } {

@@ -53,11 +53,12 @@ export class CallOutcomes {
     return Object.fromEntries(Array.from(this.#counts, ([name, counts]) => [name, { ...counts }]));
   }
 
-  warnings(hasFailed: boolean): string[] {
+  /** `advice` follows the warning of a call that has never succeeded. */
+  warnings(hasFailed: boolean, advice = ''): string[] {
     const neverWorked = [...this.#errors].flatMap(([name, error]) =>
       error === null || hasFailed || this.#bugs.has(name)
         ? []
-        : `Every simulated call of ${name}() has thrown. The first error: ${error}`,
+        : `Every simulated call of ${name}() has thrown. The first error: ${error}${advice}`,
     );
     const bugs = [...this.#bugs].map(([name, describe]) => `A simulated call of ${name}() has thrown ${describe()}`);
     return [...neverWorked, ...bugs];

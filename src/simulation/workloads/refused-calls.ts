@@ -5,7 +5,7 @@ import { decodeRecord } from '../../typed/format.js';
 import type { CallOutcomes } from './call-outcomes.js';
 
 /** A simulated client must send something in place of a refused call. Every real call is longer than this one byte. */
-const NO_CALL = [0];
+export const NO_CALL = [0];
 
 export function isRefused(entry: Uint8Array): boolean {
   return entry.length === NO_CALL.length;

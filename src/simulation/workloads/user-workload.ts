@@ -5,7 +5,6 @@ import { createRandom, drawChance, type Random } from '../../random/random.js';
 import type { ApplyContext, StateMachine } from '../../consensus/state-machine/state-machine.js';
 import { checkUserMachine, hostUserMachine } from '../../consensus/state-machine/user-machine.js';
 import { digestValue } from '../digest.js';
-import type { Plan } from '../plan.js';
 import { createSkewedDate, watchTimers, withReplaced } from './user-globals.js';
 import { readGenerator, readInvariants, type UserOptions } from './user-options.js';
 import { QueryComparison, runQueries, type QueryOutcome } from './user-queries.js';
@@ -26,7 +25,7 @@ export class UserWorkload<Machine extends StateMachine> implements Workload {
   readonly #checkInvariants: (machine: StateMachine) => void;
   readonly #options: UserOptions<Machine>;
   readonly #timers: object;
-  readonly #runs = new WeakMap<Plan, Run>();
+  readonly #runs = new WeakMap<object, Run>();
   readonly #warnings = new Set<string>();
   #hasApplied = false;
   /** A successful outcome if there was one, and otherwise the first. */
@@ -62,7 +61,8 @@ export class UserWorkload<Machine extends StateMachine> implements Workload {
     return warnings;
   }
 
-  createMachine(plan: Plan): WorkloadMachine {
+  /** `plan` only identifies the run, and seeds its choices. */
+  createMachine(plan: object): WorkloadMachine {
     const { stateMachine, queries, compareSnapshots = true } = this.#options;
     const run = this.#runs.get(plan) ?? {
       machines: 0,

@@ -71,8 +71,15 @@ test('SIGTERM ends the wait for a topic of schemas whose broker does not run', (
         config: { extra: { 'cleanup.policy': 'compact' } },
       });
     });
-    const up = startCommand([...WITH_REGISTRY, '--brokers=2', '--timeout=100s', '--data', dataDir]);
-    await up.waitForOutput('the topics', (_, stderr) => /partitions? in \d+ ms/.test(stderr));
+    const up = startCommand([
+      ...WITH_REGISTRY,
+      '--brokers=2',
+      '--timeout=100s',
+      '--log-level=debug',
+      '--data',
+      dataDir,
+    ]);
+    await up.waitForOutput("the registry's thread", (_, stderr) => stderr.includes('registry'));
     const signalledAt = performance.now();
     up.child.kill('SIGTERM');
     assert.is((await up.ended).exitCode, 143);

@@ -1,6 +1,6 @@
 /** Reads the JSON Schema of an argument from its library, and walks through it. */
 import { isObject } from '../../input/objects.js';
-import type { StandardSchema } from '../../typed/definition.js';
+import type { StandardSchema } from '../definition.js';
 
 export type JsonSchema = Record<string, unknown>;
 type Side = 'input' | 'output';
@@ -27,11 +27,20 @@ const WITH_SEVERAL = ['properties', 'patternProperties', 'dependentSchemas', 'pr
 /** Returns a copy that the caller may change, or undefined if the library gives none. */
 export function jsonSchemaOf(standard: StandardSchema, side: Side): JsonSchema | undefined {
   // One transform would otherwise cost zod's whole output schema.
-  const lenient = side === 'output' && { libraryOptions: { unrepresentable: 'any' } };
+  return convert(standard, side, side === 'output' ? { unrepresentable: 'any' } : undefined);
+}
+
+/** Leaves open what JSON Schema cannot express. The options are those of zod, valibot's converter and ArkType. */
+export function lenientJsonSchemaOf(standard: StandardSchema): JsonSchema | undefined {
+  const fallback = ({ base }: { readonly base: unknown }): unknown => base;
+  return convert(standard, 'input', { unrepresentable: 'any', errorMode: 'ignore', fallback });
+}
+
+function convert(standard: StandardSchema, side: Side, libraryOptions: object | undefined): JsonSchema | undefined {
   try {
     const converted = (standard['~standard'] as Convertible).jsonSchema?.[side]({
       target: 'draft-2020-12',
-      ...lenient,
+      ...(libraryOptions && { libraryOptions }),
     });
     if (converted === undefined) return undefined;
     const { $schema: _dialect, ...schema } = JSON.parse(JSON.stringify(converted)) as JsonSchema;

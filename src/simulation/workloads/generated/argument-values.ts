@@ -1,0 +1,62 @@
+/** Draws a valid value for one argument. Its JSON Schema gives the shape, and its own schema judges the result. */
+import { isObject } from '../../../input/objects.js';
+import { findProblem } from '../../../typed/calls/arguments.js';
+import { lenientJsonSchemaOf } from '../../../typed/calls/json-schemas.js';
+import type { StandardSchema } from '../../../typed/definition.js';
+import { copyValue, rootPath } from '../../../typed/values/values.js';
+import type { Draw } from '../user-options.js';
+import { ValueBuilder, type Schema } from './value-builder.js';
+import type { ChooseScalar } from './value-pool.js';
+
+const ATTEMPTS = 60;
+/** After these attempts, the values of the run have had their chance. */
+const USUAL_ATTEMPTS = 4;
+/** A part is redrawn in between, but a new beginning also drops optional parts that can never be valid. */
+const ATTEMPTS_PER_VALUE = 20;
+
+export class ArgumentValues {
+  readonly name: string;
+  readonly isOptional: boolean;
+  /** Why the first value was refused. Null once a value was valid. */
+  problem: string | null | undefined;
+  readonly #standard: StandardSchema;
+  readonly #schema: Schema;
+
+  constructor(name: string, standard: StandardSchema) {
+    this.name = name;
+    this.isOptional = findProblem(name, standard, undefined) === null;
+    this.#standard = standard;
+    this.#schema = lenientJsonSchemaOf(standard) ?? {};
+  }
+
+  /** Undefined if it finds no valid value. */
+  draw(random: Draw, choose: ChooseScalar): unknown {
+    const builder = new ValueBuilder(this.#schema, random, choose);
+    let value: unknown;
+    for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+      builder.isFresh = attempt >= USUAL_ATTEMPTS;
+      const paths = attempt % ATTEMPTS_PER_VALUE === 0 ? [] : this.#invalidPaths(value);
+      if (paths.length === 0 || !paths.every((path) => builder.redraw(value, path)))
+        value = builder.draw(this.name, this.#schema, 0);
+      const problem = findProblem(this.name, this.#standard, value);
+      if (problem === null || this.problem === undefined) this.problem = problem;
+      if (problem === null) return value;
+    }
+    return undefined;
+  }
+
+  #invalidPaths(value: unknown): unknown[][] {
+    if (typeof value !== 'object') return [];
+    try {
+      const result = this.#standard['~standard'].validate(copyValue(value, rootPath(this.name)));
+      if (!('then' in result))
+        return Array.from(result.issues ?? [], ({ path = [] }) =>
+          Array.from(path, (step) => (isObject(step) ? step['key'] : step)),
+        );
+      result.then(undefined, () => undefined);
+    } catch {
+      // `findProblem` has reported it.
+    }
+    return [];
+  }
+}

@@ -1,0 +1,134 @@
+/** Builds a value in the shape of a JSON Schema. It need not be valid, since the schema may lack some checks. */
+import { resolve } from '../../../typed/calls/json-schemas.js';
+import type { Draw } from '../user-options.js';
+import type { ScalarSchema } from './scalars.js';
+import type { ChooseScalar } from './value-pool.js';
+
+export interface Schema extends ScalarSchema {
+  readonly [keyword: string]: unknown;
+  readonly type?: string | string[];
+  readonly enum?: unknown[];
+  readonly examples?: unknown[];
+  readonly anyOf?: Schema[];
+  readonly oneOf?: Schema[];
+  readonly allOf?: Schema[];
+  readonly prefixItems?: Schema[];
+  readonly items?: Schema | boolean;
+  readonly minItems?: number;
+  readonly maxItems?: number;
+  readonly properties?: Record<string, Schema>;
+  readonly required?: string[];
+  readonly propertyNames?: Schema;
+  readonly additionalProperties?: Schema | boolean;
+}
+
+/** Below this many references, only required parts are drawn, and below twice as many, nothing is. */
+const MAX_REFERENCES = 4;
+const UNKNOWN_TYPES = ['string', 'integer', 'date', 'bigint'];
+const RARE_TYPES = ['boolean', 'bytes', 'array', 'set', 'map', 'object'];
+
+export class ValueBuilder {
+  isFresh = false;
+  readonly #root: Schema;
+  readonly #random: Draw;
+  readonly #choose: ChooseScalar;
+  /** For each object and array, by key: draws that part again. */
+  readonly #parts = new Map<unknown, ReadonlyMap<string, () => unknown>>();
+
+  constructor(root: Schema, random: Draw, choose: ChooseScalar) {
+    this.#root = root;
+    this.#random = random;
+    this.#choose = choose;
+  }
+
+  /** Replaces only the invalid part, since all fields of a large object are rarely valid at once. */
+  redraw(value: unknown, [step, ...rest]: readonly unknown[]): boolean {
+    const key = String(step);
+    const drawPart = this.#parts.get(value)?.get(key);
+    if (drawPart === undefined) return false;
+    return this.redraw(Reflect.get(value as object, key), rest) || Reflect.set(value as object, key, drawPart());
+  }
+
+  /** `depth`: the number of references that have led here. */
+  draw(name: string, given: Schema | boolean | undefined, depth: number): unknown {
+    const random = this.#random;
+    const { $ref, allOf, anyOf, oneOf, examples = [], ...schema }: Schema = typeof given === 'object' ? given : {};
+    if (examples.length > 0 && random.chance(0.5)) return random.pick(examples);
+    if ($ref !== undefined)
+      return depth < 2 * MAX_REFERENCES
+        ? this.draw(name, { ...resolve(this.#root, $ref), ...schema }, depth + 1)
+        : null;
+    const options = anyOf ?? oneOf ?? [];
+    const parts = [...(allOf ?? []), ...(options.length > 0 ? [random.pick(options)] : [])];
+    if (parts.length > 0) return this.draw(name, parts.reduce(merge, schema), depth);
+    if ('const' in schema) return schema['const'];
+    if (schema.enum !== undefined && schema.enum.length > 0) return random.pick(schema.enum);
+    const guessed = this.isFresh && depth < MAX_REFERENCES && random.chance(0.4) ? RARE_TYPES : UNKNOWN_TYPES;
+    return this.#drawOfType(name, random.pick([schema.type ?? guessed].flat()), schema, depth);
+  }
+
+  #drawOfType(name: string, type: string, schema: Schema, depth: number): unknown {
+    switch (type) {
+      case 'null':
+        return null;
+      case 'boolean':
+        return this.#random.chance(0.5);
+      case 'bytes':
+        return Uint8Array.of(this.#random.integer(0, 4));
+      case 'array':
+        return this.#drawArray(name, schema, depth);
+      case 'set':
+        return new Set(this.#drawArray(name, schema, depth));
+      case 'map':
+        return new Map(Object.entries(this.#drawObject(name, schema, depth)));
+      case 'object':
+        return this.#drawObject(name, schema, depth);
+      default:
+        return this.#choose({ name, type, schema }, this.isFresh);
+    }
+  }
+
+  #drawArray(name: string, schema: Schema, depth: number): unknown[] {
+    const { prefixItems = [], items = prefixItems.length === 0, minItems = 0, maxItems = Infinity } = schema;
+    const least = Math.max(minItems, prefixItems.length);
+    const length = Math.min(least + (items === false ? 0 : this.#drawCount(depth)), maxItems);
+    const parts = Array.from({ length }, (_, at): Part => [
+      String(at),
+      () => this.draw(name, prefixItems[at] ?? items, depth),
+    ]);
+    return this.#fill([], parts);
+  }
+
+  #drawObject(name: string, schema: Schema, depth: number): object {
+    const { properties, required = [], propertyNames, additionalProperties } = schema;
+    // A call that leaves a default to the schema is refused.
+    const isIncluded = ([key, field]: [string, Schema]): boolean =>
+      required.includes(key) || field['default'] !== undefined || (depth < MAX_REFERENCES && this.#random.chance(0.5));
+    const fields = Object.entries(properties ?? {}).filter(isIncluded);
+    const drawKey = (): string => String(this.draw(name, { type: 'string', ...propertyNames }, depth));
+    const keys =
+      properties === undefined ? [...required, ...Array.from({ length: this.#drawCount(depth) }, drawKey)] : [];
+    return this.#fill({}, [
+      ...fields.map(([key, field]): Part => [key, () => this.draw(key, field, depth)]),
+      ...keys.map((key): Part => [key, () => this.draw(name, additionalProperties, depth)]),
+    ]);
+  }
+
+  #drawCount(depth: number): number {
+    return depth < MAX_REFERENCES ? this.#random.pick([0, 0, 1, 1, 2, 3]) : 0;
+  }
+
+  #fill<Container extends object>(container: Container, parts: readonly Part[]): Container {
+    this.#parts.set(container, new Map(parts));
+    for (const [key, drawPart] of parts) Reflect.set(container, key, drawPart());
+    return container;
+  }
+}
+
+type Part = readonly [key: string, draw: () => unknown];
+
+function merge(one: Schema, other: Schema): Schema {
+  if (one.properties === undefined) return { ...one, ...other };
+  const required = [...(one.required ?? []), ...(other.required ?? [])];
+  return { ...one, ...other, properties: { ...one.properties, ...other.properties }, required };
+}
