@@ -166,6 +166,7 @@ export default defineConfig({
         'src/page/vite.config.ts',
         'bench/index.ts',
         'bench/load/{no-op,jobs}-machine.ts',
+        'src/launchers/node/{jest,node-test,public-types,uvu,vitest}.ts',
       ],
       rules: {
         'eslint-js/no-restricted-syntax': [

@@ -19,6 +19,8 @@ export default defineConfig(({ mode }) => {
       cssCodeSplit: false,
       reportCompressedSize: false,
       rolldownOptions: {
+        // On a busy machine, every build would warn of its slow plugins.
+        checks: { bundlerTimings: false },
         input: `${import.meta.dirname}/${input}`,
         output: { entryFileNames: `${name}.js`, assetFileNames: `${name}.[ext]`, codeSplitting: false },
       },

@@ -114,6 +114,7 @@ const HINTS: Readonly<Record<string, string>> = {
 const DEFINITION_HINT =
   'Check that state() and the commands use no random numbers, no variables of the module, and no clock but this.now.';
 
+/* oxlint-disable typescript/unified-signatures -- the signatures that require `operations` are released */
 export function simulate(options: UntypedSimulateOptions): SimulateReport;
 export function simulate<State, Commands, Queries>(
   options: DefinitionWorkloadOptions<State, Commands, Queries> & RunOptions,
@@ -126,6 +127,7 @@ export function simulate<State, Commands, Queries>(
   options: GeneratedCallsOptions<State, Commands, Queries> & RunOptions,
 ): SimulateReport;
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
+/* oxlint-enable typescript/unified-signatures */
 export function simulate(given: object): SimulateReport {
   const options = given as SimulateOptions | SimulateDefinitionOptions;
   checkOptions(options);

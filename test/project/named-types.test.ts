@@ -46,9 +46,13 @@ function reachedTypes(checker: ts.TypeChecker, exported: ReadonlySet<ts.Symbol>)
     }
     for (const member of type.getProperties().filter(isPublic))
       add(`${path}.${member.name}`, checker.getTypeOfSymbol(member));
-    for (const index of checker.getIndexInfosOfType(type)) add(path, index.type);
-    for (const call of type.getCallSignatures())
-      add(path, call.getReturnType(), ...call.parameters.map((each) => checker.getTypeOfSymbol(each)));
+    add(path, ...checker.getIndexInfosOfType(type).map((index) => index.type));
+    add(
+      path,
+      ...type
+        .getCallSignatures()
+        .flatMap((call) => [call.getReturnType(), ...call.parameters.map((each) => checker.getTypeOfSymbol(each))]),
+    );
   }
   return reached;
 }

@@ -51,20 +51,20 @@ export class ValueBuilder {
 
   /** `depth`: the number of references that have led here. */
   draw(name: string, given: Schema | boolean | undefined, depth: number): unknown {
-    const random = this.#random;
-    const { $ref, allOf, anyOf, oneOf, examples = [], ...schema }: Schema = typeof given === 'object' ? given : {};
-    if (examples.length > 0 && random.chance(0.5)) return random.pick(examples);
-    if ($ref !== undefined)
-      return depth < 2 * MAX_REFERENCES
-        ? this.draw(name, { ...resolve(this.#root, $ref), ...schema }, depth + 1)
-        : null;
-    const options = anyOf ?? oneOf ?? [];
-    const parts = [...(allOf ?? []), ...(options.length > 0 ? [random.pick(options)] : [])];
+    const { $ref, examples = [], ...schema }: Schema = typeof given === 'object' ? given : {};
+    if (examples.length > 0 && this.#random.chance(0.5)) return this.#random.pick(examples);
+    if ($ref === undefined) return this.#drawCombined(name, schema, depth);
+    return depth < 2 * MAX_REFERENCES ? this.draw(name, { ...resolve(this.#root, $ref), ...schema }, depth + 1) : null;
+  }
+
+  #drawCombined(name: string, { allOf = [], anyOf = [], oneOf = [], ...schema }: Schema, depth: number): unknown {
+    const chosen = [anyOf, oneOf].filter(({ length }) => length > 0).map((options) => this.#random.pick(options));
+    const parts = [...allOf, ...chosen];
     if (parts.length > 0) return this.draw(name, parts.reduce(merge, schema), depth);
-    if ('const' in schema) return schema['const'];
-    if (schema.enum !== undefined && schema.enum.length > 0) return random.pick(schema.enum);
-    const guessed = this.isFresh && depth < MAX_REFERENCES && random.chance(0.4) ? RARE_TYPES : UNKNOWN_TYPES;
-    return this.#drawOfType(name, random.pick([schema.type ?? guessed].flat()), schema, depth);
+    const values = 'const' in schema ? [schema['const']] : (schema.enum ?? []);
+    if (values.length > 0) return this.#random.pick(values);
+    const guessed = this.isFresh && depth < MAX_REFERENCES && this.#random.chance(0.4) ? RARE_TYPES : UNKNOWN_TYPES;
+    return this.#drawOfType(name, this.#random.pick([schema.type ?? guessed].flat()), schema, depth);
   }
 
   #drawOfType(name: string, type: string, schema: Schema, depth: number): unknown {
