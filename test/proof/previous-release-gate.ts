@@ -17,7 +17,7 @@ import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
 
-const PREVIOUS_RELEASE = '8f973b3e';
+const PREVIOUS_RELEASE = '82b7f282';
 const FOLDERS = ['test/launchers/', 'test/recipes/'];
 const TIMEOUT_MS = 20 * 60_000;
 const root = fileURLToPath(repositoryRoot);
