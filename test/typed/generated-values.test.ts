@@ -98,7 +98,7 @@ test('ids come from every kind of collection in the state', () => {
 
 test('a schema without a finite value ends the search', () => {
   const endless: z.ZodType = z.object({ next: z.lazy(() => endless) });
-  for (const schema of [endless, z.never(), z.object({}).refine(() => Promise.reject(new Error('async')))])
+  for (const schema of [endless, z.never(), z.object({}).refine(() => Promise.resolve(true))])
     assert.equal(valuesOf(schema, 1), [undefined]);
 });
 

@@ -8,11 +8,11 @@ import type { Draw } from '../user-options.js';
 import { ValueBuilder, type Schema } from './value-builder.js';
 import type { ChooseScalar } from './value-pool.js';
 
-const ATTEMPTS = 60;
+const ATTEMPTS = 100;
 /** After these attempts, the values of the run have had their chance. */
 const USUAL_ATTEMPTS = 4;
 /** A part is redrawn in between, but a new beginning also drops optional parts that can never be valid. */
-const ATTEMPTS_PER_VALUE = 20;
+const ATTEMPTS_PER_VALUE = 50;
 
 export class ArgumentValues {
   readonly name: string;

@@ -63,7 +63,7 @@ export class ValueBuilder {
     if (parts.length > 0) return this.draw(name, parts.reduce(merge, schema), depth);
     const values = 'const' in schema ? [schema['const']] : (schema.enum ?? []);
     if (values.length > 0) return this.#random.pick(values);
-    const guessed = this.isFresh && depth < MAX_REFERENCES && this.#random.chance(0.4) ? RARE_TYPES : UNKNOWN_TYPES;
+    const guessed = this.isFresh && depth < MAX_REFERENCES && this.#random.chance(0.6) ? RARE_TYPES : UNKNOWN_TYPES;
     return this.#drawOfType(name, this.#random.pick([schema.type ?? guessed].flat()), schema, depth);
   }
 
@@ -78,9 +78,9 @@ export class ValueBuilder {
       case 'array':
         return this.#drawArray(name, schema, depth);
       case 'set':
-        return new Set(this.#drawArray(name, schema, depth));
+        return new Set(this.#drawArray(name, { items: this.#guessElements() }, depth));
       case 'map':
-        return new Map(Object.entries(this.#drawObject(name, schema, depth)));
+        return new Map(Object.entries(this.#drawObject(name, { additionalProperties: this.#guessElements() }, depth)));
       case 'object':
         return this.#drawObject(name, schema, depth);
       default:
@@ -112,6 +112,10 @@ export class ValueBuilder {
       ...fields.map(([key, field]): Part => [key, () => this.draw(key, field, depth)]),
       ...keys.map((key): Part => [key, () => this.draw(name, additionalProperties, depth)]),
     ]);
+  }
+
+  #guessElements(): Schema {
+    return { type: this.#random.pick(['string', 'integer']) };
   }
 
   #drawCount(depth: number): number {
