@@ -25,7 +25,7 @@ export interface TrialResult {
 
 const port = must(parentPort, 'this is a thread');
 /** The global state that the instrumented code reads and writes. */
-const switches = { mutantCoverage: { static: {}, perTest: {} } };
+const switches = { hitCount: 0, mutantCoverage: { static: {}, perTest: {} } };
 Object.assign(globalThis, { __stryker__: switches });
 configureGlobal({ seed: 1 });
 
@@ -46,6 +46,8 @@ async function perform({ work, mutant, hitLimit = Infinity }: Trial): Promise<Tr
   try {
     if (typeof work === 'number') await must(collectedTests[work], 'a test at each position').run();
     else for (const file of work) await import(file);
+    // The code under test may have caught the error that has ended its loop.
+    if (switches.hitCount > hitLimit) throw new Error('it does not end');
     return { failure: null, hits, names: collectedTests.slice(known).map(({ name }) => name) };
   } catch (error) {
     return { failure: String(error), hits, names: [] };

@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert';
 import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
 import { must } from '../../src/errors/assert.js';
 import type { NodeEffect } from '../../src/node/effects.js';
+import { PendingReads } from '../../src/node/pending-reads.js';
 import { DrivenNode } from './driven-node.js';
 
 const test = suite('reads at a node');
@@ -60,6 +61,14 @@ test('a restarted follower ignores the read index that it had requested before t
   const id = forwardRead(after);
   assert.equal(outcomes(after.from(3, { kind: 'readIndexResponse', term: 2, id: earlierId, index: 1 })), []);
   assert.equal(outcomes(after.from(3, { kind: 'readIndexResponse', term: 2, id, index: 5 })), [5]);
+});
+
+test('the read ids of the instances of a node are distinct integers, even after many reads and restarts', () => {
+  const ids = [1, 2, 1_000_000].flatMap((instanceId) => {
+    const reads = new PendingReads(instanceId, () => undefined);
+    return Array.from({ length: 1_000 }, () => reads.add({ batch: { id: 1, requests: [] }, client: null }));
+  });
+  assert.is(new Set(ids.filter(Number.isSafeInteger)).size, ids.length);
 });
 
 test.run();

@@ -78,6 +78,20 @@ test('a request for the index alone runs no query, and shifts no other result', 
   assert.equal([response?.index, response?.errors, decodeValue(response?.values[1] as string)], [2, [], 'a']);
 });
 
+test('a large result leaves piece by piece, for as long as its caller asks', () => {
+  const machine = { queryInPieces: () => ['a', 'b', 'c'].values() };
+  const { store, toHost } = new DrivenStore({ machine: machine as never });
+  const read = { batch: batch.id, position: 0 };
+  store.receiveFromClient({ kind: 'query', batch }, null);
+  store.receiveFromClient({ kind: 'more', read }, null);
+  store.receiveFromClient({ kind: 'forget', reads: [read] }, null);
+  store.receiveFromClient({ kind: 'more', read }, null);
+  assert.equal(
+    toHost.flatMap((each) => (each.kind === 'answerPiece' ? [each.piece] : [])),
+    ['a', 'b'],
+  );
+});
+
 test('results go to the owner of their session, and nothing goes to a broker that has ended', () => {
   const driven = new DrivenStore();
   const ending: StoreToHost[] = [];

@@ -13,7 +13,6 @@ import {
 import type { AskRegistry } from '../../registry/codec.js';
 import { timeoutMessage, checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { NoteCall } from '../report/call-log.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 
 export type WaitedFor =
   | {
@@ -117,11 +116,11 @@ export async function withClient<Result>(
       });
     },
     update: (brokers) => cluster.update?.(brokers),
-    async pause(why, errorCode) {
+    async pause(why, code) {
       checkGoesOn();
       // Later errors, such as a missing leader, are consequences of a storage error.
       if (!hasStorageFailed) found = [why];
-      hasStorageFailed ||= errorCode === ErrorCode.KAFKA_STORAGE_ERROR;
+      hasStorageFailed ||= code === 'KAFKA_STORAGE_ERROR';
       await rest();
     },
   });

@@ -41,16 +41,16 @@ export interface Transport {
   /** Receives the addresses that the brokers advertise. */
   update?(brokers: readonly BrokerAddress[]): void;
   /**
-   * Waits before the next attempt. `reason`: why the previous attempt failed, with Kafka's `errorCode` if a broker has
-   * refused it. Rejects once the timeout has passed.
+   * Waits before the next attempt. `reason`: why the previous attempt failed, and `code`: Kafka's name of the error,
+   * if a broker has refused it. Rejects once the timeout has passed.
    */
-  pause(reason: string, errorCode?: number): Promise<void>;
+  pause(reason: string, code?: string): Promise<void>;
 }
 
 /** The lookup of a topic should be retried. */
 interface FailedLookup {
   readonly reason: string;
-  readonly errorCode?: number;
+  readonly code?: string;
 }
 
 const isFailed = (found: FoundTopic | FailedLookup | null): found is FailedLookup =>
@@ -173,9 +173,9 @@ export class KafkaClient {
       const found = await this.#findLeaders(topic, creates);
       if (!isFailed(found)) return found;
       // Kafka also returns this error while it is creating the topic.
-      const isUnknown = found.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      const isUnknown = found.code === 'UNKNOWN_TOPIC_OR_PARTITION';
       if (isUnknown && attempt % CREATION_ATTEMPTS === 0 && (await this.#createsNoTopics())) return null;
-      await this.#transport.pause(found.reason, found.errorCode);
+      await this.#transport.pause(found.reason, found.code);
     }
   }
 
@@ -226,7 +226,7 @@ export class KafkaClient {
       if (response?.errorCode === ErrorCode.NONE) return response;
       if (!RETRIABLE.has(code)) throw refusal(code, reason, response?.errorMessage);
       this.forget(topic);
-      await this.#transport.pause(reason, code);
+      await this.#transport.pause(reason, errorName(code));
     }
   }
 
@@ -270,7 +270,7 @@ export class KafkaClient {
       const reason = `${what}: ${response === null ? 'no broker responds' : errorName(response.errorCode)}`;
       if (response !== null && !RETRIABLE.has(response.errorCode))
         throw new KafkaError(errorName(response.errorCode), reason);
-      await this.#transport.pause(reason, response?.errorCode);
+      await this.#transport.pause(reason, response === null ? undefined : errorName(response.errorCode));
     }
   }
 
@@ -287,7 +287,7 @@ export class KafkaClient {
     const found = response.topics[0];
     const code = found?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (found === undefined || (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !creates)) return null;
-    if (RETRIABLE.has(code)) return { reason: `topic ${topic}: ${errorName(code)}`, errorCode: code };
+    if (RETRIABLE.has(code)) return { reason: `topic ${topic}: ${errorName(code)}`, code: errorName(code) };
     if (code !== ErrorCode.NONE) throw new KafkaError(errorName(code), `topic ${topic}: ${errorName(code)}`);
     const leaders: number[] = [];
     for (const { partitionIndex, leaderId } of found.partitions) leaders[partitionIndex] = leaderId;

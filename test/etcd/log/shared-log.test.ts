@@ -161,6 +161,34 @@ test('a process that cannot read the log says why, confirms no read, and joins o
   assert.equal([other.log.status().problem, other.log.status().joined], [null, true]);
 });
 
+test('a diverged process uploads its snapshot only as the last resort, when no other process leads', () => {
+  const { prefix, controller: diverged, other } = start(BANK);
+  diverged.write(['a']);
+  prefix.wait();
+  diverged.fromStore({ kind: 'divergence', isDiverged: true });
+  diverged.fromStore({ kind: 'snapshotDurable', index: 2 });
+  prefix.wait(4 * TAKEOVER_MS);
+  assert.equal([diverged.toStore('snapshotRead'), diverged.log.status().controller], [[], other.log.status().writer]);
+  other.isPaused = true;
+  prefix.wait(4 * TAKEOVER_MS);
+  assert.is(diverged.toStore('snapshotRead').length, 1);
+});
+
+test('only the controller uploads a snapshot unasked, and a store that has asked learns of a refusal', () => {
+  const { prefix, other } = start(BANK);
+  other.fromStore({ kind: 'snapshotDurable', index: 1 });
+  prefix.wait(PAUSE_MS);
+  assert.equal(other.toStore('snapshotRead'), []);
+  other.failure = { kind: 'noSpace', isPerformed: false };
+  other.fromStore({ kind: 'saveSnapshot', index: 1 });
+  prefix.wait(TAKEOVER_MS);
+  assert.equal(
+    other.toStore('snapshotFailed').map(({ error }) => error.code),
+    ['StorageFailed'],
+  );
+  assert.is(other.toStore('snapshotRead').length, 1, 'it tries again');
+});
+
 test('only the entries from before its start are a replay, even after a process has joined again', () => {
   const { prefix, controller } = start();
   controller.write(['old']);

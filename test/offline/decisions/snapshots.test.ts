@@ -24,6 +24,20 @@ test('equal snapshots, and those at different indexes, show no difference', () =
   assert.is(compare(folderOf([at('+a', LONG), at('+a', LONG), at('+ab'), '+ab', null])), null);
 });
 
+test('equal snapshots are read side by side, so that none is in memory as a whole, and a lone one is not read', () => {
+  const blocks = 20;
+  const large = 'x'.repeat(blocks * 65_536);
+  const { cluster, disk } = folderOf([at('+a', large), at('+a', large), at('++a', large)]);
+  let readNodes = '';
+  disk.interfere = ({ operation, path }) => {
+    if (operation === 'read') readNodes += /node-(\d)/.exec(path)?.[1] ?? '';
+    return null;
+  };
+  assert.is(compareStoredSnapshots(cluster), null);
+  assert.match(readNodes, '12'.repeat(blocks));
+  for (const node of '123') assert.not.match(readNodes, node.repeat(blocks));
+});
+
 test('a difference is found on any node, whatever its length and its place in the file', () => {
   for (const [usual, odd] of [
     ['.', '!'],
