@@ -59,6 +59,7 @@ interface Inspection {
   readonly snapshot: FoundSnapshot | null;
 }
 
+/** @internal Its declaration would bring the types of the storage into the package. */
 export function repairCluster(cluster: StoredCluster): RepairReport {
   const inspections = cluster.file.nodes.map((id) => inspect(cluster, id));
   const snapshot = newest(inspections);

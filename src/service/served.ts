@@ -117,8 +117,3 @@ export function servedOf(given: Servable): Served {
     },
   };
 }
-
-/** The status of Raft nodes names no engine. */
-export function isEtcd<Status extends object>(status: Status): status is Extract<Status, Pick<EtcdStatus, 'engine'>> {
-  return 'engine' in status && status.engine === 'etcd';
-}

@@ -2,7 +2,7 @@
 
 import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo } from '../../index.js';
 import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
-import { isEtcd } from '../../service/served.js';
+import { isEtcd } from '../../etcd/is-etcd.js';
 import { printable } from '../../text/printable.js';
 import { processText } from './engine-text.js';
 

@@ -89,10 +89,7 @@ export async function fillCluster(
     partitions: recovered.partitions + created,
   };
   progress.end(`${countsText(expected)} in ${createMs} ms`);
-  await endsBy(
-    runRegistry(run, cluster),
-    deadlineIn(MAX_TIMEOUT_MS, wait.signal ?? null, 'the schema registry to start'),
-  );
+  await runRegistry(run, cluster);
   return { cluster, store, startMs, createMs, recovered: options.data === null ? null : recovered, expected };
 }
 
@@ -131,19 +128,20 @@ function chooseRunning(
 
 /** Starts the schema registry, if requested. It uses a free port if its default port is taken. */
 async function runRegistry(
-  { options: { schemaRegistry, schemas, validateNewSchemas }, defaults, progress, terminal }: KafkaRun,
+  { options: { schemaRegistry, schemas, validateNewSchemas }, defaults, progress, terminal, wait }: KafkaRun,
   cluster: Cluster,
 ): Promise<void> {
   if (schemaRegistry === false) return;
   progress.begin('Starting the schema registry');
   const defaultRegistry = { port: defaults.hasFreePorts ? 0 : REGISTRY_PORT };
   const content = { schemas, validateNewSchemas: validateNewSchemas ?? true };
-  const url = await cluster
+  const starting = cluster
     .startSchemaRegistry({ ...(schemaRegistry === true ? defaultRegistry : schemaRegistry), ...content })
     .catch((error: unknown) => {
       if (schemaRegistry !== true || !isPortInUse(error)) throw error;
       remark(terminal.stderr, `port ${REGISTRY_PORT} is in use, so the schema registry takes a free one`);
       return cluster.startSchemaRegistry(content);
     });
+  const url = await endsBy(starting, deadlineIn(MAX_TIMEOUT_MS, wait.signal ?? null, 'the schema registry to start'));
   progress.end(`Schema registry at ${url}`);
 }

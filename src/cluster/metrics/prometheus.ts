@@ -12,6 +12,7 @@ export function prometheusText(metrics: ClusterMetrics): string {
   return `${metricFamilies.flatMap((family) => familyLines(family, family.samples(metrics))).join('\n')}\n`;
 }
 
+/** @internal Its declaration would bring the types of the metric families into the package. */
 export function familyLines({ name, type, help }: Omit<MetricFamily, 'samples'>, samples: readonly Sample[]): string[] {
   if (samples.length === 0) return [];
   const lines = [`# HELP ${name} ${escapeHelp(help)}`, `# TYPE ${name} ${type}`];

@@ -22,7 +22,8 @@ import type {
   DashboardNode,
   DashboardState,
 } from './dashboard-state.js';
-import { isEtcd, type Served, type ServedStatus } from '../served.js';
+import { isEtcd } from '../../etcd/is-etcd.js';
+import type { Served, ServedStatus } from '../served.js';
 
 interface Sources {
   readonly served: Served;

@@ -5,7 +5,8 @@ import { ownCluster } from '../results/brokers.js';
 import { invalid } from '../requests/error-response.js';
 import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
 import type { CommonParts } from '../parts.js';
-import { isEtcd, type ServedStatus } from '../served.js';
+import { isEtcd } from '../../etcd/is-etcd.js';
+import type { ServedStatus } from '../served.js';
 import type { RouteTable } from '../requests/route-table.js';
 import { whyNotReady } from '../readiness.js';
 

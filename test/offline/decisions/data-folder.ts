@@ -47,7 +47,7 @@ const votersOf = (ids: readonly number[]): Configuration => ({ voters: ids.map(m
 
 export const ownMachine = (suffix = ''): OwnMachine => ({ name: NAME, machine: hostUserMachine(defineText(suffix)()) });
 
-export function runsOf(log: string): EntryRun[] {
+function runsOf(log: string): EntryRun[] {
   const runs: EntryRun[] = [];
   let term = 1;
   for (const [token, ids] of log.matchAll(/\[(\d+)]|./g)) {
