@@ -23,4 +23,9 @@ test('a node that restarts within a term replays its own log', () => {
   assert.is(end.find([runOf(5, 4, 1)], 1), 6);
 });
 
+test('new entries that replace the end of its own log are no replay', () => {
+  const end = new ReplayEnd(createLog({ index: 6, term: 1 }));
+  assert.is(end.find([runOf(1, 3, 1), runOf(4, 5, 2)], 2), 3);
+});
+
 test.run();

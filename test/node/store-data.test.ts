@@ -2,9 +2,12 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { INDEX_REQUEST } from '../../src/consensus/engine.js';
 import { AgreedIndex } from '../../src/consensus/state-machine/agreed-index.js';
+import { hashResult } from '../../src/consensus/state-machine/result-hash.js';
+import { diskFailure } from '../../src/consensus/storage/disk.js';
 import { ResultFile } from '../../src/consensus/storage/result-file.js';
+import { createVolatileSnapshots } from '../../src/consensus/storage/volatile-snapshots.js';
+import { ResultCheck } from '../../src/node/result-check.js';
 import type { StoreToHost } from '../../src/ports/messages.js';
 import { FaultyDisk } from '../../src/simulation/disk/faulty-disk.js';
 import { decodeValue } from '../../src/typed/format.js';
@@ -69,13 +72,6 @@ test('the confirmed reads of the host, a broker and another process wait for the
     ['a', 'abc'],
     ['abcd'],
   ]);
-});
-
-test('a request for the index alone runs no query, and shifts no other result', () => {
-  const { store, toHost } = new DrivenStore().commit('+a', { answer: false });
-  store.receiveFromNode({ kind: 'reads', index: 2, batch: { id: 1, requests: [INDEX_REQUEST, READ_TEXT] } });
-  const [response] = toHost.filter((each) => each.kind === 'readAnswers');
-  assert.equal([response?.index, response?.errors, decodeValue(response?.values[1] as string)], [2, [], 'a']);
 });
 
 test('a large result leaves piece by piece, for as long as its caller asks', () => {
@@ -150,6 +146,43 @@ test('a write is saved in a snapshot, but a replay is not', () => {
   const driven = new DrivenStore().commit('+ab', { answer: false, replayEnd: 3 });
   assert.equal(driven.snapshotsLater(), []);
   assert.equal(driven.commit('c', { replayEnd: 3 }).snapshotsLater(), [4]);
+});
+
+test('a stopped store begins no snapshot, since its folder may have a new owner', () => {
+  const driven = new DrivenStore().commit('+a');
+  driven.store.stop();
+  assert.equal(driven.snapshotsLater(), []);
+});
+
+test("a caller's snapshot may use the room that the others leave for the log", async () => {
+  const snapshotStore = createVolatileSnapshots(new DrivenStore().state.capture());
+  const keep = snapshotStore.keep.bind(snapshotStore);
+  snapshotStore.keep = function* keepOnFullDisk(snapshot) {
+    if (snapshot.isOptional === true) throw diskFailure('write', 'snapshot', 'ENOSPC');
+    yield* keep(snapshot);
+  };
+  const driven = new DrivenStore({ snapshotStore }).commit('+a');
+  assert.equal(driven.snapshotsLater(), []);
+  assert.is(await driven.store.snapshots.take(), 2);
+});
+
+test('every field of a result counts in the comparison of a state machine with bytes', () => {
+  const differences: number[] = [];
+  const check = new ResultCheck({
+    definition: undefined,
+    publish: () => undefined,
+    found: ({ index }) => differences.push(index),
+  });
+  check.applied(
+    [],
+    [1, 2].map((index) => ({ session: 'one', sequence: index, index, result: { message: 'a' } })),
+    false,
+  );
+  check.acknowledged(
+    ['a', 'b'].map((message, position) => [position + 1, hashResult({ message })]),
+    2,
+  );
+  assert.equal(differences, [2]);
 });
 
 test('a replay with changed code warns, and trims no log until a caller has built on it', () => {

@@ -29,7 +29,7 @@ const PATIENCE = { quick: 4, full: 10, long: 200 };
 const PROGRESS_INTERVAL_MS = 60_000;
 
 const GATES: readonly GatePlan[] = [
-  { name: 'coverage', minutes: 1.5 },
+  { name: 'coverage', minutes: 12 },
   { name: 'exploration', minutes: 3.5 },
   { name: 'malformed', minutes: 6 },
   { name: 'service', minutes: 4 },

@@ -2,6 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { StoreToHost } from '../../../src/ports/messages.js';
+import { INDEX_REQUEST } from '../../../src/consensus/engine.js';
 import { ReadQueue } from '../../../src/consensus/state-machine/read-queue.js';
 import type { HostedStateMachine } from '../../../src/consensus/state-machine/state-machine.js';
 import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
@@ -172,6 +173,14 @@ test('an answer in pieces is sent on request, and never after it was forgotten',
   readQueue.forget([{ batch: 1, position: 2 }]);
   for (const position of [2, 0, 0, 0, 0]) readQueue.continue({ batch: 1, position });
   assert.equal(posted, [piece(0, 'b'), piece(0, 'c'), piece(0, undefined, true)]);
+});
+
+test('a request for the index alone runs no query, and shifts no other result', () => {
+  const { readQueue, asked, posted, set } = createScenario();
+  set('a', 'A');
+  readQueue.wait(0, { id: 1, requests: [INDEX_REQUEST, 'a'] });
+  assert.equal(asked, ['a']);
+  assert.equal(posted, [{ kind: 'readAnswers', batch: 1, index: 0, values: [undefined, 'A'], errors: [], parked: [] }]);
 });
 
 test.run();

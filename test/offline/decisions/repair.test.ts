@@ -45,6 +45,12 @@ test('entries that are damaged everywhere are listed, with the places of the dam
   );
 });
 
+test('the report names every damaged file', () => {
+  const folder = folderOf(['+a', '+a', '+a']).damageFile(1, 'identity').damageFile(1, 'log');
+  const files = repairCluster(folder.cluster).nodes[0]?.damages.map(({ file }) => file);
+  assert.match(files?.join() ?? '', /identity\.json,.*log/);
+});
+
 test('a damaged last entry is dropped only if no majority of the voters can have had it', () => {
   assert.equal(repaired(folderOf(['+ab', '+a', '+a']).damageEntries(1, 3)), ['repaired a', 'intact a', 'intact a']);
   assert.equal(lostIn(folderOf(['+ab', '+ab', '+a']).damageEntries(1, 3).damageEntries(2, 3)), ['3..3']);

@@ -107,6 +107,11 @@ test('a copy takes the newest intact snapshot, and counts the later writes witho
   assert.equal(choose(folderOf([{ log: '+abc+de', snapshot: '+a' }]).damageEntries(1, 4)), { node: 1, missing: 3 });
 });
 
+test('a snapshot is copied even if the log cannot be read', () => {
+  const folder = folderOf([at('+a'), '+ab']).failReadsOf(2);
+  assert.equal(choose(folder), { node: 1, missing: 0 });
+});
+
 test('a copy says why there is no snapshot to take', () => {
   throws(() => choose(folderOf(['+a'])), { code: 'InvalidArgument' });
   throws(() => choose(folderOf([at('+a')]).damageFile(1, 'snapshot')), { code: 'CorruptLog' });
