@@ -38,13 +38,13 @@ async function deposit(service: Service, account: string, key?: string, requestI
 test('the call token opens the calls, and no other route', () =>
   withService(machine, TOKENS, async (service) => {
     const open = ['GET /livez', 'GET /readyz', 'GET /v1/calls', 'GET /v1/calls/openapi.json', 'POST /v1/calls/:name'];
-    const lookalikes = ['calls/../heal', 'calls/%2e%2e/heal', 'calls/notes/more', 'callsx'].map(
-      (path) => `POST /v1/${path}`,
-    );
+    const lookalikes = ['calls/../heal', 'calls/notes/more', 'callsx'].map((path) => `POST /v1/${path}`);
     for (const route of [...OPERATIONS.keys(), ...lookalikes]) {
       const { status } = await ask(service, route.replace(':name', 'notes').replace(/:\w+/g, '1'), bearer('caller'));
       assert.is(status, open.includes(route) ? 200 : 403, route);
     }
+    // The HTTP server refuses an encoded dot segment before any guard sees it.
+    assert.is((await ask(service, 'POST /v1/calls/%2e%2e/heal', bearer('caller'))).status, 400);
     assert.is((await ask(service, 'POST /v1/calls/notes', bearer('operator'))).status, 200);
     assert.is((await ask(service, 'POST /v1/calls/notes')).status, 401);
   }));
