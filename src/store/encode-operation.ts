@@ -4,6 +4,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { invalid, toClusterError, type ErrorValue } from '../errors/errors.js';
+import { isObject } from '../input/objects.js';
 import { MAX_PLACEMENT_SEED } from '../metadata/limits.js';
 import { operationToText, type PlainOperation } from '../metadata/operation-codec.js';
 import type { OperationType } from '../metadata/operations.js';
@@ -11,6 +12,7 @@ import { drawInteger, type Random } from '../random/random.js';
 import { Date } from '../time/real-time.js';
 import { tooLarge } from './arguments.js';
 import { clientLimits } from './limits.js';
+import { misplaced } from './misplaced-argument.js';
 import type { EncodedCommand } from './write.js';
 
 /** The operations that place replicas, which depends on a seed. */
@@ -32,6 +34,7 @@ export interface Encoding {
 export function encodeOperation(operation: PlainOperation, { random, refuseMalformed }: Encoding): EncodedCommand {
   if (typeof operation.type !== 'string') throw invalid('The operation type must be a string.');
   const refusal = refuseMalformed?.(operation) ?? null;
+  if (refusal?.code === 'InvalidArgument' && !isObject(operation.data)) throw misplaced(refusal.message);
   if (refusal !== null) throw toClusterError(refusal);
   const { timestamp = Date.now() } = operation;
   const seeded = withPlacementSeed(operation, random);
