@@ -1,5 +1,6 @@
 /** `conclave upgrade`: activates the newest metadata rules or a definition's version on an etcd prefix. */
 
+import { describeDifference, type ResultDifference } from '../../consensus/state-machine/result-difference.js';
 import { invalid } from '../../errors/errors.js';
 import { resolveAccess } from '../../etcd/connect-options.js';
 import { get, unconditional } from '../../etcd/log/kv.js';
@@ -13,7 +14,7 @@ import {
   type UpgradeReport,
 } from '../../index.js';
 import { printable, printableJson } from '../../text/printable.js';
-import { ExitCode } from '../errors.js';
+import { CommandError, ExitCode } from '../errors.js';
 import { readLocation, withAdvice } from '../etcd-options.js';
 import { MAX_TIMEOUT_MS } from '../options.js';
 import { createProgress } from '../output/progress.js';
@@ -54,7 +55,8 @@ async function upgradeMachine(
   try {
     await demandLog(location);
     replica = await connectStateMachine({ engine: 'etcd', ...location, stateMachine, signal });
-    const { version: from = 1 } = await replica.status();
+    const { version: from = 1, divergence } = await replica.status();
+    if (divergence !== undefined) throw refuseDiverged(divergence);
     // A migration takes as long as the state is large.
     return { from, to: (await replica.upgrade({ signal, timeoutMs: MAX_TIMEOUT_MS })).version };
   } catch (error) {
@@ -63,6 +65,14 @@ async function upgradeMachine(
     progress.stop();
     await replica?.close();
   }
+}
+
+/** Its migration would count as the acknowledged one, and so make the service's correct processes diverge. */
+function refuseDiverged(divergence: ResultDifference): CommandError {
+  return new CommandError(
+    `Nothing was upgraded, since ${describeDifference(divergence)}. Run this command with the service's code and environment, such as its time zone.`,
+    ExitCode.failure,
+  );
 }
 
 /** A replica would create the log of a mistyped prefix. */

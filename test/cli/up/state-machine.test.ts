@@ -10,7 +10,11 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { connectStateMachine } from '../../../src/index.js';
 import { runCommand, startUp as up, type CommandResult } from '../../support/cli/command.js';
+import { eventually } from '../../support/deadline.js';
+import { keysInEtcd } from '../../support/etcd/etcd-gateway.js';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { ask, codeIn } from '../../support/service/service.js';
@@ -239,6 +243,23 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
     for (const { child } of [older, newer]) child.kill();
     await Promise.all([older.ended, newer.ended]);
   }
+});
+
+withEtcd('upgrade changes nothing if its own replay has diverged', async ({ endpoints }) => {
+  const options = { engine: 'etcd', endpoints, prefix: '/ledger', proposalTimeoutMs: 60_000 } as const;
+  await using service = await connectStateMachine({ ...options, stateMachine: ledgerAt() });
+  const client = service.client(ledger);
+  // After a large snapshot, the next one is not due for a long time.
+  await client.fill(5_000);
+  await service.takeSnapshot();
+  const { index } = await client.add(1);
+  const hashKeys = () => keysInEtcd(endpoints[0] ?? '', '/ledger/result-hashes/');
+  await eventually(async () => (await hashKeys()).some((key) => key.endsWith(String(index))), 'the hash of the result');
+  const changed = write('changed.mjs', `export { default } from '${ledgerAt('version=2&refused=1').href}';`);
+  const place = ['--endpoints', endpoints.join(), '--prefix', '/ledger'];
+  const { exitCode, stderr } = await conclave('upgrade', ...place, '--state-machine', changed);
+  assert.match(stderr, 'Nothing was upgraded');
+  assert.equal([exitCode, await client.amounts(), (await service.status()).version], [1, [1], 1]);
 });
 
 withEtcd('upgrade refuses a prefix without a log, and creates none', async ({ endpoints }) => {
