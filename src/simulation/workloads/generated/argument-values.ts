@@ -17,6 +17,7 @@ const ATTEMPTS_PER_VALUE = 50;
 export class ArgumentValues {
   readonly name: string;
   readonly isOptional: boolean;
+  readonly hasJsonSchema: boolean;
   /** Why the first value was refused. Null once a value was valid. */
   problem: string | null | undefined;
   readonly #standard: StandardSchema;
@@ -26,7 +27,9 @@ export class ArgumentValues {
     this.name = name;
     this.isOptional = findProblem(name, standard, undefined) === null;
     this.#standard = standard;
-    this.#schema = lenientJsonSchemaOf(standard) ?? {};
+    const schema = lenientJsonSchemaOf(standard);
+    this.hasJsonSchema = schema !== undefined;
+    this.#schema = schema ?? {};
   }
 
   /** Undefined if it finds no valid value. */
