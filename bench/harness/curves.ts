@@ -4,6 +4,7 @@ import { oneLine } from '../../src/text/printable.js';
 import { counted } from '../../src/text/words.js';
 import { drawLines, type Line, type LineChart } from '../report/svg-lines.js';
 import { colours } from '../report/svg.js';
+import { BUSY_PERCENT } from './other-programs.js';
 import type { BenchmarkResult, Measurement, Throughput } from './types.js';
 
 interface Dimension {
@@ -88,10 +89,11 @@ function chartsOf(rows: readonly Measurement[], dimension: Dimension, figure: Fi
   const isLinear = Math.max(...ys) <= MAX_LINEAR_RATIO * Math.min(...ys);
   const doubt = first.rate === undefined ? 'still warming up' : 'still warming up, or rate not reached';
   const hollow = points.some(({ isHollow }) => isHollow) ? ` (hollow point: ${doubt})` : '';
+  const busy = rows.some(({ otherCpuPercent = 0 }) => otherCpuPercent >= BUSY_PERCENT) ? ', on a busy machine' : '';
   return Array.from({ length: Math.ceil(lines.length / colours.length) }, (_, chart) => ({
     title: `${figure.title} of ${load}${shared && `: ${shared}`}`,
     horizontal: dimension.axis + hollow,
-    vertical: figure.vertical + (isLinear ? '' : ' (logarithmic)'),
+    vertical: figure.vertical + (isLinear ? '' : ' (logarithmic)') + busy,
     categories: valuesOf(rows, dimension).map((value) => value.toLocaleString('en-US')),
     isLinear,
     hasLongNames: lines.some(({ name }) => name.length > MAX_NAME_LENGTH),

@@ -4,7 +4,7 @@ import type { Measurement } from './types.js';
 
 /** The system counts CPU time in ticks of up to 16 ms, so a shorter total says little. */
 const MIN_TOTAL_MS = 400;
-const BUSY_PERCENT = 15;
+export const BUSY_PERCENT = 15;
 
 export type OtherCpu = Pick<Measurement, 'otherCpuPercent'>;
 

@@ -149,7 +149,7 @@ function repairText({ nodes, lastIndex, lost }: RepairReport, data: string, prin
     for (const { file, offset, reason } of damages) print(`  ${file} at offset ${offset}: ${reason}`);
   }
   if (lost.length > 0) {
-    const advice = `Nothing was changed. To keep the log of one node, run: conclave recover --data ${data}`;
+    const advice = `Nothing was changed. To keep the log of one node, run: conclave recover --data ${data} --from-node ID --accept-data-loss`;
     throw new CommandError(`Lost: ${lost.map(lostText).join(', ')}. ${advice}`, ExitCode.failure);
   }
   const repaired = nodes.filter(({ state }) => state === 'repaired').length;

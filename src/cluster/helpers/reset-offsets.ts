@@ -41,7 +41,10 @@ export async function resetOffsets(
       groups.fetchOffsets(groupId, wait()),
     ]);
     if (group !== undefined && group.members.length > 0) {
-      throw new ClusterError('GroupNotEmpty', `Group "${groupId}" has members. Stop its consumers first.`);
+      throw new ClusterError(
+        'GroupNotEmpty',
+        `Group "${groupId}" has members. Stop its consumers first. If they have stopped already, wait until their sessions expire.`,
+      );
     }
     const topics = new Set(wanted ?? committed.map(({ topic }) => topic));
     if (topics.size === 0) throw withoutTopics(groupId, group !== undefined);
