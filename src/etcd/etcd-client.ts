@@ -157,7 +157,9 @@ export class EtcdClient {
     try {
       return decode(await this.#ask(connection, path, request, maxBytes));
     } catch (error) {
-      const failure = toFailure(error);
+      const failure: KvFailure = isDeclinedCheck(path, error)
+        ? { kind: 'refused', message: error.message }
+        : toFailure(error);
       if (failure.kind === 'unavailable') this.#moveFrom(connection);
       // oxlint-disable-next-line typescript/only-throw-error -- it crosses threads as it is
       throw failure;
@@ -215,6 +217,12 @@ export class EtcdClient {
 function needsAuthentication({ message }: Error): boolean {
   // Older releases of etcd use the last wording.
   return /invalid auth token|auth store is old|revision in header is old/.test(message);
+}
+
+/** The log works without these requests, which a proxy may not pass on. */
+function isDeclinedCheck(path: string, error: unknown): error is GrpcError {
+  const isCheck = path === etcdPaths.status || path === etcdPaths.alarm;
+  return isCheck && error instanceof GrpcError && error.status === GrpcStatus.unimplemented;
 }
 
 function toFailure(error: unknown): KvFailure {

@@ -11,6 +11,7 @@ export const GrpcStatus = {
   ok: 0,
   invalidArgument: 3,
   permissionDenied: 7,
+  unimplemented: 12,
   unavailable: 14,
   unauthenticated: 16,
 };

@@ -26,15 +26,16 @@ function countWritesAfter(cluster: StoredCluster, node: number, snapshot: FoundS
   try {
     const { stretches } = readSurvivingLog(disk, presentFolder(disk, dataDir, file.clusterId, node));
     const later = stretches.flatMap(({ runs }) => entriesFrom(runs, snapshot.description.index + 1));
-    if (later.length === 0) return 0;
+    count = later.reduce((sum, run) => sum + countCommands(run), 0);
+    if (count === 0) return 0;
     const state = startingState(cluster, snapshot, createStandIn());
     for (const run of later) {
       // After a gap in the log, a retry cannot be recognized.
-      const canReplay = run.firstIndex === state.appliedIndex + 1;
-      count += canReplay ? executedAmong([run], state.applyRuns([run])).length : countCommands(run);
+      if (run.firstIndex !== state.appliedIndex + 1) break;
+      count -= countCommands(run) - executedAmong([run], state.applyRuns([run])).length;
     }
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error;
+  } catch {
+    // The count only serves a warning, which must not fail the backup.
   }
   return count;
 }

@@ -65,7 +65,7 @@ export function readArgument(text: string): unknown {
 export function findBrokenJson(words: readonly string[], declared: readonly DeclaredArgument[] = []): string | null {
   const position = words.findIndex((word, at) => {
     const types = declared[at]?.types ?? [];
-    const isText = types.includes('string') && !types.includes(/^\s*\[/.test(word) ? 'array' : 'object');
+    const isText = types.includes('string') && !(types.includes('array') && types.includes('object'));
     return !isText && /^\s*[[{]/.test(word) && readArgument(word) === word;
   });
   return position === -1 ? null : `Argument ${position + 1} begins like JSON, but is not valid JSON`;

@@ -103,8 +103,10 @@ test('curves need three values, run from left to right, and omit rows without a 
   );
   for (const svg of files.values()) {
     assert.match(svg, />0<.*\n.*>5<.*\n.*>50<.*\n.*>3 nodes<.*\n.*>5 nodes</);
-    assert.not.match(svg, /NaN|Infinity|undefined|<a>/);
+    assert.not.match(svg, /NaN|Infinity|undefined|<a>|busy/);
   }
+  const busy = drawCurves({ measurements: measurements.map((each) => ({ ...each, otherCpuPercent: 50 })) });
+  assert.match([...busy.values()].join(), 'on a busy machine');
 });
 
 test('only the CPU time of other programs gets a note', () => {

@@ -103,6 +103,12 @@ test('a pass names each untested command and a stored NaN, but only without oper
   );
 });
 
+test('with operations, a version that drops its args gets no warning', async () => {
+  const stateMachine = defineStateMachine({ ...shop, version: 2, previous: shop, args: {} });
+  const run = () => simulate({ stateMachine, operations: (_, calls) => calls.buy(), nodes: 1, seeds: 1 });
+  assert.equal(await warningsOf(run), []);
+});
+
 test('it refuses if no command can be generated', () => {
   for (const args of [{}, { refund: { receipt: z.never() } }])
     assert.throws(

@@ -195,4 +195,17 @@ test('a connection that is closed while it is being made throws nothing later', 
     },
   ));
 
+test('a server without the requests of the health checks has refused them, and is not silent', () =>
+  withServer(
+    (stream) => stream.respond({ ':status': 200, 'grpc-status': GrpcStatus.unimplemented }, { endStream: true }),
+    async (url) => {
+      const anonymous = { username: null, password: null, caFile: null, certFile: null, keyFile: null };
+      const client = new EtcdClient({ endpoints: [url], prefix: '/', ...anonymous }, null);
+      const kindOf = (call: Promise<unknown>) => call.catch((failure: unknown) => (failure as KvFailure).kind);
+      const kinds = [await kindOf(client.status()), await kindOf(client.alarms()), await kindOf(client.compact(1))];
+      client.close();
+      assert.equal(kinds, ['refused', 'refused', 'unavailable']);
+    },
+  ));
+
 test.run();
