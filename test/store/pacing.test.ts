@@ -94,6 +94,18 @@ test(
   }),
 );
 
+test(
+  'a flush that is slow enough for several batches stays within the credit of reads',
+  withLeader(async (bench, node, clock) => {
+    let nowMs = 0;
+    clock.now = () => (nowMs += batchIntervalMs);
+    for (let read = 0; read <= maxInFlightReads; read += 1) void bench.read('many');
+    await eventually(() => node.reads.length >= maxInFlightReads, 'the reads');
+    await flushed();
+    assert.is(node.reads.length, maxInFlightReads);
+  }),
+);
+
 test('paced writes take effect once and in order, while leaders change and sessions are evicted', async () => {
   for (let seed = 1; seed <= 100; seed += 1) await write(seed, 1 + (seed % batchIntervalMs));
 });
