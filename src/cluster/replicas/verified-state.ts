@@ -12,11 +12,11 @@ export class VerifiedState {
     else if (equal === true && skipped.length === 0 && index >= (this.#difference?.index ?? 0)) this.#difference = null;
   }
 
-  /** The difference takes the place of the one that the start has found, since it is newer. */
+  /** Adds nothing if the start has found a difference already, whose warning stays. */
   addTo(warnings: readonly StateWarning[]): StateWarning[] {
     const difference = this.#difference;
-    if (difference === null) return [...warnings];
+    if (difference === null || warnings.some(({ kind }) => kind === 'snapshotsDiffer')) return [...warnings];
     const message = `The nodes' states were compared: ${describeStateDifference(difference)}. ${RECOVER_FROM_NODE}`;
-    return [...warnings.filter(({ kind }) => kind !== 'snapshotsDiffer'), { kind: 'snapshotsDiffer', message }];
+    return [...warnings, { kind: 'snapshotsDiffer', message }];
   }
 }

@@ -134,10 +134,10 @@ test('folders: dump, save, inspect, restore, recover, repair', async () => {
     state: { topics: object };
   };
   assert.is(Object.keys(inspection.state.topics).length, 12);
-  assert.match(
-    await printed('snapshot', 'restore', file, '--data', copy, '--nodes', '5'),
-    /start it: conclave up --data/,
-  );
+  const restoring = await runCommand(['snapshot', 'restore', file, '--data', copy, '--nodes', '5']);
+  assert.is(restoring.exitCode, 0);
+  assert.match(restoring.stdout, /start it: conclave up --data/);
+  assert.match(restoring.stderr, /Groups keep their committed offsets/);
   const restored = summaryOf(await runCommand(['up', '--data', copy, '--check', '-o', 'json']));
   assert.equal([restored.nodes, restored.partitions, restored.equal], [5, 228, true]);
 
