@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import * as v from 'valibot';
 import { z } from 'zod';
 import { describeArguments } from '../../src/service/results/declared-arguments.js';
-import { labelOf, readArguments } from '../../src/text/call-arguments.js';
+import { findBrokenJson, labelOf, readArguments } from '../../src/text/call-arguments.js';
 import { findRefusal } from '../../src/typed/calls/arguments.js';
 import type { StandardSchema } from '../../src/typed/definition.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
@@ -101,6 +101,13 @@ test('types come from JSON Schema where there is one, and keep a string as text'
     const declared = describeArguments({ args: { call: { a } } }).args?.['call'];
     assert.equal([declared?.map(labelOf), readArguments(['1.10'], declared)], [[label], [value]]);
   }
+});
+
+test('a word that only begins like JSON is text for a string, unless the argument takes any JSON', () => {
+  const isBroken = (a: StandardSchema): boolean =>
+    findBrokenJson(['[draft] title'], describeArguments({ args: { call: { a } } }).args?.['call']) !== null;
+  const list = z.array(z.string());
+  assert.equal([z.string(), z.string().or(list), list, z.json()].map(isBroken), [false, false, true, true]);
 });
 
 test('clients and watches apply the schemas of the version in force, and a replica applies none', () =>

@@ -112,7 +112,11 @@ test('a snapshot is copied even if the log cannot be read', () => {
   assert.equal(choose(folder), { node: 1, missing: 0 });
 });
 
-test('a copy says why there is no snapshot to take', () => {
+test('the later writes are counted even if they cannot be replayed', () => {
+  assert.equal(choose(folderOf([{ log: '+a!bc', snapshot: '+a' }], null)), { node: 1, missing: 2 });
+});
+
+test('a missing, a damaged and an unreadable snapshot fail with different codes', () => {
   throws(() => choose(folderOf(['+a'])), { code: 'InvalidArgument' });
   throws(() => choose(folderOf([at('+a')]).damageFile(1, 'snapshot')), { code: 'CorruptLog' });
   throws(() => choose(folderOf([at('+a'), at('+ab')]).failReadsOf(2)), { code: 'StorageFailed' });

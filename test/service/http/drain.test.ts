@@ -85,7 +85,7 @@ test('a response that has begun may end', async () => {
   assert.ok(await isOver());
 });
 
-test('a call that takes too long is told that it may have taken effect', async () => {
+test('the response to a call that outlasts the stop says that it may have taken effect', async () => {
   using connection = await open();
   await connection.call();
   await connection.drain.finishCalls({ ...serviceLimits, lastCallsMs: 1 });
