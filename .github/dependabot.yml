@@ -9,6 +9,8 @@ updates:
     groups:
       runtime:
         dependency-type: production
+        # A new immer can change replayed results, so it gets its own pull request.
+        exclude-patterns: [immer]
         update-types: [minor, patch]
       development:
         dependency-type: development
