@@ -1,6 +1,7 @@
 /** `simulate()` without `operations`. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import * as v from 'valibot';
 import { z } from 'zod';
 import { simulate } from '../../src/simulation/testing.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
@@ -115,6 +116,11 @@ test('it refuses if no command can be generated', () => {
       () => simulate({ stateMachine: defineStateMachine({ ...shop, args }) }),
       /can generate no command.*\n.*buy\(\)/,
     );
+});
+
+test('a schema without JSON Schema gets the advice to convert it', () => {
+  const stateMachine = defineStateMachine({ ...shop, args: { refund: { receipt: v.pipe(v.string(), v.uuid()) } } });
+  assert.throws(() => simulate({ stateMachine }), /"receipt" of refund\(\).*toStandardJsonSchema/);
 });
 
 test.run();

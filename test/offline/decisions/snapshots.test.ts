@@ -113,7 +113,7 @@ test('a snapshot is copied even if the log cannot be read', () => {
 });
 
 test('the later writes are counted even if they cannot be replayed', () => {
-  assert.equal(choose(folderOf([{ log: '+a!bc', snapshot: '+a' }], null)), { node: 1, missing: 2 });
+  assert.equal(choose(folderOf([{ log: '+abc', snapshot: '+a', content: 'no state' }])), { node: 1, missing: 2 });
 });
 
 test('a missing, a damaged and an unreadable snapshot fail with different codes', () => {
