@@ -9,6 +9,7 @@ import { saveSnapshot } from '../../src/index.js';
 import { replaceFile } from '../../src/offline/replace-file.js';
 import { writeBackup } from '../../src/offline/write-backup.js';
 import { ownIdentity } from '../../src/platform/process-lookup.js';
+import { onWindows } from '../../src/platform/system.js';
 import { withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { warningsOf } from '../support/warnings.js';
@@ -34,35 +35,39 @@ async function refusesWithoutRoom(backUp: () => Promise<unknown>): Promise<void>
   }
 }
 
-test('links stay, and the file at their end is created or replaced', () =>
-  withDataDir(async (folder) => {
-    fs.mkdirSync(`${folder}/disk/daily`, { recursive: true });
-    const links = { daily: 'disk/daily', 'daily/latest': '../backup', first: 'daily/latest', loop: 'loop' };
-    for (const [name, target] of Object.entries(links)) fs.symlinkSync(target, join(folder, name));
-    for (const text of ['created', 'replaced']) {
-      await save(`${folder}/first`, text);
-      assert.is(fs.readFileSync(`${folder}/disk/backup`, 'utf8'), text);
-    }
-    await rejects(save(`${folder}/loop`), { code: 'StorageFailed' });
-    await rejects(save(`${folder}/daily`), { code: 'InvalidArgument' });
-    for (const [name, target] of Object.entries(links)) assert.is(fs.readlinkSync(join(folder, name)), target);
-  }));
+// Wine creates no symbolic links.
+if (!onWindows)
+  test('links stay, and the file at their end is created or replaced', () =>
+    withDataDir(async (folder) => {
+      fs.mkdirSync(`${folder}/disk/daily`, { recursive: true });
+      const links = { daily: 'disk/daily', 'daily/latest': '../backup', first: 'daily/latest', loop: 'loop' };
+      for (const [name, target] of Object.entries(links)) fs.symlinkSync(target, join(folder, name));
+      for (const text of ['created', 'replaced']) {
+        await save(`${folder}/first`, text);
+        assert.is(fs.readFileSync(`${folder}/disk/backup`, 'utf8'), text);
+      }
+      await rejects(save(`${folder}/loop`), { code: 'StorageFailed' });
+      await rejects(save(`${folder}/daily`), { code: 'InvalidArgument' });
+      for (const [name, target] of Object.entries(links)) assert.is(fs.readlinkSync(join(folder, name)), target);
+    }));
 
-test('the new file allows nothing that the replaced one forbade', () =>
-  withDataDir(async (folder) => {
-    const file = join(folder, 'backup');
-    await save(file);
-    for (const [before, after] of [
-      [0o600, 0o600],
-      [0o666, 0o644],
-      [0o660, 0o640],
-      [0o400, 0o400],
-    ] as const) {
-      fs.chmodSync(file, before);
+// Windows has no modes for the group and for others.
+if (!onWindows)
+  test('the new file allows nothing that the replaced one forbade', () =>
+    withDataDir(async (folder) => {
+      const file = join(folder, 'backup');
       await save(file);
-      assert.is(fs.statSync(file).mode & 0o777, after);
-    }
-  }));
+      for (const [before, after] of [
+        [0o600, 0o600],
+        [0o666, 0o644],
+        [0o660, 0o640],
+        [0o400, 0o400],
+      ] as const) {
+        fs.chmodSync(file, before);
+        await save(file);
+        assert.is(fs.statSync(file).mode & 0o777, after);
+      }
+    }));
 
 test('the name "-" is a file, with a warning', () =>
   withDataDir(async (folder) => {

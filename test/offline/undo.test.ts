@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { recover, repair } from '../../src/index.js';
+import { onWindows } from '../../src/platform/system.js';
 import { withCluster } from '../support/clusters.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { readCodeBlocks } from '../support/project/pages.js';
@@ -30,21 +31,23 @@ const fill = (dataDir: string) =>
     await cluster.client(ledger).add(2);
   });
 
-test("the guide's steps bring back the cluster from before the last recovery, and from before an earlier one", () =>
-  withDataDir(async (cwd) => {
-    const blocks = readCodeBlocks(readProjectFile('src/docs/guides/operate.md') ?? '');
-    const steps = blocks.find(({ code }) => code.includes('suffix=.old'))?.code ?? 'false';
-    const dataDir = join(cwd, 'bank-data');
-    await fill(dataDir);
-    await recover(dataDir, from(2));
-    assert.equal(await amountsIn(dataDir), [1]);
-    execFileSync('sh', ['-ec', steps], { cwd });
-    assert.equal(await amountsIn(join(cwd, 'undone')), [1, 2]);
-    await recover(dataDir, from(2));
-    execFileSync('sh', ['-ec', steps.replace('=.old', '=.old.1').replaceAll('undone', 'earlier')], { cwd });
-    await recover(join(cwd, 'earlier'), from(1));
-    assert.equal(await amountsIn(join(cwd, 'earlier')), [1, 2]);
-  }));
+// The steps need a POSIX shell.
+if (!onWindows)
+  test("the guide's steps bring back the cluster from before the last recovery, and from before an earlier one", () =>
+    withDataDir(async (cwd) => {
+      const blocks = readCodeBlocks(readProjectFile('src/docs/guides/operate.md') ?? '');
+      const steps = blocks.find(({ code }) => code.includes('suffix=.old'))?.code ?? 'false';
+      const dataDir = join(cwd, 'bank-data');
+      await fill(dataDir);
+      await recover(dataDir, from(2));
+      assert.equal(await amountsIn(dataDir), [1]);
+      execFileSync('sh', ['-ec', steps], { cwd });
+      assert.equal(await amountsIn(join(cwd, 'undone')), [1, 2]);
+      await recover(dataDir, from(2));
+      execFileSync('sh', ['-ec', steps.replace('=.old', '=.old.1').replaceAll('undone', 'earlier')], { cwd });
+      await recover(join(cwd, 'earlier'), from(1));
+      assert.equal(await amountsIn(join(cwd, 'earlier')), [1, 2]);
+    }));
 
 test('an empty source is refused unless the other nodes are damaged, and a repair keeps its folders apart', () =>
   withDataDir(async (dataDir) => {
