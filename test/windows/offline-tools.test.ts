@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
+import { IN_FULL } from '../support/in-full.js';
 import { damageLog } from '../support/storage/data-dirs.js';
 import { conclaveIn, succeeded } from '../support/windows/commands.js';
 import { runNode, windowsSuite, WITHOUT_KEEP_ALIVE } from '../support/windows/wine.js';
@@ -32,7 +33,9 @@ test('a folder is filled, saved, restored, repaired and recovered', async (folde
 
 test('the tests of the tools and of upgrades pass', async () => {
   const words = ['dist/test/run.js', 'test/offline/', 'upgrade/old-logs', 'upgrade/broker-folder'];
-  await succeeded(runNode(words, { cwd: fileURLToPath(repositoryRoot), env: WITHOUT_KEEP_ALIVE }));
+  // The further seeds would outlast the deadline of a program in Wine. The gate `marked` runs them on Linux.
+  const env = { ...WITHOUT_KEEP_ALIVE, [IN_FULL]: 'false' };
+  await succeeded(runNode(words, { cwd: fileURLToPath(repositoryRoot), env }));
 });
 
 run();
