@@ -35,7 +35,7 @@ export function usageError(message: string): CommandError {
   return new CommandError(message, ExitCode.usage);
 }
 
-export function isTimeout(error: unknown): boolean {
+export function isTimeout(error: unknown): error is ClusterError {
   return error instanceof ClusterError && error.code === 'Timeout';
 }
 

@@ -3,6 +3,7 @@ import { Allowance } from '../time/allowance.js';
 import { CommandError, ExitCode, isTimeout } from './errors.js';
 import { MAX_TIMEOUT_MS } from './options.js';
 import { formatDuration } from './output/tables.js';
+import { inCommandTerms } from './rewording.js';
 import { asSentence } from '../text/words.js';
 
 export class TimeLimit {
@@ -17,12 +18,15 @@ export class TimeLimit {
     this.wait = { timeoutMs: MAX_TIMEOUT_MS, signal: AbortSignal.any([this.#allowance.signal, interrupt]) };
   }
 
-  hasCaused(error: unknown): boolean {
+  /** Whether the error is due to this limit, or to a step's own limit. */
+  hasTimedOut(error: unknown): boolean {
     return !(error instanceof CommandError) && (this.#allowance.signal.aborted || isTimeout(error));
   }
 
-  /** `step`: what the command was doing. */
-  error(step: string): CommandError {
+  /** `step`: what the command was doing. Advises `--timeout` only if that limit has passed. */
+  error(step: string, cause: unknown): CommandError {
+    if (isTimeout(cause) && !this.#allowance.signal.aborted)
+      return new CommandError(`Timed out: ${asSentence(step)} ${inCommandTerms(cause)}`, ExitCode.timeout);
     const message = `Timed out after ${formatDuration(this.#limitMs)}: ${asSentence(step)} Raise --timeout to allow more time.`;
     return new CommandError(message, ExitCode.timeout);
   }

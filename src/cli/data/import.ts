@@ -79,7 +79,7 @@ export async function importFile(request: ImportRequest, terminal: Terminal): Pr
     stdout.write(`${request.output === 'json' ? printableJson(plan.report) : reportText(plan.report)}\n`);
     return ExitCode.ok;
   } catch (error) {
-    throw limit.hasCaused(error) && !interrupt.aborted ? limit.error(progress.step) : error;
+    throw limit.hasTimedOut(error) && !interrupt.aborted ? limit.error(progress.step, error) : error;
   } finally {
     limit.end();
     progress.stop();

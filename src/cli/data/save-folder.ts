@@ -22,7 +22,7 @@ export async function saveFolder(request: SaveFolderRequest, terminal: Terminal)
   const limit = timeoutMs === undefined ? null : new TimeLimit(timeoutMs, interrupt);
   const report = await backUp({ dataDir, stateMachine }, file, { signal: limit?.wait.signal ?? interrupt, onProgress })
     .catch((error: unknown) => {
-      throw limit?.hasCaused(error) === true ? limit.error(progress.step) : error;
+      throw limit?.hasTimedOut(error) === true ? limit.error(progress.step, error) : error;
     })
     .finally(() => {
       limit?.end();

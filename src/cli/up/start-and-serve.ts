@@ -48,7 +48,7 @@ export async function startAndServe<Options extends ServingRequest, Served exten
     await stayUp(served, options, terminal.interrupt, (signal) => writeEvents(handleOf(served), store, signal, stderr));
     return ExitCode.ok;
   } catch (error) {
-    throw limit.hasCaused(error) ? (stalledEntryError(error) ?? limit.error(progress.step)) : error;
+    throw limit.hasTimedOut(error) ? (stalledEntryError(error) ?? limit.error(progress.step, error)) : error;
   } finally {
     limit.end();
     progress.stop();

@@ -74,12 +74,12 @@ export async function startKafka<Result>(
     await wipeAndReportNodes(run, cluster);
     return { result: await finish(run, await fillCluster(run, cluster, requested, startMs)), stop };
   } catch (error) {
-    const isLate = limit.hasCaused(error);
+    const isLate = limit.hasTimedOut(error);
     const problem = isLate ? [progress.step, ...(await problemOf(cluster))].join('; ') : '';
     progress.stop();
     await stop();
     if (!isLate) throw toCommandError(error, request.data === null && options.data !== null);
-    throw limit.error(problem);
+    throw limit.error(problem, error);
   } finally {
     limit.end();
     progress.stop();

@@ -60,7 +60,8 @@ test('the election goes on after the limit of one operation', () =>
     });
   }));
 
-test('SIGTERM ends the wait for a topic of schemas whose broker does not run', () =>
+/** `words` start a schema registry whose topic is on a broker that does not run. */
+const withOfflineSchemas = (body: (words: string[]) => Promise<void>): Promise<void> =>
   withDataDir(async (dataDir) => {
     await withCluster('source', { nodes: 1, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
       const store = cluster.store();
@@ -71,19 +72,28 @@ test('SIGTERM ends the wait for a topic of schemas whose broker does not run', (
         config: { extra: { 'cleanup.policy': 'compact' } },
       });
     });
-    const up = startCommand([
-      ...WITH_REGISTRY,
-      '--brokers=2',
-      '--timeout=100s',
-      '--log-level=debug',
-      '--data',
-      dataDir,
-    ]);
-    await up.waitForOutput("the registry's thread", (_, stderr) => stderr.includes('registry'));
+    await body([...WITH_REGISTRY, '--brokers=2', '--timeout=100s', '--data', dataDir]);
+  });
+
+test('SIGTERM ends the wait for a topic of schemas whose broker does not run', () =>
+  withOfflineSchemas(async (words) => {
+    // The command names its current step only on a terminal.
+    const up = startCommand(words, { NODE_OPTIONS: '--import=data:text/javascript,process.stderr.isTTY=true' });
+    await up.waitForOutput('the spinner', (_, stderr) =>
+      /\p{sc=Braille}\S* Starting the schema registry/u.test(stderr),
+    );
     const signalledAt = performance.now();
     up.child.kill('SIGTERM');
     assert.is((await up.ended).exitCode, 143);
     assert.ok(performance.now() - signalledAt < 25_000, 'the registry itself would wait for 30 seconds');
+  }));
+
+test("the registry's own timeout gives its reason, and does not blame --timeout", () =>
+  withOfflineSchemas(async (words) => {
+    const { exitCode, stderr } = await runCommand(words);
+    assert.is(exitCode, 124);
+    assert.match(stderr, /The schema registry cannot open its topic\./);
+    assert.not.match(stderr, /--timeout|100s/);
   }));
 
 test.run();

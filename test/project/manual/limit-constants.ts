@@ -100,6 +100,7 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   '| the schemas that one reaches': ['formats/limits MAX_REFERENCES', 'formats/limits MAX_REFERRED_BYTES'],
   '| a folder of schemas': ['files/folder MAX_ENTRIES', 'files/folder MAX_FILES', 'files/folder MAX_FILE_MIB'],
   '| the decoded values': ['schema-messages MAX_VALUES'],
+  '| the wait for its topic': ['registry-host OPEN_TIMEOUT_MS'],
   '| nesting of JSON': ['formats/limits MAX_DEPTH'],
   '| values in one decoded message': ['formats/limits MAX_DECODED_VALUES'],
   '| steps of one comparison': ['formats/limits MAX_COMPARISONS', 'formats/limits MAX_COMPARISON_DEPTH'],
