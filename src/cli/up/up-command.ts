@@ -161,7 +161,7 @@ Brokers and topics that already exist in --data are not changed. With --engine e
 processes with the same --prefix share one store, and existing topics are not changed.
 
 Exit codes:
-  0    done                               124  the --timeout passed
+  0    done                               124  a time limit passed
   1    failed, or the nodes differ        130  stopped by Ctrl-C
   2    wrong command line or topic file   143  stopped by SIGTERM`;
 
