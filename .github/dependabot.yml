@@ -9,8 +9,6 @@ updates:
     groups:
       runtime:
         dependency-type: production
-        # A new immer can change replayed results, so it gets its own pull request.
-        exclude-patterns: [immer]
         update-types: [minor, patch]
       development:
         dependency-type: development
@@ -19,6 +17,8 @@ updates:
       major:
         update-types: [major]
     ignore:
+      # npm raises a user's own immer to ours, and another version can change the results of a replay.
+      - dependency-name: immer
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
   - package-ecosystem: github-actions

@@ -10,6 +10,7 @@ import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { warningsOf } from '../support/warnings.js';
 import { readFixture, restoreFiles, type KeptFile } from './fixture.js';
+import board from '../typed/board-machine.js';
 
 const test = suite('a data folder of a definition');
 /** Version 1.1.0, the first with `result-hashes`. */
@@ -41,5 +42,19 @@ test('its recorded hashes still expose a changed command, and a changed migratio
   assert.match(String(await replay('refused=2')), /"add" at log index \d+ differs/);
   assert.match(String(await replay('skewed')), /"migrate"/);
 });
+
+// 95c717c8 wrote this folder with its own immer: one node, a call of `remove(1)` that threw, and no snapshot.
+test('a command that threw with the immer of 1.2.0 succeeds in a replay, which is reported', () =>
+  withDataDir(async (dataDir) => {
+    restoreFiles(readFixture('board-95c717c8') as KeptFile[], dataDir);
+    const stateMachine = new URL('../typed/board-machine.js', import.meta.url);
+    const warnings = await warningsOf(() =>
+      withCluster('board', { dataDir, stateMachine, proposalTimeoutMs: 60_000 }, async (cluster) => {
+        assert.equal(await cluster.client(board).cards(), [{ id: 2 }]);
+        assert.is((await cluster.status()).stateWarnings?.[0]?.kind, 'replayDiffers');
+      }),
+    );
+    assert.match(warnings.join(), /"remove" at log index \d+ differs/);
+  }));
 
 test.run();

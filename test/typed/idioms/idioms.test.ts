@@ -2,12 +2,19 @@
  * The table of idioms, with locked versions of the libraries.
  * @long It starts four processes, which load a dozen libraries.
  */
+import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { repositoryRoot } from '../../support/project/repository.js';
 import { isInFull } from '../../support/in-full.js';
-import { checkTable } from './check-table.js';
+import { checkTable, PINNED_IMMER } from './check-table.js';
 
 const test = suite('the table of idioms');
 
 test('with locked libraries', () => checkTable(process.execPath, 'locked', isInFull ? undefined : '10,300'));
+
+test('the package depends on the immer of the table', () => {
+  assert.match(readFileSync(new URL('package.json', repositoryRoot), 'utf8'), `"immer": "${PINNED_IMMER}"`);
+});
 
 test.run();

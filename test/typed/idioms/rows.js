@@ -464,6 +464,6 @@ const LIBRARIES = {
 
 export const ROWS = {
   ...LANGUAGE,
-  ...Object.fromEntries([...forEachRelease('immer'), ...forEachRelease('immer-10')]),
+  ...Object.fromEntries(['immer', 'immer-pinned', 'immer-10'].flatMap(forEachRelease)),
   ...LIBRARIES,
 };

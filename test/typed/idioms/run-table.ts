@@ -76,7 +76,8 @@ async function loadImmer(name: string): Promise<Module> {
 const nondeterminism = new NondeterminismCheck(() => undefined);
 const entry = resolve(build, isSloppy ? 'dist/commonjs/state-machine.cjs' : 'dist/library/state-machine.js');
 const { defineStateMachine, copy } = (await load(isSloppy ? entry : pathToFileURL(entry).href)) as typeof Conclave;
-const immers: Module = { immer: await loadImmer('immer'), 'immer-10': await loadImmer('immer-10') };
+const immers: Module = {};
+for (const name of ['immer', 'immer-pinned', 'immer-10']) immers[name] = await loadImmer(name);
 const libraries = {
   util,
   copy,
