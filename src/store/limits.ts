@@ -2,6 +2,8 @@
  * Every limit of the client. Full queues reject with `Overloaded`, and values that are too large with `TooLarge`. The
  * names contain the units.
  */
+const MAX_IN_FLIGHT_OPERATIONS = 16_384;
+
 export const clientLimits = {
   /** The encoded size of one operation, entry or request, without its envelope. */
   maxOperationBytes: 1024 * 1024,
@@ -17,7 +19,7 @@ export const clientLimits = {
   /** The unanswered batches to one node: of writes, and of reads for each consistency. */
   maxInFlightBatches: 128,
   /** Writes that were sent and not answered yet: the credit of the leading node. At the limit, nothing more is sent. */
-  maxInFlightOperations: 16_384,
+  maxInFlightOperations: MAX_IN_FLIGHT_OPERATIONS,
   maxInFlightBytes: 8 * 1024 * 1024,
   /** Waiting writes of all stores, sent or not. */
   maxPendingOperations: 65_536,
@@ -30,10 +32,11 @@ export const clientLimits = {
   maxPendingReads: 65_536,
   /**
    * How many writes of a session that ended as `OutcomeUnknown` keep their results, and for how many later sequence
-   * numbers.
+   * numbers. An outage can end every write in flight that way, and each retry takes a sequence number. Together they
+   * stay well below the replicated `MAX_RESULTS`, which all sessions share.
    */
-  maxUnknownWrites: 1024,
-  maxUnknownAge: 10_000,
+  maxUnknownWrites: MAX_IN_FLIGHT_OPERATIONS,
+  maxUnknownAge: 2 * MAX_IN_FLIGHT_OPERATIONS,
   /** A new session replaces the old one before its sequence numbers exceed 32 bits. */
   maxSequence: 0x7fff_ffff,
   maxRequestIdBytes: 256,

@@ -103,7 +103,11 @@ export class Proposals {
   flush(): void {
     const target = this.#target;
     if (target === null) return;
-    while (this.#list.cursor !== null && this.#window.hasRoom && this.#pacer.admit(this.#window.batches)) {
+    while (
+      this.#list.cursor !== null &&
+      this.#window.hasRoom &&
+      this.#pacer.admit(this.#window.batches, this.#expired.size > 0)
+    ) {
       // Only into an empty window: a deferred batch must leave room for the one that ends its wait.
       const isDeferrable = this.#window.empty && this.#list.cursor === this.#deferrable;
       const batch = this.#takeBatch(target);

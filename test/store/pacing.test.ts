@@ -110,4 +110,25 @@ test('paced writes take effect once and in order, while leaders change and sessi
   for (let seed = 1; seed <= 100; seed += 1) await write(seed, 1 + (seed % batchIntervalMs));
 });
 
+test(
+  'while an expired call is unanswered, only two batches are in flight',
+  withLeader(async (bench, node, clock) => {
+    const callAll = async (options = {}): Promise<unknown[]> => {
+      clock.advance(batchIntervalMs);
+      const calls = [bench.write('write', options), bench.read('read', options)];
+      await flushed();
+      return calls;
+    };
+    await Promise.allSettled(await callAll({ timeoutMs: 200 }));
+    for (let round = 0; round < 4; round += 1) await callAll();
+    assert.equal([node.writes.length, node.reads.length], [2, 2]);
+    node.answer(...node.openings, ...node.writes);
+    node.refuseReads();
+    await node.receives(5);
+    for (let round = 0; round < 4; round += 1) await callAll();
+    assert.is(node.writes.length, 9);
+    assert.ok(node.openReads.length > 2);
+  }),
+);
+
 test.run();

@@ -61,9 +61,15 @@ test(
     const node = bench.node(1);
     await node.lead(1, 1);
     const total = clientLimits.maxUnknownWrites + 10;
-    const lost = Array.from({ length: total }, () => bench.write('a', { timeoutMs: 20 }));
-    await Promise.all(lost.map((call) => rejection(call, 'OutcomeUnknown')));
-    await node.lead(1, 2);
+    // One leader cannot get that many.
+    for (const half of [1, 2]) {
+      const end = new AbortController();
+      const lost = Array.from({ length: total / 2 }, () => bench.write('a', { signal: end.signal }));
+      await node.receives((half * total) / 2);
+      end.abort();
+      await Promise.all(lost.map((call) => rejection(call, 'OutcomeUnknown')));
+      await node.lead(1, 1 + half);
+    }
     void bench.write('b');
     await node.receives(total + 1);
     assert.is(node.writes.at(-1)?.lowestUnanswered, 11);
@@ -189,5 +195,14 @@ test(
     await rejection(bench.store().propose(own, { requestId: 'mine' }), 'InvalidArgument');
   }),
 );
+
+test('every write that can be in flight keeps its result until all of them were retried', () => {
+  const session = new StoreSession<never>();
+  session.takeSequence();
+  const sent = Array.from({ length: clientLimits.maxInFlightOperations }, () => session.takeSequence());
+  for (const sequence of sent) session.addUnknown(sequence);
+  for (let retry = 0; retry <= sent.length; retry += 1) session.takeSequence();
+  assert.is(session.lowestUnanswered(), 1);
+});
 
 test.run();
