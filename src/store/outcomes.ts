@@ -90,7 +90,8 @@ export function queryCrashed(method: string | undefined, replica: string, cause:
 /** What a timeout's error gains if faults keep the Raft nodes from their majority. */
 export interface LostMajority {
   readonly message: string;
-  readonly details: { readonly reason: 'lostMajority'; readonly faults: readonly MajorityFault[] };
+  /** Absent if the majority is only slow. */
+  readonly details?: { readonly reason: 'lostMajority'; readonly faults: readonly MajorityFault[] };
 }
 
 interface TimeoutCauses {

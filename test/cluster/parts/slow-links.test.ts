@@ -6,6 +6,7 @@ import type { Cluster, ClusterError } from '../../../src/index.js';
 import { setTimeout } from '../../../src/time/real-time.js';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
 import { withFakeTimers } from '../../support/runtime/fake-timers.js';
+import { eventually } from '../../support/deadline.js';
 
 const test = suite('slow links');
 
@@ -44,14 +45,31 @@ test('a timeout names the delays only if they keep a majority from responding', 
       view.waitForIndex(1e9, { timeoutMs: 1 }).catch((error: unknown) => error) as Promise<ClusterError>;
     await delayAll(cluster, 100);
     assert.not.match((await timeOut()).message, 'delayed');
-    await delayAll(cluster, [200, 250]);
-    const error = await timeOut();
-    assert.match(error.message, /links 1-2, 1-3, 2-3 are delayed.* 500 ms.* 300 ms.*electionTimeoutMs/);
+    const lostMajority = () =>
+      eventually(async () => {
+        const error = await timeOut();
+        return error.details['reason'] === 'lostMajority' ? error : undefined;
+      }, 'the leader to step down');
+    await delayAll(cluster, [2_000, 2_500]);
+    const error = await lostMajority();
+    assert.match(error.message, /links 1-2, 1-3, 2-3 are delayed.* 5000 ms.* 300 ms.*electionTimeoutMs/);
     assert.match(inCommandTerms(error), '--election-timeout');
+    await delayAll(cluster, [10, 2_500]);
+    assert.match((await timeOut()).message, 'may respond slowly', 'an election can succeed with the shorter delays');
+    await delayAll(cluster, 2_500);
     await cluster.link(1, 2).heal();
     assert.not.match((await timeOut()).message, 'delayed');
     await cluster.link(1, 2).cut();
-    assert.equal((await timeOut()).details['faults'], ['cut', 'delayed']);
+    assert.equal((await lostMajority()).details['faults'], ['cut', 'delayed']);
+  }));
+
+test('a cluster that has a leader has not lost its majority, however slow its links are', () =>
+  withCluster('slow links', { nodes: 3, electionTimeoutMs: 10_000 }, async (cluster) => {
+    const view = await cluster.store().view();
+    await delayAll(cluster, 5_000);
+    const error = (await view.waitForIndex(1e9, { timeoutMs: 1 }).catch((thrown: unknown) => thrown)) as ClusterError;
+    assert.match(error.message, /may respond slowly: links 1-2, 1-3, 2-3 are delayed/);
+    assert.is(error.details['reason'], undefined);
   }));
 
 test.run();
