@@ -1,6 +1,6 @@
 /**
  * A definition whose URL changes its code: `?refused=N` makes `add(N)` throw, `?version=N` adds versions, and `?skewed`
- * changes what their migrations return.
+ * changes what their migrations return. With `?lossy=N`, the migration to version N loses all amounts.
  */
 import { currentNodeId, defineStateMachine } from '../../../src/typed/state-machine.js';
 
@@ -43,7 +43,11 @@ function withVersion(version: number): typeof first {
     ...first,
     version,
     previous: withVersion(version - 1),
-    migrate: (state) => ({ ...state, migrations: state.migrations + (searchParams.has('skewed') ? 2 : 1) }),
+    migrate: (state) => ({
+      ...state,
+      ...(searchParams.get('lossy') === String(version) && { amounts: [] }),
+      migrations: state.migrations + (searchParams.has('skewed') ? 2 : 1),
+    }),
   });
 }
 

@@ -3,6 +3,7 @@
  * @long Each test starts a cluster.
  */
 import { rejects } from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -12,6 +13,7 @@ import { UnseenFailures } from '../../../../src/launchers/node/clusters/unseen-f
 import { eventually } from '../../../support/deadline.js';
 import { asOneTest } from '../../../support/fixtures.js';
 import stamps from '../../../support/machines/stamping-machine.js';
+import { withDataDir } from '../../../support/storage/data-dirs.js';
 import { warningsOf } from '../../../support/warnings.js';
 import { inRepository } from '../../programs.js';
 
@@ -143,6 +145,17 @@ test('a comparison of states that leaves out a node warns, unless two others sta
     );
   assert.equal(await warningsWith(1), []);
   assert.match((await warningsWith(2)).join(), /states were not all compared.*Node \d is paused.*Node \d is paused/);
+});
+
+test('a rejected call also reports a crash whose cause is not an error', async () => {
+  for (const thrown of ['"unknown opcode"', 'undefined']) {
+    const source = `export default () => ({ apply() { throw ${thrown}; }, snapshot: () => new Uint8Array(), restore() {} });`;
+    await withDataDir(async (folder) => {
+      const stateMachine = pathToFileURL(`${folder}/machine.mjs`);
+      writeFileSync(stateMachine, source);
+      await asOneTest({ ...OPTIONS, nodes: 1, stateMachine }, (cluster) => rejects(cluster.propose(CRASH)));
+    });
+  }
 });
 
 test.run();
