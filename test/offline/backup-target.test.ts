@@ -6,6 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
 import { saveSnapshot } from '../../src/index.js';
+import { backUp } from '../../src/offline/back-up.js';
 import { replaceFile } from '../../src/offline/replace-file.js';
 import { writeBackup } from '../../src/offline/write-backup.js';
 import { ownIdentity } from '../../src/platform/process-lookup.js';
@@ -25,11 +26,11 @@ function save(file: string, text = 'new'): Promise<null> {
   });
 }
 
-async function refusesWithoutRoom(backUp: () => Promise<unknown>): Promise<void> {
+async function refusesWithoutRoom(write: () => Promise<unknown>): Promise<void> {
   const { statfsSync } = fs;
   Object.assign(fs, { statfsSync: () => ({ bsize: 1, blocks: 2 ** 30, bavail: RESERVED_BYTES + 10 }) });
   try {
-    await rejects(backUp(), { code: 'StorageFailed', message: /4 MiB must stay free/ });
+    await rejects(write(), { code: 'StorageFailed', message: /4 MiB must stay free/ });
   } finally {
     Object.assign(fs, { statfsSync });
   }
@@ -115,5 +116,25 @@ test('every kind of backup leaves the logs their room, and a retry is not a miss
     assert.equal([fs.readdirSync(folder), fs.readFileSync(file, 'utf8')], [['backup', 'data'], 'earlier']);
     assert.match((await warningsOf(() => saveSnapshot(dataDir, file))).join(), 'lacks 1 later write.');
   }));
+
+if (!onWindows)
+  test('the backup of a stopped folder is no more readable than that folder', () =>
+    withDataDir(async (folder) => {
+      const dataDir = join(folder, 'data');
+      await withCluster('mode', { nodes: 1, dataDir }, (cluster) => cluster.node(1).takeSnapshot());
+      const usual = fs.statSync(join(dataDir, 'cluster.json')).mode & 0o777;
+      for (const [ofFolder, allowed] of [
+        [0o755, 0o644],
+        [0o750, 0o640],
+        [0o744, 0o600],
+      ] as const) {
+        fs.chmodSync(dataDir, ofFolder);
+        await saveSnapshot(dataDir, `${folder}/${ofFolder}`);
+        assert.is(fs.statSync(`${folder}/${ofFolder}`).mode & 0o644, usual & allowed);
+      }
+      const options = { signal: new AbortController().signal, onProgress: () => undefined };
+      await backUp({ dataDir, stateMachine: null }, `${folder}/replayed`, options);
+      assert.is(fs.statSync(`${folder}/replayed`).mode & 0o077, 0);
+    }));
 
 test.run();
