@@ -5,7 +5,7 @@ import { schemasOf } from '../../typed/calls/arguments.js';
 import { callNamesOf } from '../../typed/calls/methods.js';
 import type { ArgumentOptions, StateMachineDefinition } from '../../typed/definition.js';
 import type { ErrorBody } from '../requests/error-response.js';
-import { findMovedArgument } from '../requests/named-arguments.js';
+import { findMovedArguments } from '../requests/named-arguments.js';
 import { describeArguments } from '../results/declared-arguments.js';
 import { ArgumentSchemas } from './argument-schemas.js';
 import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
@@ -76,7 +76,7 @@ export function callsDocument(definition: StateMachineDefinition, inForce: State
   const { args } = describeArguments(inForce);
   for (const name of callNamesOf(inForce)) {
     const declared = schemasOf(inForce, name);
-    const form = findMovedArgument(definition, name) === undefined ? 'byName' : 'asTuple';
+    const form = findMovedArguments(definition, inForce, name).length === 0 ? 'byName' : 'asTuple';
     Object.assign(paths, callPath(name, args, declared && schemas[form](callId(name), declared)));
   }
   return documentOf({ title: inForce.name, version: `${inForce.version ?? 1}` }, paths, [CALL], schemas);

@@ -1,7 +1,7 @@
 /** Puts arguments that were passed by name in their declared order, so that the log holds only positions. */
 import { unknownName } from '../../input/known-names.js';
 import { schemasOf } from '../../typed/calls/arguments.js';
-import { versionsOf } from '../../typed/calls/methods.js';
+import { callNamesOf, versionsOf } from '../../typed/calls/methods.js';
 import type { StateMachineDefinition } from '../../typed/definition.js';
 import { Refusal } from './error-response.js';
 
@@ -9,6 +9,7 @@ export interface NamedCall {
   readonly name: string;
   readonly args: Readonly<Record<string, unknown>>;
   readonly mayBeRetry: boolean;
+  readonly inForce: StateMachineDefinition;
 }
 
 /**
@@ -18,7 +19,7 @@ export interface NamedCall {
 export function orderArguments(
   definition: StateMachineDefinition,
   version: StateMachineDefinition,
-  { name, args, mayBeRetry }: NamedCall,
+  { name, args, mayBeRetry, inForce }: NamedCall,
 ): unknown[] {
   const refuse = (argument: string | null, problem: string): Refusal => {
     const retry = mayBeRetry ? ' An earlier attempt with this request id may have taken effect.' : '';
@@ -30,30 +31,74 @@ export function orderArguments(
       null,
       `args must be an array, such as ["ann", 5], since the definition declares no args for ${name}().`,
     );
-  const moved = findMovedArgument(definition, name);
-  if (moved !== undefined)
-    throw refuse(
-      moved,
-      `args must be an array, since the argument "${moved}" of ${name}() has another position in a previous version.`,
-    );
   const names = Object.keys(schemas);
   const unknown = Object.keys(args).find((each) => !names.includes(each));
   if (unknown !== undefined) throw refuse(unknown, `Cannot call ${name}(): ${unknownName(unknown, names, 'argument')}`);
+  const moved = findMovedArguments(definition, inForce, name, Object.keys(args))[0];
+  if (moved !== undefined)
+    throw refuse(
+      moved,
+      `Until the upgrade, args must be an array, since the argument "${moved}" of ${name}() has another position in a later version, or none.`,
+    );
   const values = names.map((each) => (Object.hasOwn(args, each) ? args[each] : undefined));
   return values.slice(0, values.findLastIndex((value) => value !== undefined) + 1);
 }
 
 /**
- * A name that has different positions in two versions. An upgrade can overtake a call on its way to the log, which
- * would then pass that value to the wrong parameter.
+ * Those of `names` that lack one position in the version in force and all later ones. An upgrade can overtake a call on
+ * its way to the log, which would then pass such a value to the wrong parameter.
  */
-export function findMovedArgument(definition: StateMachineDefinition, call: string): string | undefined {
+export function findMovedArguments(
+  definition: StateMachineDefinition,
+  inForce: StateMachineDefinition,
+  call: string,
+  names = namesOf(inForce, call),
+): string[] {
+  // Released programs may send a name that a later version only renames or drops.
+  if (!hasReorderedArguments(definition, call)) return [];
+  const versions = versionsOf(definition);
+  const candidates = versions
+    .slice(0, versions.indexOf(inForce) + 1)
+    .filter((each) => callNamesOf(each).includes(call));
+  return names.filter((name) => new Set(candidates.map((each) => namesOf(each, call).indexOf(name))).size > 1);
+}
+
+/** The warnings of a start, about names that callers may still send. `version`: the one in force. */
+export function describeRefusedNames(definition: StateMachineDefinition, version: number): string[] {
+  const [, ...earlier] = versionsOf(definition);
+  const inForce = earlier.find((each) => (each.version ?? 1) === version);
+  const former = inForce ?? earlier[0];
+  if (former === undefined) return [];
+  const list = (find: (call: string) => string[]): string =>
+    callNamesOf(former)
+      .flatMap((call) => find(call).map((name) => `"${name}" of ${call}()`))
+      .join(', ');
+  const moved = list((call) => (inForce === undefined ? [] : findMovedArguments(definition, inForce, call)));
+  const dropped = list((call) =>
+    callNamesOf(definition).includes(call)
+      ? namesOf(former, call).filter((name) => !namesOf(definition, call).includes(name))
+      : [],
+  );
+  return [
+    moved &&
+      `Until the upgrade, calls that pass these arguments by name are refused, since a later version moves or drops them: ${moved}.`,
+    dropped &&
+      `Under version ${definition.version}, calls that pass these arguments by name are refused, since it no longer declares them: ${dropped}.`,
+  ].filter((warning) => warning !== '');
+}
+
+function namesOf(version: StateMachineDefinition, call: string): string[] {
+  return Object.keys(schemasOf(version, call) ?? {});
+}
+
+/** Whether any name has different positions in two versions. */
+function hasReorderedArguments(definition: StateMachineDefinition, call: string): boolean {
   const positions = new Map<string, number>();
   for (const version of versionsOf(definition)) {
-    for (const [position, name] of Object.keys(schemasOf(version, call) ?? {}).entries()) {
-      if ((positions.get(name) ?? position) !== position) return name;
+    for (const [position, name] of namesOf(version, call).entries()) {
+      if ((positions.get(name) ?? position) !== position) return true;
       positions.set(name, position);
     }
   }
-  return undefined;
+  return false;
 }

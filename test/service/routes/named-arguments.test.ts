@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine, type ConnectedStateMachine } from '../../../src/index.js';
+import { describeRefusedNames, findMovedArguments } from '../../../src/service/requests/named-arguments.js';
 import type { Service } from '../../../src/service/service.js';
 import { withCluster } from '../../support/clusters.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
@@ -27,6 +28,7 @@ async function beforeUpgrade(service: Service): Promise<void> {
   assert.is(await call(service, 'hold', { limit: 2, show: 's' }, 'skips'), '1: s,undefined,2');
   assert.is(await call(service, 'hold', ['s'], 'array'), '2: s');
   assert.is(await call(service, 'sell', { seat: 'A1' }, 'removed'), '3: A1');
+  assert.is(await call(service, 'swap', { show: 's' }), '4: s');
   assert.match(await call(service, 'hold', { show: 's', buyer: 'ann' }), /^400 .*Unknown argument.*"buyer"/);
   assert.not.match((await ask(service, 'GET /v1/calls/openapi.json')).text, 'buyer');
 }
@@ -35,10 +37,9 @@ async function afterUpgrade(service: Service): Promise<void> {
   assert.is(await call(service, 'hold', { show: 's', limit: 2 }, 'skips'), '1: s,undefined,2');
   assert.is(await call(service, 'hold', { show: 's' }, 'array'), '2: s');
   for (const args of [['A1'], { seat: 'A1' }]) assert.is(await call(service, 'sell', args, 'removed'), '3: A1');
-  assert.is(await call(service, 'hold', { show: 's', buyer: 'ann' }), '4: s,undefined,undefined,ann');
-  assert.match(await call(service, 'swap', { to: 'a' }, 'id'), /^400 .*another position.*may have taken effect/);
-  assert.is(await call(service, 'swap', ['a']), '5: a');
-  assert.match((await ask(service, 'GET /v1/calls/openapi.json')).text, /buyer.*call_swap.*prefixItems/);
+  assert.is(await call(service, 'hold', { show: 's', buyer: 'ann' }), '5: s,undefined,undefined,ann');
+  assert.is(await call(service, 'swap', { to: 'a' }), '6: undefined,a');
+  assert.match((await ask(service, 'GET /v1/calls/openapi.json')).text, /buyer.*call_swap\.args/);
 }
 
 test('wrong names and values are refused, and inherited properties are no arguments', () =>
@@ -79,10 +80,23 @@ withEtcd('the version in force orders the names until the upgrade', async ({ end
   const runner = await connect(V2);
   await withService({ name: 'seats', definition: seats2, runner }, {}, async (service) => {
     await beforeUpgrade(service);
-    assert.match(await call(service, 'swap', { to: 'a' }), 'another position');
+    for (const args of [{ to: 'a' }, { show: 's', fee: 'a' }])
+      assert.match(await call(service, 'swap', args, 'id'), /^400 .*another position.*may have taken effect/);
+    assert.match((await ask(service, 'GET /v1/calls/openapi.json')).text, /call_swap.*prefixItems/);
     await runner.upgrade();
     await afterUpgrade(service);
   }).finally(() => Promise.all([older.close(), runner.close()]));
+});
+
+test('a name that a later version only drops is still accepted, and a start names those that are refused', () => {
+  assert.equal(findMovedArguments(seats2, seats, 'note'), []);
+  const listed = (version: number) =>
+    describeRefusedNames(seats2, version).map((warning) => warning.match(/(?<=")\w+/g));
+  const dropped = ['fee', 'author', 'payload'];
+  assert.equal(
+    [listed(1), listed(2), describeRefusedNames(seats, 1)],
+    [[['from', 'to', 'fee'], dropped], [dropped], []],
+  );
 });
 
 test.run();

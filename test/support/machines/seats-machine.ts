@@ -16,7 +16,7 @@ export const seats = defineStateMachine({
   state: () => ({ count: 0 }),
   args: {
     hold: { show: z.string(), row: text, limit: z.number().optional() },
-    swap: { from: text, to: text },
+    swap: { show: text, from: text, to: text, fee: text },
     sell: { seat: text, valueOf: text },
     note: { author: v.string(), payload: z.json().optional() },
   },
@@ -41,7 +41,7 @@ export const seats2 = defineStateMachine({
   version: 2,
   previous: seats,
   state: seats.state,
-  args: { hold: { ...seats.args?.['hold'], buyer: text }, swap: { to: text, from: text } },
+  args: { hold: { ...seats.args?.['hold'], buyer: text }, swap: { show: text, to: text, from: text } },
   commands: { hold: record, swap: record, note: record, settle: record },
 });
 
