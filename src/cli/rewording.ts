@@ -4,7 +4,7 @@ import type { ClusterError } from '../errors/errors.js';
 
 type AdviceName = keyof typeof ADVICE;
 
-const UPGRADE = 'conclave upgrade --state-machine FILE';
+const UPGRADE = 'conclave upgrade --url URL';
 
 const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   compareResults: 'If the results differ on purpose, start conclave up with --no-compare-results.',

@@ -31,6 +31,10 @@ export class TimeLimit {
     return new CommandError(message, ExitCode.timeout);
   }
 
+  pauseDuring<Result>(work: Promise<Result>): Promise<Result> {
+    return this.#allowance.pauseDuring(work);
+  }
+
   end(): void {
     this.#allowance.end();
   }

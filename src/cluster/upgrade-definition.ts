@@ -4,7 +4,8 @@ import type { Actor } from '../runtime/actor-system.js';
 import type { CallOptions } from '../store/options.js';
 import type { Proposer } from '../store/proposer.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
-import type { StartDeadline } from '../store/waiting.js';
+import { checkDeadline, type StartDeadline } from '../store/waiting.js';
+import type { Upgrade } from '../typed/versions/versions.js';
 import type { ClusterActors } from './hosts/cluster-actors.js';
 
 type Store = Actor<ClusterActors['metadata-store']>;
@@ -27,13 +28,34 @@ export async function proposeUpgrade(
   return entry !== null;
 }
 
-/** Like `proposeUpgrade`, in the start of a cluster. Each run of `migrate` gets the time of one step. */
-export async function upgradeAtStart(store: Store, proposer: Proposer, deadline: StartDeadline): Promise<void> {
+/**
+ * Like `proposeUpgrade`, in the start of a cluster. Each run of `migrate` gets the time of one step. `backUp` runs after
+ * the trials, if the entry raises the version of a stored state, and its time does not count.
+ */
+export async function upgradeAtStart(
+  store: Store,
+  proposer: Proposer,
+  deadline: StartDeadline,
+  backUp: ((version: number) => Promise<unknown>) | null,
+): Promise<void> {
   deadline.advance('the state machine to switch its version', TRIALS);
   const entry = await prepareEntry(store, false);
   deadline.advance();
-  if (entry !== null) await proposer.propose(entry, { timeoutMs: MAX_DELAY_MS });
+  if (entry === null) return;
+  if (backUp !== null) {
+    const { from, to } = await decodeUpgrade(entry);
+    if (from !== null && from < to) await deadline.pauseDuring(backUp(to));
+  }
+  // An aborted backup must not be followed by the upgrade.
+  checkDeadline(deadline);
+  await proposer.propose(entry, { timeoutMs: MAX_DELAY_MS });
   deadline.advance();
+}
+
+async function decodeUpgrade(entry: Uint8Array): Promise<Upgrade> {
+  // A static import would load the serializer of definitions with the public API.
+  const { decodeRecord } = await import('../typed/format.js');
+  return decodeRecord(entry).values[1] as Upgrade;
 }
 
 async function prepareEntry(store: Store, isShared: boolean): Promise<Uint8Array | null> {

@@ -55,7 +55,8 @@ export class ResultCheck {
     const hashes: ResultHashes = executedAmong(runs, results).map(({ index, result }) => [index, hashOf(result)]);
     const migrations = this.#migrationAmong(hashes);
     if (isOwn) {
-      if (hashes.length > 0) this.#options.publish([...migrations, ...hashes]);
+      // The migration of a diverged state would make every correct process count as diverged.
+      if (hashes.length > 0) this.#options.publish(this.#difference === null ? [...migrations, ...hashes] : hashes);
       return;
     }
     for (const [index, hash] of migrations) this.#compareMigration(index, hash);

@@ -2,6 +2,7 @@
  * Creates a new cluster from a snapshot. It has its own cluster id, incarnations and members. From the old cluster it
  * keeps the state, the exactly-once tables and the log position.
  */
+import { isDefinitionName } from '../consensus/storage/data-folder.js';
 import { invalid } from '../errors/errors.js';
 import { warn } from '../errors/warn.js';
 import { refuseUnknown } from '../input/known-names.js';
@@ -10,6 +11,7 @@ import { isDefinition, storedNameOf } from '../typed/calls/methods.js';
 import { copySnapshot } from './copy-snapshot.js';
 import { inspectSnapshot, type SnapshotInspection } from './inspect-snapshot.js';
 import { checkNodes, DEFAULT_NODES, makeCluster } from './make-cluster.js';
+import { describeRepeatedIndexes } from './repeated-indexes.js';
 
 export interface RestoreOptions<Machine = string> {
   /** The number of voters, 1 to 9. Default: 3. */
@@ -59,6 +61,7 @@ export async function restoreSnapshot(
     },
   );
   if (Object.values(inspection.state?.brokers ?? {}).some(({ logs }) => logs !== undefined)) warn(LOST_MESSAGES);
+  if (isDefinitionName(stateMachine ?? null)) warn(describeRepeatedIndexes(index));
   return { clusterId, index };
 }
 

@@ -153,6 +153,8 @@ export interface StateStoreConfig {
   readonly keepsRules?: true;
   /** The option `compareResults` of a user's state machine. */
   readonly checksResults?: boolean;
+  /** See `NodeStoreOptions`. */
+  readonly snapshotsOnlyOnRequest?: boolean | undefined;
 }
 
 // ---------------------------------------------------------------- control planes (comlink)
@@ -209,6 +211,8 @@ export interface StateStoreControl {
   areRulesInForce(): boolean;
   /** The version in force of a user's definition. Null for other state machines. */
   version(): number | null;
+  /** See `DefinedMachine.lacksVersion`. */
+  lacksVersion(): boolean;
   /** See `DefinedMachine.prepareUpgrade`. Other state machines need no entry. */
   prepareUpgrade(isShared: boolean): { readonly entry: Uint8Array | null } | { readonly error: ErrorValue };
   metrics(): MetadataStoreMetrics;

@@ -75,6 +75,10 @@ export class StartDeadline implements Deadline {
     this.#allowance.renew(steps * this.#stepMs);
   }
 
+  pauseDuring<Result>(work: Promise<Result>): Promise<Result> {
+    return this.#allowance.pauseDuring(work);
+  }
+
   end(): void {
     this.#allowance.end();
   }

@@ -17,6 +17,7 @@ export class Allowance {
   #countedAt = performance.now();
   /** First called at the first tick, so that a quick start reads no files. */
   readonly #coreTimes = meterCoreTimes();
+  #isPaused = false;
   #timer: NodeJS.Timeout | undefined;
 
   /** Call `end()` afterwards. */
@@ -27,7 +28,7 @@ export class Allowance {
 
   /** When the time is used up if the process runs from now on, on the clock of `performance.now()`. */
   get endsAt(): number {
-    if (performance.now() - this.#countedAt >= TICK_MS) this.#count();
+    if (this.#isPaused || performance.now() - this.#countedAt >= TICK_MS) this.#count();
     return this.#countedAt + this.#remainingMs;
   }
 
@@ -35,6 +36,16 @@ export class Allowance {
   renew(limitMs: number): void {
     this.#remainingMs = limitMs;
     this.#countedAt = performance.now();
+  }
+
+  /** Does not count the time until `work` settles. */
+  pauseDuring<Result>(work: Promise<Result>): Promise<Result> {
+    this.#count();
+    this.#isPaused = true;
+    return work.finally(() => {
+      this.#count();
+      this.#isPaused = false;
+    });
   }
 
   end(): void {
@@ -55,6 +66,7 @@ export class Allowance {
     const passedMs = Math.min(now - this.#countedAt, LONGEST_TICK_MS);
     this.#countedAt = now;
     const { ranMs, waitedMs } = this.#coreTimes();
+    if (this.#isPaused) return;
     // Time on a core always counts, so that an endless loop uses up the allowance too.
     this.#remainingMs -= Math.min(passedMs, Math.max(ranMs, passedMs - waitedMs));
   }

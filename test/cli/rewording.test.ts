@@ -14,7 +14,7 @@ test("a user's error keeps its message, even if that reads like the library's ad
   for (const kind of ['command', 'query'] as const) {
     const message = notInVersion({ name: 'till', version: 1, limitedBy: 'version' }, kind, 'refund');
     assert.is(shown('CallFailed', message, { command: 'pay' }), `CallFailed: ${message}`);
-    assert.match(shown('InvalidArgument', message, { reason: 'notInVersion' }), 'conclave upgrade --state-machine');
+    assert.match(shown('InvalidArgument', message, { reason: 'notInVersion' }), 'conclave upgrade --url');
   }
 });
 

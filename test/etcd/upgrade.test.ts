@@ -8,10 +8,14 @@ import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../src/index.js';
 import bank from '../support/machines/bank-machine.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { putInEtcd, valuesInEtcd } from '../support/etcd/etcd-gateway.js';
+import { keysInEtcd, putInEtcd, valuesInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 import { storedKeys } from '../support/machines/stored-bank.js';
 import { moduleOf, v1, v2 } from '../support/machines/till.js';
+import { eventually } from '../support/deadline.js';
+import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
+import { ask, withService } from '../support/service/service.js';
+import { warningsOf } from '../support/warnings.js';
 
 const test = suite('upgrades of a definition on etcd');
 const onCluster = onEtcd(test, 'upgrades of a definition on etcd', { size: 1 });
@@ -69,6 +73,28 @@ onCluster('a watch ends with the error that has ended its replica', async (etcd)
   const watch = older.watch(v1).euros();
   assert.equal(await watch.next(), { value: 0, done: false });
   await Promise.all([rejects(watch.next(), { code: 'UnsupportedVersion' }), newer.upgrade()]);
+});
+
+onCluster('a diverged process refuses the route, and its upgrade() warns and publishes no hash', async (etcd) => {
+  const options = optionsAt(etcd, 0, { prefix: '/diverged', proposalTimeoutMs: 60_000 });
+  const join = (parameters: string) => connectStateMachine({ ...options, stateMachine: ledgerAt(parameters) });
+  await (await join('')).close();
+  await using right = await join('version=2');
+  const warnings = await warningsOf(async () => {
+    await using wrong = await join('version=2&refused=1');
+    await right.client(ledger).add(1);
+    await eventually(async () => (await wrong.status()).divergence, 'the divergence');
+    await withService({ name: 'ledger', definition: ledger, runner: wrong }, {}, async (service) =>
+      assert.match((await ask(service, 'POST /v1/upgrade')).text, 'Nothing was upgraded'),
+    );
+    assert.is((await wrong.status()).version, 1);
+    await wrong.upgrade();
+  });
+  assert.match(warnings.join(), /First query each process.*restart.*upgrade\(\) was called in a diverged process/);
+  assert.not.match(String(await keysInEtcd(etcd.endpoints[0] ?? '', '/diverged/result-hashes/')), 'migration');
+  assert.equal(await right.client(ledger).amounts(), [1]);
+  const { version, divergence } = await right.status();
+  assert.equal([version, divergence], [2, undefined]);
 });
 
 test.run();

@@ -1,10 +1,13 @@
 /** An operator who uses every remedy at random, and a model of the writes that each of three nodes must hold. */
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
 import { recover, repair, restoreSnapshot, startCluster, type Cluster } from '../../src/index.js';
 import { backUp } from '../../src/offline/back-up.js';
+import { onWindows } from '../../src/platform/system.js';
 import type { Draw } from '../../src/simulation/testing.js';
 import { storedNameOf } from '../../src/typed/calls/methods.js';
 import { codeOf } from '../support/clusters.js';
@@ -14,7 +17,8 @@ import { damageLog } from '../support/storage/data-dirs.js';
 
 const IDS = [1, 2, 3];
 const WAIT = { timeoutMs: 120_000 };
-const OPTIONS = { stateMachine: ledgerAt(), reuseThreads: true, proposalTimeoutMs: 120_000, snapshotEntries: 100 };
+const OPTIONS = { reuseThreads: true, proposalTimeoutMs: 120_000, snapshotEntries: 100 };
+const KILLED_UPGRADE = fileURLToPath(new URL('killed-upgrade.js', import.meta.url));
 
 type Steps = Record<string, (id: number) => unknown>;
 
@@ -30,6 +34,8 @@ export class Operator {
   #held = new Map<number, readonly number[]>();
   #backup: readonly number[] | null = null;
   #killed: number | null = null;
+  /** The version of the deployed code. */
+  #version = 1;
   #lastAmount = 0;
   #setAside: string[] = [];
 
@@ -93,6 +99,8 @@ export class Operator {
     const restored = join(this.#root, `restored-${this.history.length}`);
     return {
       start: () => this.#start(),
+      upgrade: () => this.#upgrade(),
+      undoWrongUpgrade: () => this.#undoWrongUpgrade(restored),
       recover: (id) => this.#recover(id),
       wipe: (id) => {
         if (this.#held.size < IDS.length) return;
@@ -105,7 +113,7 @@ export class Operator {
         assert.equal((await repair(dataDir)).lost, []);
       },
       backUp: async () => {
-        const stateMachine = { module: ledgerAt().href, name: storedNameOf(ledger) };
+        const stateMachine = { module: ledgerAt(`version=${this.#version}`).href, name: storedNameOf(ledger) };
         const options = { signal: new AbortController().signal, onProgress: () => undefined };
         await backUp({ dataDir, stateMachine }, join(this.#root, 'backup'), options);
         this.#backup = this.#required;
@@ -130,8 +138,45 @@ export class Operator {
     this.#held = new Map([[fromNode, held]]);
   }
 
+  async #upgrade(): Promise<void> {
+    this.#version += 1;
+    this.#killStartAtRandom(`version=${this.#version}`);
+    await this.#start();
+    assert.is((await this.#cluster?.status())?.version, this.#version);
+  }
+
+  async #undoWrongUpgrade(restored: string): Promise<void> {
+    const version = this.#version + 1;
+    const parameters = `version=${version}&lossy=${version}`;
+    this.#killStartAtRandom(parameters);
+    this.#cluster = await this.#open(parameters);
+    assert.equal(await this.#cluster.client(ledger).amounts(), []);
+    await this.#stop();
+    const backups = fs.readdirSync(this.#dataDir).filter((name) => name.startsWith(`before-version-${version}`));
+    await restoreSnapshot(join(this.#dataDir, this.#random.pick(backups)), restored, { stateMachine: ledger });
+    this.#dataDir = restored;
+    await this.#start();
+  }
+
+  #killStartAtRandom(parameters: string): void {
+    if (this.#random.pick([true, false])) return;
+    const moment = this.#random.pick(['saving', 'saved', '1', '5', '50']);
+    this.history.push(`killed start ${moment}`);
+    const { stderr, status } = spawnSync(process.execPath, [KILLED_UPGRADE, this.#dataDir, parameters, moment]);
+    // Windows has no signals.
+    assert.is(status, onWindows ? 1 : null, String(stderr));
+  }
+
+  async #open(parameters: string): Promise<Required<Cluster>> {
+    return (await startCluster({
+      ...OPTIONS,
+      stateMachine: ledgerAt(parameters),
+      dataDir: this.#dataDir,
+    })) as Required<Cluster>;
+  }
+
   async #start(): Promise<void> {
-    this.#cluster = (await startCluster({ ...OPTIONS, dataDir: this.#dataDir })) as Required<Cluster>;
+    this.#cluster = await this.#open(`version=${this.#version}`);
     const served = await this.#cluster.client(ledger).amounts();
     assert.equal(served.slice(0, this.#required.length), this.#required, 'a start serves every write');
     this.#required = served;
@@ -168,7 +213,7 @@ export class Operator {
     const present = dataDirs.flatMap((dataDir) =>
       fs
         .readdirSync(join(this.#root, dataDir))
-        .filter((name) => name.includes('.old'))
+        .filter((name) => /\.old|^before-version-/.test(name))
         .map((name) => hashOf(join(this.#root, dataDir, name))),
     );
     assert.ok(

@@ -1,5 +1,5 @@
 /**
- * Random sequences of faults and remedies lose no write, and keep what was set aside.
+ * Random sequences of faults, upgrades and remedies lose no write, and keep what was set aside.
  * @long Each seed starts several clusters.
  */
 import { suite } from 'uvu';

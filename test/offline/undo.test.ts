@@ -15,6 +15,7 @@ import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { readCodeBlocks } from '../support/project/pages.js';
 import { readProjectFile } from '../support/project/repository.js';
 import { damageLog, withDataDir } from '../support/storage/data-dirs.js';
+import { warningsOf } from '../support/warnings.js';
 
 const test = suite('the undoing of a recovery');
 const OPTIONS = { stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 };
@@ -39,13 +40,14 @@ if (!onWindows)
       const steps = blocks.find(({ code }) => code.includes('suffix=.old'))?.code ?? 'false';
       const dataDir = join(cwd, 'bank-data');
       await fill(dataDir);
-      await recover(dataDir, from(2));
+      const warnings = await warningsOf(() => recover(dataDir, from(2)));
+      assert.match(warnings.join(), /intact nodes have more: node 1 .* node 3 .*this\.index can repeat/);
       assert.equal(await amountsIn(dataDir), [1]);
       execFileSync('sh', ['-ec', steps], { cwd });
       assert.equal(await amountsIn(join(cwd, 'undone')), [1, 2]);
       await recover(dataDir, from(2));
       execFileSync('sh', ['-ec', steps.replace('=.old', '=.old.1').replaceAll('undone', 'earlier')], { cwd });
-      await recover(join(cwd, 'earlier'), from(1));
+      assert.not.match(String(await warningsOf(() => recover(join(cwd, 'earlier'), from(1)))), 'node 2 has');
       assert.equal(await amountsIn(join(cwd, 'earlier')), [1, 2]);
     }));
 

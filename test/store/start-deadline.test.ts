@@ -1,4 +1,5 @@
 /** How long a start may take: progress extends the default deadline, but not a limit that the caller sets. */
+import { setTimeout as delay } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { endsBy, stepTimeoutMs, StartDeadline } from '../../src/store/waiting.js';
@@ -30,6 +31,15 @@ test('a step has ten seconds, and more while a large snapshot is read', () => {
   assert.is(stepTimeoutMs(0), 10_000);
   assert.is(stepTimeoutMs(20_000_000), 10_000);
   assert.ok(stepTimeoutMs(600_000_000) > 100_000);
+});
+
+test('a pause does not count, and the limit applies again after it', async () => {
+  const deadline = new StartDeadline(10 * STEP_MS, STEP_MS, null, 'leader');
+  const waiting = codeOf(endsBy(never, deadline));
+  const pause = deadline.pauseDuring(delay(12 * STEP_MS, 'paused'));
+  assert.is(await Promise.race([waiting, pause]), 'paused');
+  assert.ok(deadline.at > performance.now());
+  assert.is(await withDeadline('its end', 60_000, waiting), 'Timeout');
 });
 
 test.run();

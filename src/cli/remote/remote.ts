@@ -21,6 +21,8 @@ export interface Remote {
   get(path: string, onHeaders?: (headers: IncomingHttpHeaders) => void): Promise<unknown>;
   /** Like `get`, for work that grows with the state. Only the user's own timeout applies. */
   getSlow(path: string): Promise<unknown>;
+  /** Like `getSlow`, for a change that may be repeated. */
+  postSlow(path: string): Promise<unknown>;
   /** Yields the pieces of the file with which a POST responds. Only the user's own timeout applies. */
   download(path: string): AsyncIterable<Uint8Array>;
   /** Resolves with the response body, or undefined if there is none. */
@@ -116,6 +118,10 @@ class Client implements Remote {
     return this.#valueOf(await this.#request({ method: 'GET', path, endless: true }));
   }
 
+  async postSlow(path: string): Promise<unknown> {
+    return this.#valueOf(await this.#request({ method: 'POST', path, endless: true }));
+  }
+
   download(path: string): AsyncIterable<Uint8Array> {
     return this.#readPieces({ method: 'POST', path, accept: 'application/octet-stream' }, 'file');
   }
@@ -153,11 +159,13 @@ class Client implements Remote {
   }: Call): Promise<ReceivedResponse> {
     const { url, token, interrupt, timeoutMs } = this.#target;
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
+    // A file is downloaded with POST.
+    const onlyReads = method === 'GET' || accept !== 'application/json';
     const explained = async <T>(promise: Promise<T>): Promise<T> => {
       try {
         return await promise;
       } catch (error) {
-        if (limit?.aborted !== true) throw unreachable(url, method === 'GET' || endless, error, this.#hasResponded);
+        if (limit?.aborted !== true) throw unreachable(url, onlyReads, error, this.#hasResponded);
         throw timedOut(timeoutMs, `waiting for a response to ${method} ${path}.`);
       }
     };
@@ -224,7 +232,7 @@ interface Call {
   path: string;
   body?: unknown;
   accept?: string;
-  /** Marks a stream or a long read, to which only the user's own timeout applies. */
+  /** Marks a stream or long work, to which only the user's own timeout applies. */
   endless?: boolean;
 }
 

@@ -111,7 +111,7 @@ export function readingVerb(usage: string, description: string): Command {
   return verb(usage, description).option('--watch', 'repeat every second, and print changes');
 }
 
-function parseUrl(text: string): string {
+export function parseUrl(text: string): string {
   const whole = withScheme(text);
   const url = whole === null ? undefined : new URL(whole);
   if (

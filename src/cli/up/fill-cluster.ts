@@ -22,6 +22,8 @@ export interface KafkaRun extends NodesRun {
   defaults: ClusterDefaults;
   config: UpConfig;
   heartbeats: Heartbeats;
+  /** The data folder, if this start creates its cluster. */
+  newFolder: string | null;
   /** What must end before the cluster, in this order. */
   endings: (() => Promise<void>)[];
 }

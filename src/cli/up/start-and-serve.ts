@@ -19,6 +19,7 @@ export interface UpRun<Options extends ServingRequest = ServingRequest> {
   readonly progress: Progress;
   /** Limits every call of the start. */
   readonly wait: TimeLimit['wait'];
+  readonly limit: Pick<TimeLimit, 'pauseDuring'>;
   /** Registers a step of the stop, which also runs after a failed start. The last one runs first. */
   readonly defer: (end: () => Promise<void>) => void;
 }
@@ -36,7 +37,14 @@ export async function startAndServe<Options extends ServingRequest, Served exten
   const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
   const progress = createProgress(stderr, coloursFor(stderr, terminal.environment));
   const endings: (() => Promise<void>)[] = [];
-  const run: UpRun<Options> = { options, terminal, progress, wait: limit.wait, defer: (end) => endings.unshift(end) };
+  const run: UpRun<Options> = {
+    options,
+    terminal,
+    progress,
+    wait: limit.wait,
+    limit,
+    defer: (end) => endings.unshift(end),
+  };
   try {
     const served = await start(run);
     progress.stop();

@@ -4,6 +4,7 @@ import { asSentence, counted } from '../../text/words.js';
 import { elapsedMs } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';
 import { Heartbeats } from './heartbeats.js';
+import { findNewFolder } from './new-state.js';
 import { logWriter } from '../output/log-lines.js';
 import { createProgress } from '../output/progress.js';
 import { brokersToRun } from './run-brokers.js';
@@ -52,6 +53,7 @@ export async function startKafka<Result>(
     progress,
     wait,
     heartbeats,
+    newFolder: findNewFolder(options.data),
     endings: [() => heartbeats.end()],
   };
   let cluster: Cluster | undefined;

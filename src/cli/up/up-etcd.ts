@@ -19,6 +19,7 @@ import { engineFacts } from '../output/engine-text.js';
 import { remark } from '../errors.js';
 import { withAdvice } from '../etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
+import { noteNewPrefix } from './new-state.js';
 import { logWriter } from '../output/log-lines.js';
 import { reviewTopics } from '../input/topic-review.js';
 import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
@@ -117,6 +118,7 @@ async function printState(
   const status = await store.status();
   const [brokers, topics] = await Promise.all([store.listBrokers(wait), store.listTopics(wait)]);
   progress.stop();
+  noteNewPrefix(stderr, status);
   if (options.output === 'json') {
     stdout.write(`${printableJson({ url, status, brokers, topics })}\n`);
     return;

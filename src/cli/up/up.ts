@@ -10,6 +10,7 @@ import type { Terminal } from '../output/terminal.js';
 import { UP_DEFAULTS, type ClusterDefaults, type ClusterRequest, type UpRequest } from './up-command.js';
 import { packageVersion } from '../version.js';
 import type { KafkaRun } from './fill-cluster.js';
+import { noteNewFolder } from './new-state.js';
 import { printState } from './print-cluster.js';
 import { startKafka } from './start-kafka.js';
 import { runCheck } from './up-check.js';
@@ -38,6 +39,7 @@ export async function up(options: UpRequest, onTerminal: Terminal): Promise<numb
   }
   const setup = { defaults: UP_DEFAULTS, isCheck: false };
   const { result, stop } = await startKafka(options, onTerminal, setup, async (run, started) => {
+    noteNewFolder(run.terminal.stderr, run.newFolder);
     const { url } = await serveUntilStop(run, started.cluster, run.terminal.stderr);
     await printState(run, started, url, options.output);
     return { shown: { cluster: started.cluster, store: started.store, url }, terminal: run.terminal };

@@ -16,9 +16,17 @@ export function describeDifference({ index, command }: ResultDifference): string
 export function explainDifference(difference: ResultDifference): string {
   return (
     `The state machine's replicas have diverged: ${describeDifference(difference)}. ` +
-    'If its code has changed, restart this process with the old code, or with a new version that has the old code as previous. ' +
+    'First query each process to see which has the right state: this one may have the only right copy, which ends with it. ' +
+    'If its state is wrong because its code has changed, restart this process with the old code, or with a new version that has the old code as previous. ' +
     'Otherwise make it deterministic: no clocks, random numbers or variables of the module. ' +
     ADVICE.compareResults
+  );
+}
+
+export function explainDivergedUpgrade(difference: ResultDifference): string {
+  return (
+    `upgrade() was called in a diverged process: ${describeDifference(difference)}. ` +
+    'Each process migrates its own state, and their migrations are not compared. This process stays diverged.'
   );
 }
 

@@ -217,6 +217,11 @@ export function refuseOrphans(disk: Disk, dataDir: string): void {
   }
 }
 
+/** Called if there is no `cluster.json`, which a restore writes only after the new folders of all nodes. */
+export function hasUnfinishedRestore(disk: Disk, dataDir: string): boolean {
+  return disk.list(dataDir).some((name) => /^node-\d+\.new$/.test(name));
+}
+
 function holdsSomething(disk: Disk, folder: string): boolean {
   if (disk.list(folder).some((name) => /^snapshot-[\d-]+$/.test(name))) return true;
   if (segmentNumbers(disk, folder).length === 0) return false;

@@ -1,9 +1,9 @@
 /**
- * `conclave up --state-machine`, `conclave call` and `conclave upgrade --state-machine`.
+ * `conclave up --state-machine`, `conclave call` and `conclave upgrade`.
  * @long Each step is a process of its own.
  */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -13,11 +13,13 @@ import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../../src/index.js';
 import { runCommand, startUp as up, type CommandResult } from '../../support/cli/command.js';
 import { eventually } from '../../support/deadline.js';
-import { keysInEtcd } from '../../support/etcd/etcd-gateway.js';
+import { keysInEtcd, putInEtcd } from '../../support/etcd/etcd-gateway.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { ask, codeIn } from '../../support/service/service.js';
+import { SEATS_MODULE } from '../../support/machines/seats-machine.js';
+import { whileWriting } from '../../support/clusters.js';
 
 const test = suite('up --state-machine');
 const withEtcd = onEtcd(test, 'a state machine of the command on etcd', { size: 1 });
@@ -226,7 +228,7 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
     assert.match((await ask(newer, 'GET /v1/calls')).text, '"commands":["pay","tip"],"queries":["euros"]');
     for (const name of ['refund', 'cents']) {
       const { stderr } = await conclave('call', name, '--url', newer.url);
-      assert.match(stderr, /is in force.* conclave upgrade --state-machine/);
+      assert.match(stderr, /is in force.* conclave upgrade --url/);
     }
     const upgraded = await conclave('upgrade', ...place, '--state-machine', till('v2'));
     assert.match(upgraded.stdout, 'now has version 2; it had version 1', upgraded.stderr);
@@ -269,6 +271,70 @@ withEtcd('upgrade refuses a prefix without a log, and creates none', async ({ en
     assert.is(exitCode, 1, `${attempt}: ${stdout}`);
     assert.match(stderr, 'No log exists under the prefix /typo');
   }
+});
+
+/** Resolves with what it has written to stderr. */
+async function stop({ child, ended }: Awaited<ReturnType<typeof up>>): Promise<string> {
+  child.kill();
+  return (await ended).stderr;
+}
+
+withEtcd('a process without the version in force is not ready, until upgrade --url', async ({ endpoints }) => {
+  await putInEtcd(endpoints[0] ?? '', '/alone/import', Buffer.from('{}').toString('base64'));
+  const place = ['--engine=etcd', '--endpoints', endpoints.join(), '--prefix', '/alone'];
+  const older = await up(...place, '--state-machine', till('v1'));
+  await conclave('call', 'tip', '--url', older.url, '--timeout=60s');
+  const firstStart = await stop(older);
+  assert.match(firstStart, 'Created a new state under the prefix /alone/');
+  assert.match(firstStart, 'unfinished restore');
+  const newer = await up(...place, '--state-machine', till('v2Alone'), '--token=secret');
+  try {
+    const { status, text } = await ask(newer, 'GET /readyz');
+    assert.match(`${status} ${text}`, /^503 .*version 1 is in force, and this process lacks it/);
+    const upgrade = (...more: string[]) =>
+      runCommand(['upgrade', '--url', newer.url, ...more], { CONCLAVE_TOKEN: 'secret' });
+    assert.match((await upgrade('--prefix=/alone')).stderr, 'Remove --prefix');
+    assert.match((await upgrade()).stdout, 'now has version 2; it had version 1');
+    assert.equal(JSON.parse((await upgrade('-o', 'json')).stdout), { from: 2, to: 2 });
+    await eventually(async () => (await ask(newer, 'GET /readyz')).status === 200, 'readiness');
+  } finally {
+    assert.not.match(await stop(newer), 'Created');
+  }
+});
+
+withEtcd('with nothing to upgrade, the command saves nothing, and it ignores CONCLAVE_URL', async ({ endpoints }) => {
+  const options = {
+    engine: 'etcd',
+    endpoints,
+    prefix: '/busy',
+    proposalTimeoutMs: 60_000,
+    snapshotEntries: 1e6,
+  } as const;
+  await using service = await connectStateMachine({ ...options, stateMachine: ledgerAt() });
+  await service.client(ledger).fill(5_000);
+  const { index } = await service.takeSnapshot();
+  const module = write('same.mjs', `export { default } from '${ledgerAt().href}';`);
+  const words = ['upgrade', '--endpoints', endpoints.join(), '--prefix', '/busy', '--state-machine', module];
+  const { stdout, stderr } = await whileWriting(
+    () => service.client(ledger).add(1),
+    () => runCommand(words, { CONCLAVE_URL: 'no url', CONCLAVE_TOKEN: 'no token' }),
+  );
+  assert.match(stdout, 'already has version 1', stderr);
+  assert.match(stderr, 'own code and environment count');
+  await service.client(ledger).add(1);
+  assert.is((await service.status()).snapshotIndex, index);
+});
+
+test('up says that it has created a state, and warns of an unfinished restore and of refused names', async () => {
+  const data = join(folder, 'unfinished');
+  mkdirSync(join(data, 'node-1.new'), { recursive: true });
+  const module = write('seats.mjs', `export { default } from '${SEATS_MODULE.href}?v2';`);
+  const service = await up('--nodes=1', '--data', data, '--state-machine', module);
+  const refusal = await conclave('upgrade', '--url', service.url);
+  const stderr = await stop(service);
+  for (const text of [`Created a new state in ${data}`, 'unfinished restore', '"fee" of swap()'])
+    assert.match(stderr, text);
+  assert.match(refusal.stderr, 'Raft nodes upgrade when they start');
 });
 
 test.run();

@@ -38,6 +38,7 @@ export async function runVerb(words: string): Promise<Done> {
     url: options.url,
     get: (path) => answer(`GET ${path}`),
     send: (method, path, body) => answer(`${method} ${path}`, body),
+    postSlow: (path) => answer(`POST ${path}`),
     getSlow: (path) => answer(`GET ${path}`),
     download: () => unasked('a file'),
     stream: () => unasked('a stream'),

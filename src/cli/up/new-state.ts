@@ -1,0 +1,20 @@
+/** Says that `up` has created a new state, since a mistyped folder or prefix would otherwise look like lost data. */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { EtcdStatus } from '../../index.js';
+import { printable } from '../../text/printable.js';
+import type { Screen } from '../output/screen.js';
+
+/** Call it before the start. Returns the data folder if it has no cluster yet, and otherwise null. */
+export function findNewFolder(dataDir: string | null): string | null {
+  return dataDir === null || existsSync(join(dataDir, 'cluster.json')) ? null : resolve(dataDir);
+}
+
+export function noteNewFolder(stderr: Screen, newFolder: string | null): void {
+  if (newFolder !== null) stderr.write(`Created a new state in ${printable(newFolder)}\n`);
+}
+
+/** A log begins when a process claims its first term. */
+export function noteNewPrefix(stderr: Screen, { head, controller, writer, prefix }: EtcdStatus): void {
+  if (head.term === 1 && controller === writer) stderr.write(`Created a new state under the prefix ${prefix}\n`);
+}

@@ -1,0 +1,20 @@
+/** Starts the ledger on a data folder, and kills this process during the upgrade. Arguments: FOLDER PARAMETERS MOMENT. */
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { startCluster } from '../../src/index.js';
+import { ledgerAt } from '../support/machines/ledger-machine.js';
+
+/** `moment`: 'saving', 'saved', or the milliseconds after that, in which the upgrade is logged and applied. */
+const [dataDir = '', parameters = '', moment = ''] = process.argv.slice(2);
+const kill = () => process.kill(process.pid, 'SIGKILL');
+const { renameSync } = fs;
+fs.renameSync = (from, to) => {
+  const isBackup = String(to).includes('before-version-');
+  if (isBackup && moment === 'saving') kill();
+  renameSync(from, to);
+  if (isBackup && moment === 'saved') kill();
+  if (isBackup) setTimeout(kill, Number(moment));
+};
+syncBuiltinESMExports();
+await startCluster({ dataDir, stateMachine: ledgerAt(parameters), proposalTimeoutMs: 120_000 });
+kill();
