@@ -17,6 +17,7 @@ import {
   updateBroker,
 } from './broker-operations.js';
 import { advanceOffsets, clearMetadata } from './clear.js';
+import { conditionalWrite } from './conditional-write.js';
 import { electLeaders } from './partitions/election-operations.js';
 import { GROUP_HANDLERS } from './groups/group-handlers.js';
 import { copyOfDraft, draftOf } from './image-draft.js';
@@ -85,6 +86,7 @@ const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   age_metadata: ageMetadata,
   age_messages: ageMessages,
   reserve_records: reserveRecords,
+  conditional_write: (draft, input, context) => conditionalWrite(draft, input, context, HANDLERS),
   ...GROUP_HANDLERS,
   ...TRANSACTION_HANDLERS,
 };
@@ -134,7 +136,7 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry): Ope
 function needsNewerRules(type: string, needed: number, present: number): OperationResult {
   return rejected(
     'UnknownOperation',
-    `The operation "${type}" needs version ${needed} of the metadata rules, but version ${present} is in force.`,
+    `The operation "${type}" needs version ${needed} of the metadata rules, but version ${present} is in force. Activate the newest rules with conclave upgrade.`,
   );
 }
 

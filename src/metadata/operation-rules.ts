@@ -61,4 +61,5 @@ export const OPERATION_RULES: Readonly<Record<OperationType, RuleName>> = {
   expire_transactional_ids: 'brokerSettings',
   clear_metadata: 'clearing',
   advance_offsets: 'clearing',
+  conditional_write: 'conditionalWrites',
 };

@@ -257,6 +257,33 @@ export interface AdvanceOffsets {
   offsets: readonly { topic: string; partition: number; offset: number; former?: number }[];
 }
 
+/** The operations that can have a condition. Each changes one broker, topic or partition. */
+export type ConditionalType =
+  | 'update_broker'
+  | 'unregister_broker'
+  | 'update_topic'
+  | 'delete_topic'
+  | 'update_partition'
+  | 'update_leader'
+  | 'update_isr'
+  | 'update_replica_list';
+
+export interface ExpectedField {
+  field: string;
+  /** Without a value, the record must lack the field. */
+  value?: unknown;
+}
+
+/**
+ * Applies `operation` if its record has all expected fields, each whole and by value. Result and errors: those of
+ * `operation`, also for a missing record. StaleEpoch with the first `field` that differs, and the record as `current`.
+ */
+export interface ConditionalWrite {
+  operation: { type: ConditionalType; data: unknown };
+  /** At least one. */
+  expect: readonly ExpectedField[];
+}
+
 /** The type of each operation's `data`. */
 export interface OperationData extends GroupOperationData, ShareStateOperationData, TransactionOperationData {
   register_broker: RegisterBroker;
@@ -290,6 +317,7 @@ export interface OperationData extends GroupOperationData, ShareStateOperationDa
   age_metadata: AgeMetadata;
   age_messages: AgeMessages;
   reserve_records: ReserveRecords;
+  conditional_write: ConditionalWrite;
 }
 
 export type OperationType = keyof OperationData;

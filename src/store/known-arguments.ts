@@ -16,7 +16,7 @@ import type {
   PartitionChange,
   TopicConfig,
 } from '../metadata/model.js';
-import type { CreateTopic, OperationData, OperationType } from '../metadata/operations.js';
+import type { CreateTopic, ExpectedField, OperationData, OperationType } from '../metadata/operations.js';
 import type { ControllerRequestFields, QueryMembers } from '../metadata/queries/queries.js';
 import { TOPIC_SETTINGS, TYPED_FIELDS } from '../metadata/settings/topic-settings.js';
 import type { ProducerEpoch } from '../metadata/transactions/transaction.js';
@@ -341,6 +341,10 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     }),
   }),
   reserve_records: shape<OperationData['reserve_records']>({ counts: null }),
+  conditional_write: shape<OperationData['conditional_write']>({
+    operation: null,
+    expect: shape<ExpectedField>({ field: null, value: null }),
+  }),
   init_producer: shape<OperationData['init_producer']>({
     transactionalId: null,
     timeoutMs: null,

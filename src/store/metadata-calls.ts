@@ -6,13 +6,15 @@
 import { AssertionError } from '../errors/assert.js';
 import type { ErrorValue } from '../errors/errors.js';
 import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
+import { isObject } from '../input/objects.js';
 import type { OperationResult } from '../metadata/operation-result.js';
 import type { TopicInfo } from '../metadata/model.js';
 import type { PlainOperation } from '../metadata/operation-codec.js';
-import type { OperationType } from '../metadata/operations.js';
+import type { ConditionalType, OperationType } from '../metadata/operations.js';
 import type { ControllerRequestType, QueryType } from '../metadata/queries/queries.js';
 import { Date } from '../time/real-time.js';
 import type { ResultForm, Call } from './call.js';
+import { withCondition } from './conditions.js';
 import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';
 import { METHOD_FORMS } from './method-forms.js';
 import type { MetadataView } from './metadata-view.js';
@@ -96,6 +98,8 @@ interface Method {
   readonly more?: readonly string[];
 }
 
+const CONDITION_OPTIONS = ['expect'];
+
 export class MetadataCalls {
   readonly #router: Router;
   readonly #encoding: Encoding;
@@ -119,7 +123,7 @@ export class MetadataCalls {
   }
 
   /**
-   * `data` reads the caller's arguments, so it may throw anything. The same holds for the next three methods. Shape the
+   * `data` reads the caller's arguments, so it may throw anything. The same holds for the next four methods. Shape the
    * result with `form`: a `then` would let the results of later writes overtake it.
    */
   write<Value>(
@@ -129,6 +133,21 @@ export class MetadataCalls {
     form: keyof Forms<Call> = 'valueAlone',
   ): Promise<Value> {
     return this.#submit(() => copyData(type, data()), options, { usage: METHOD_FORMS[type], form });
+  }
+
+  /** A write that takes the option `expect`. */
+  writeIfExpected<Value>(
+    type: ConditionalType,
+    data: () => object,
+    options: unknown,
+    form: keyof Forms<Call> = 'valueAlone',
+  ): Promise<Value> {
+    const operation = (): CopiedOperation => {
+      const copied = copyData(type, data());
+      const expect = (options as { readonly expect?: unknown } | undefined)?.expect;
+      return expect === undefined ? copied : { ...copied, plain: withCondition(copied.plain, expect) };
+    };
+    return this.#submit(operation, options, { usage: METHOD_FORMS[type], form, more: CONDITION_OPTIONS });
   }
 
   createTopics(data: () => object, options: unknown): Promise<TopicResult[]> {
@@ -249,10 +268,10 @@ export class MetadataCalls {
   #submit<Value>(read: () => CopiedOperation, o: unknown, { usage, form, more }: Method): Promise<Value> {
     try {
       const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
-      const { plain, givenData } = read();
+      const { plain, givenType, givenData } = read();
       const command = encodeOperation(plain, this.#encoding);
       if (this.#closed) throw stopped();
-      const checkedForm = withStaleRecordCheck(this.#writeForms[form], plain.type, givenData);
+      const checkedForm = withStaleRecordCheck(this.#writeForms[form], givenType, givenData);
       return this.#router.propose(this.#writer, command, call, checkedForm) as Promise<Value>;
     } catch (thrown) {
       return refuse(thrown, usage);
@@ -278,19 +297,23 @@ function shapeIn(shapes: Readonly<Record<string, Shape>>, type: unknown): Shape 
 
 interface CopiedOperation {
   readonly plain: PlainOperation;
+  /** The type of the write itself, even if it has a condition. */
+  readonly givenType: unknown;
   /** The caller's own object, which still has the fields that the copy omits. */
   readonly givenData: unknown;
 }
 
 function copyData(type: OperationType, givenData: object): CopiedOperation {
-  return { plain: { type, data: plainCopy(givenData, OPERATIONS[type]) }, givenData };
+  return { plain: { type, data: plainCopy(givenData, OPERATIONS[type]) }, givenType: type, givenData };
 }
 
 function copyOperation(given: unknown): CopiedOperation {
   const { data, ...operation } = pick(given, OPERATION);
   const copy = plainCopy(operation) as PlainOperation;
-  const plain = Object.assign(copy, { data: plainCopy(data, shapeIn(OPERATIONS, operation['type'])) });
-  return { plain, givenData: data };
+  const plain = Object.assign(copy, { data: plainCopy(data, shapeIn(OPERATIONS, copy.type)) });
+  if (copy.type === 'conditional_write' && isObject(plain.data))
+    plain.data['operation'] = copyOperation(plain.data['operation']).plain;
+  return { plain, givenType: copy.type, givenData: data };
 }
 
 function plainQuery(given: unknown): unknown {

@@ -24,6 +24,7 @@ import type {
 } from '../metadata/model.js';
 import type { AlterIsr } from '../metadata/operations.js';
 import type { WatchedChange } from '../metadata/watching/posted-changes.js';
+import type { ConditionalOptions } from './conditions.js';
 import type { GroupApi } from './group-calls.js';
 import type { TopicResult } from './metadata-calls.js';
 import type { MetadataView } from './metadata-view.js';
@@ -33,9 +34,9 @@ export interface MetadataStore extends AsyncDisposable {
   /** Rejects with `BrokerExists`. */
   registerBroker(broker: NewBroker, o?: CallOptions): Promise<BrokerInfo>;
   /** The broker's replicas remain, offline. Rejects with `BrokerNotFound`. */
-  unregisterBroker(id: number, o?: CallOptions): Promise<void>;
+  unregisterBroker(id: number, o?: ConditionalOptions<BrokerInfo>): Promise<void>;
   /** Rejects with `BrokerNotFound`. */
-  updateBroker(id: number, change: BrokerChange, o?: CallOptions): Promise<BrokerInfo>;
+  updateBroker(id: number, change: BrokerChange, o?: ConditionalOptions<BrokerInfo>): Promise<BrokerInfo>;
   /**
    * Sends a heartbeat to the leader's controller. Call it several times within `brokerSessionTimeoutMs`. After its
    * first heartbeat, a broker that is silent for that long is fenced ('unreachable') until its next one. Rejects with
@@ -54,9 +55,13 @@ export interface MetadataStore extends AsyncDisposable {
    */
   createTopics(topics: readonly ({ name: string } & NewTopic)[], o?: ValidateOptions): Promise<TopicResult[]>;
   /** Deletes the topic and its partitions. Rejects with `TopicNotFound`. */
-  deleteTopic(name: string, o?: CallOptions): Promise<void>;
+  deleteTopic(name: string, o?: ConditionalOptions<TopicInfo>): Promise<void>;
   /** Merges the change into the topic's settings. Rejects with `TopicNotFound`. */
-  updateTopic(name: string, change: { config: Partial<TopicConfig> }, o?: CallOptions): Promise<TopicInfo>;
+  updateTopic(
+    name: string,
+    change: { config: Partial<TopicConfig> },
+    o?: ConditionalOptions<TopicInfo>,
+  ): Promise<TopicInfo>;
 
   /**
    * Applies all changes or none (KIP-339). The keys are Kafka's names, even for the typed fields, and each may occur
@@ -80,16 +85,26 @@ export interface MetadataStore extends AsyncDisposable {
   /** Creates all of them or none. */
   createPartitions(partitions: readonly NewPartition[], o?: CallOptions): Promise<PartitionInfo[]>;
   /** Rejects with `PartitionNotFound`, `InvalidAssignment` or `StaleEpoch`, as do the next three methods. */
-  updatePartition(topic: string, partition: number, change: PartitionChange, o?: CallOptions): Promise<PartitionInfo>;
+  updatePartition(
+    topic: string,
+    partition: number,
+    change: PartitionChange,
+    o?: ConditionalOptions<PartitionInfo>,
+  ): Promise<PartitionInfo>;
   /** The epoch must be higher than the current one. */
   updateLeader(
     topic: string,
     partition: number,
     leader: number,
     leaderEpoch: number,
-    o?: CallOptions,
+    o?: ConditionalOptions<PartitionInfo>,
   ): Promise<PartitionInfo>;
-  updateIsr(topic: string, partition: number, isr: readonly number[], o?: CallOptions): Promise<PartitionInfo>;
+  updateIsr(
+    topic: string,
+    partition: number,
+    isr: readonly number[],
+    o?: ConditionalOptions<PartitionInfo>,
+  ): Promise<PartitionInfo>;
   /**
    * The number of replicas may change. In-sync replicas that are removed also leave the ISR. If the leader is removed,
    * the first in-sync replica replaces it, with the next epoch. If none is left, the call is refused.
@@ -98,7 +113,7 @@ export interface MetadataStore extends AsyncDisposable {
     topic: string,
     partition: number,
     replicas: readonly number[],
-    o?: CallOptions,
+    o?: ConditionalOptions<PartitionInfo>,
   ): Promise<PartitionInfo>;
 
   /**

@@ -23,6 +23,7 @@ import type {
 } from '../metadata/model.js';
 import type { AlterIsr } from '../metadata/operations.js';
 import type { WatchedChange } from '../metadata/watching/posted-changes.js';
+import type { ConditionalOptions } from './conditions.js';
 import type { Encoding } from './encode-operation.js';
 import type { GroupApi } from './group-calls.js';
 import { GroupCalls } from './group-calls.js';
@@ -63,12 +64,12 @@ export class RoutedStore implements MetadataStore {
     return this.#calls.write('register_broker', () => broker, o);
   }
 
-  unregisterBroker(id: number, o?: CallOptions): Promise<void> {
-    return this.#calls.write('unregister_broker', () => ({ id }), o, 'noValue');
+  unregisterBroker(id: number, o?: ConditionalOptions<BrokerInfo>): Promise<void> {
+    return this.#calls.writeIfExpected('unregister_broker', () => ({ id }), o, 'noValue');
   }
 
-  updateBroker(id: number, change: BrokerChange, o?: CallOptions): Promise<BrokerInfo> {
-    return this.#calls.write('update_broker', () => ({ id, change }), o);
+  updateBroker(id: number, change: BrokerChange, o?: ConditionalOptions<BrokerInfo>): Promise<BrokerInfo> {
+    return this.#calls.writeIfExpected('update_broker', () => ({ id, change }), o);
   }
 
   heartbeat(beat: BrokerHeartbeat, o?: CallOptions): Promise<HeartbeatAnswer> {
@@ -83,12 +84,16 @@ export class RoutedStore implements MetadataStore {
     return this.#calls.createTopics(() => ({ topics }), o);
   }
 
-  deleteTopic(name: string, o?: CallOptions): Promise<void> {
-    return this.#calls.write('delete_topic', () => ({ name }), o, 'noValue');
+  deleteTopic(name: string, o?: ConditionalOptions<TopicInfo>): Promise<void> {
+    return this.#calls.writeIfExpected('delete_topic', () => ({ name }), o, 'noValue');
   }
 
-  updateTopic(name: string, change: { config: Partial<TopicConfig> }, o?: CallOptions): Promise<TopicInfo> {
-    return this.#calls.write('update_topic', () => pickForTopic(name, change, OPERATIONS.update_topic), o);
+  updateTopic(
+    name: string,
+    change: { config: Partial<TopicConfig> },
+    o?: ConditionalOptions<TopicInfo>,
+  ): Promise<TopicInfo> {
+    return this.#calls.writeIfExpected('update_topic', () => pickForTopic(name, change, OPERATIONS.update_topic), o);
   }
 
   alterTopicConfigs(name: string, changes: readonly ConfigChange[], o?: ValidateOptions): Promise<TopicInfo> {
@@ -120,26 +125,36 @@ export class RoutedStore implements MetadataStore {
     return this.#calls.write('batch_create_partitions', () => ({ partitions }), o);
   }
 
-  updatePartition(topic: string, partition: number, change: PartitionChange, o?: CallOptions): Promise<PartitionInfo> {
-    return this.#calls.write('update_partition', () => ({ topic, partition, change }), o);
+  updatePartition(
+    topic: string,
+    partition: number,
+    change: PartitionChange,
+    o?: ConditionalOptions<PartitionInfo>,
+  ): Promise<PartitionInfo> {
+    return this.#calls.writeIfExpected('update_partition', () => ({ topic, partition, change }), o);
   }
 
   updateLeader(...call: Parameters<MetadataStore['updateLeader']>): Promise<PartitionInfo> {
     const [topic, partition, leader, leaderEpoch, o] = call;
-    return this.#calls.write('update_leader', () => ({ topic, partition, leader, leaderEpoch }), o);
+    return this.#calls.writeIfExpected('update_leader', () => ({ topic, partition, leader, leaderEpoch }), o);
   }
 
-  updateIsr(topic: string, partition: number, isr: readonly number[], o?: CallOptions): Promise<PartitionInfo> {
-    return this.#calls.write('update_isr', () => ({ topic, partition, isr }), o);
+  updateIsr(
+    topic: string,
+    partition: number,
+    isr: readonly number[],
+    o?: ConditionalOptions<PartitionInfo>,
+  ): Promise<PartitionInfo> {
+    return this.#calls.writeIfExpected('update_isr', () => ({ topic, partition, isr }), o);
   }
 
   updateReplicas(
     topic: string,
     partition: number,
     replicas: readonly number[],
-    o?: CallOptions,
+    o?: ConditionalOptions<PartitionInfo>,
   ): Promise<PartitionInfo> {
-    return this.#calls.write('update_replica_list', () => ({ topic, partition, replicas }), o);
+    return this.#calls.writeIfExpected('update_replica_list', () => ({ topic, partition, replicas }), o);
   }
 
   addPartitions(topic: string, total: number, o?: CallOptions): Promise<PartitionInfo[]> {

@@ -11,7 +11,8 @@ import type { Write } from './write.js';
 
 type Check = (written: unknown) => void;
 
-const ADVICE = 'That may have undone newer changes. Pass only the fields that you want to change.';
+const ADVICE =
+  'That may have undone newer changes. Pass only the fields that you want to change, or also pass the record that you have read as the option expect.';
 
 /** Returns `form` itself, unless the operation writes back a record. `data`: as the caller has passed it. */
 export function withStaleRecordCheck(form: ResultForm<Write>, type: unknown, data: unknown): ResultForm<Write> {

@@ -31,6 +31,7 @@ const VERSIONS = [
   'A cluster can be cleared around the topics, groups and transactions of connected clients, and the ages of messages name their leader epochs.',
   'A clear gives topics the partitions of the baseline back, lowers offsets beyond the end, and drops those of open transactions.',
   'A clear ignores the order of settings and never moves the modification time of a topic back, and heartbeats return assignments sorted by topic id.',
+  'A write to a broker, topic or partition can have a condition.',
 ] as const;
 
 /** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
@@ -99,6 +100,7 @@ export const RULES = {
   configsByValue: 16,
   monotonicTopicTimes: 16,
   sortedAssignments: 16,
+  conditionalWrites: 17,
 } as const;
 
 export type RuleName = keyof typeof RULES;

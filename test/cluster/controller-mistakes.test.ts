@@ -23,7 +23,10 @@ test('a stale partition warns, but not a fresh one or that of another partition'
       assert.equal((await store.updatePartition('t', 0, read)).isr, [1, 2]);
       await store.updatePartition('t', 0, { ...read, replicas: [2, 1] });
     });
-    assert.match(warnings.join('\n'), /^updatePartition.*stale record of partition t:0.*only the fields.*$/);
+    assert.match(
+      warnings.join('\n'),
+      /^updatePartition.*stale record of partition t:0.*only the fields.*option expect.$/,
+    );
   }));
 
 test('a stale broker warns, and so does an id as a string in a view', () =>

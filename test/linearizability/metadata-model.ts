@@ -101,6 +101,7 @@ function keyOfOperation({ type, data }: AnyOperation | OffsetOperation): string 
     case 'reset_metadata':
     case 'clear_metadata':
     case 'advance_offsets':
+    case 'conditional_write':
     case 'reserve_records':
     case 'age_metadata':
     case 'age_messages':

@@ -9,7 +9,7 @@ import { createTester, TIME } from './metadata-tester.js';
 const test = suite('metadata: operations and rules');
 
 /** How many operations each released version knows. Append to this list after a release, and never change it. */
-const RELEASED_COUNTS = [30, 30, 30, 30, 30, 32, 32, 32, 40, 42, 43, 45, 45, 52, 54, 54];
+const RELEASED_COUNTS = [30, 30, 30, 30, 30, 32, 32, 32, 40, 42, 43, 45, 45, 52, 54, 54, 54];
 
 function knownOperations(rules: number) {
   return OPERATION_TYPES.filter((type) => {

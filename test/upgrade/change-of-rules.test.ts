@@ -117,6 +117,23 @@ test('a topic can be created with described partitions from the entry that intro
   assert.equal(answers.map(codeOf), ['', 'InvalidArgument', 'InvalidArgument', '']);
 });
 
+test('a write with a condition is refused before the entry that introduces this rule, and names the upgrade', () => {
+  const state = opened();
+  const conditional = { type: 'conditional_write', data: { operation: drain, expect: [{ field: 'rack', value: '' }] } };
+  apply(state, [write(broker('first'), 1), sealRules(16)]);
+  const [refused] = apply(state, [write(conditional, 2)]);
+  assert.match(JSON.stringify(refused), /"UnknownOperation".*needs version 17 .* conclave upgrade/);
+  // Release 1.2.0 has this result too, apart from the message, and both may apply one log on etcd.
+  assert.not.match(JSON.stringify(refused), 'details');
+  const answers = apply(state, [
+    write(broker('second'), 3),
+    sealRules(17),
+    write(conditional, 2),
+    write(conditional, 4),
+  ]);
+  assert.equal(answers.map(codeOf), ['BrokerExists', 'UnknownOperation', '']);
+});
+
 test('a repeated or older change of rules changes nothing', () => {
   const state = opened();
   apply(state, [sealRules(NEWEST_RULES)]);

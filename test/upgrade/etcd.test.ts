@@ -14,6 +14,7 @@ import {
   migrateFromEtcd,
   migrateToEtcd,
   upgradeRules,
+  type ClusterError,
   type ConnectedStore,
   type EtcdPlace,
 } from '../../src/index.js';
@@ -94,6 +95,25 @@ withEtcd('an existing log keeps its rules until it is upgraded, which can happen
     await withStores(place, 1, async (late) => {
       assert.is(new Set(await hashes([...stores, must(late, 'a store')])).size, 1);
     });
+  });
+});
+
+withEtcd('a write with a condition is refused until the upgrade, and never runs without it', async (etcd) => {
+  const place = at(etcd, '/conditions');
+  await restoreLog(place);
+  await withStores(place, 1, async (...stores) => {
+    const store = first(stores);
+    const before = must(await store.getBroker(BROKER.id), 'the broker');
+    const move = (rack: string) => store.updateBroker(BROKER.id, { rack: 'moved' }, { expect: { rack } });
+    for (const rack of [before.rack, 'other']) {
+      const { code, message } = (await move(rack).catch((error: unknown) => error)) as ClusterError;
+      assert.is(code, 'UnknownOperation');
+      assert.match(message, /needs version 17 .* conclave upgrade/);
+    }
+    assert.equal(await store.getBroker(BROKER.id), before);
+    await upgradeRules(place);
+    assert.is(await codeOf(move('other')), 'StaleEpoch');
+    assert.is((await move(before.rack)).rack, 'moved');
   });
 });
 

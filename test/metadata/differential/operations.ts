@@ -1,6 +1,7 @@
 /** Generates every operation and every query. A type without a generator does not compile. */
 import { OPERATION_TYPES } from '../../../src/metadata/apply.js';
 import { baselineOf, type MetadataBaseline } from '../../../src/metadata/baseline.js';
+import { findBroker, findPartition, findTopic } from '../../../src/metadata/image.js';
 import type { OperationData, OperationType } from '../../../src/metadata/operations.js';
 import type { QueryMembers } from '../../../src/metadata/queries/queries.js';
 import { SETTABLE_KINDS } from '../../../src/metadata/settings/resource-settings.js';
@@ -10,6 +11,16 @@ import { commit, GROUP_OPERATIONS, type Generators } from './group-operations.js
 
 const DAY_MS = 86_400_000;
 const STRATEGIES = ['striped', 'resource', 'roundRobin'] as const;
+const CONDITIONAL_TYPES = [
+  'update_broker',
+  'update_topic',
+  'delete_topic',
+  'update_partition',
+  'update_leader',
+  'update_isr',
+  'update_replica_list',
+  'unregister_broker',
+] as const;
 const EXTRA_SETTINGS = {
   'max.message.bytes': ['5000', '+06000'],
   'cleanup.policy': ['compact', 'compact, delete'],
@@ -124,6 +135,7 @@ const OPERATIONS: Generators<OperationData> = {
     }),
   }),
   reserve_records: (choose) => ({ counts: choose.list(() => choose.integer(0, 5)) }),
+  conditional_write: conditionalWrite,
   init_producer(choose) {
     const current = choose.transaction();
     const producer = choose.chance(0.3) ? { ...current, current } : { transactionalId: choose.transactionalId() };
@@ -209,6 +221,20 @@ export function generateQueries(choose: Choices) {
     pending_offsets: choose.existing(listWithOffsets(choose.image).flatMap(({ offsets }) => offsets)) ?? ids,
   };
   return Object.entries(queries).map(([type, fields]) => ({ type, ...fields }));
+}
+
+/** Fields of the record that the write names. A snapshot does not keep the order of the fields within them. */
+function conditionalWrite(choose: Choices): OperationData['conditional_write'] {
+  const type = choose.oneOf(CONDITIONAL_TYPES);
+  const data = OPERATIONS[type](choose) as { id?: number; name?: string; topic?: string; partition?: number };
+  const topic = findTopic(choose.image, data.name ?? data.topic ?? '');
+  const ofTopic = data.partition === undefined ? topic?.info : topic && findPartition(topic, data.partition);
+  const record = (data.id === undefined ? ofTopic : findBroker(choose.image, data.id)) ?? { createdAt: 0 };
+  const fields = Object.entries(record).filter(([field]) => field !== 'lastHeartbeat');
+  const expect = choose
+    .someOf(fields, 1)
+    .map(([field, value]: [string, unknown]) => (choose.chance(0.9) ? { field, value } : { field }));
+  return { operation: { type, data }, expect };
 }
 
 function resources(choose: Choices) {

@@ -30,10 +30,7 @@ type Method = (this: InputReader, name: string, ...rest: unknown[]) => unknown;
 export function drawOperation(machine: MetadataMachine, type: string, known: KnownValues, random: Random): string {
   const drawing = new Drawing(known, random);
   const operation = drawing.object({ type });
-  drawing.whileReading(() => {
-    operation['data'] = drawing.object();
-    dryRun(machine.image(), machine.indexes(), operation);
-  });
+  drawing.whileReading(() => dryRun(machine.image(), machine.indexes(), operation));
   return JSON.stringify(operation, (_, value: unknown) => (Object.is(value, -0) ? '-0' : value)).replaceAll(
     '"-0"',
     '-0',
@@ -56,7 +53,8 @@ class Drawing {
     return new Proxy(members, {
       get: (target, name) => {
         if (typeof name === 'string' && !Object.hasOwn(target, name)) {
-          const value = this.#draw === null ? this.#oneOf(this.#knownOf(name)) : this.#draw();
+          const drawn = (): unknown => (this.#draw === null ? this.#oneOf(this.#knownOf(name)) : this.#draw());
+          const value = name === 'data' ? this.object() : drawn();
           if (value !== undefined) Object.defineProperty(target, name, { value, enumerable: true });
         }
         return Reflect.get(target, name) as unknown;

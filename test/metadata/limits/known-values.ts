@@ -26,6 +26,8 @@ export function knownValues(machine: MetadataMachine, random: Random): KnownValu
   learn({ timestamp: dump.lastModified + OFFSETS_RETENTION_MS, assignment: 'none', name: 'range', memberId: '' });
   for (const id of Object.keys(dump.brokers)) learn({ id: Number(id) });
   for (const replicas of [[1], [3], FIRST_IDS.slice(0, 2)]) learn({ replicas });
+  // A condition without a value holds if the record lacks the field.
+  for (const field of ['addingReplicas', 'supervised']) learn({ field });
   learnPlace(dump, random, learn);
   learnGroup(dump, random, learn);
   const { transactionalId, producerId, producerEpoch } = oneOf([...eachTransaction(machine.image())], random) ?? {};

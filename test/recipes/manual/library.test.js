@@ -47,6 +47,25 @@ test('change a leader', async () => {
   assert.equal((await store.getPartition('orders', 0)).leader, successor);
 });
 
+test('two controllers', async () => {
+  for (const id of [11, 12, 13]) await store.registerBroker({ id, addr: `broker-${id}:9092` });
+  await store.createTopic('events', { partitions: 1, replicationFactor: 1, assignment: [[11]] });
+
+  async function addReplica(id) {
+    let { replicas } = await store.getPartition('events', 0);
+    for (;;) {
+      try {
+        return await store.updateReplicas('events', 0, [...replicas, id], { expect: { replicas } });
+      } catch (error) {
+        if (error.code !== 'StaleEpoch') throw error;
+        ({ replicas } = error.details.current);
+      }
+    }
+  }
+  await Promise.all([addReplica(12), addReplica(13)]);
+  assert.deepEqual((await store.getPartition('events', 0)).replicas, [11, 12, 13]);
+});
+
 test('a refusal', async () => {
   await assert.rejects(store.deleteTopic('missing'), { code: 'TopicNotFound' });
 });
