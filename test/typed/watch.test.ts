@@ -38,6 +38,15 @@ test("each run of the query has the caller's present time", () =>
     assert.is((await next).value, 2);
   }));
 
+test('a watch keeps the arguments that it was given', () =>
+  withCluster('arguments', { stateMachine, nodes: 1 }, async (cluster) => {
+    const filter = { queues: ['mail'] };
+    const echoes = cluster.watch(jobs).echo(filter);
+    filter.queues.push('print');
+    assert.equal((await echoes.next()).value, { queues: ['mail'] });
+    await rejects(cluster.watch(jobs).echo(Symbol()).next(), { code: 'InvalidArgument' });
+  }));
+
 test('return(), an abort and a stop end a waiting watch, and a throw rejects it', async () => {
   const pending = await withCluster('ends', { stateMachine, nodes: 1 }, async (cluster) => {
     const controller = new AbortController();

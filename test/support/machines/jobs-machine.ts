@@ -18,6 +18,7 @@ export default defineStateMachine({
       if (queue === '') throw new RangeError('a queue needs a name');
       return [...jobs.values()].filter((each) => each === queue).length;
     },
+    echo: (_state, value: unknown) => value,
     now() {
       return this.now;
     },
