@@ -69,14 +69,22 @@ export interface ArgumentOptions {
   readonly args?: Readonly<Record<string, Readonly<Record<string, StandardSchema>>>> | undefined;
 }
 
-export interface CheckOptions extends ArgumentOptions {
+export interface ResultOptions {
+  /**
+   * A schema for the result of a command or query, as it is in JSON, as in `{ balance: z.number() }`. The OpenAPI
+   * document of the calls shows it. No real call is checked against it.
+   */
+  readonly results?: Readonly<Record<string, StandardSchema>> | undefined;
+}
+
+export interface CheckOptions extends ArgumentOptions, ResultOptions {
   /** False: a command that reads the clock or a random source, such as for a log line, gets no warning. */
   readonly checkDeterminism?: boolean | undefined;
 }
 
 /** The result of `defineStateMachine()`. It is also the function that creates a replica with the byte interface. */
 export interface StateMachineDefinition<State = object, Commands = object, Queries = object>
-  extends Required<DefinitionOptions<State, Commands, Queries>>, ArgumentOptions {
+  extends Required<DefinitionOptions<State, Commands, Queries>>, ArgumentOptions, ResultOptions {
   readonly version?: number | undefined;
   (): Replica<State>;
 }

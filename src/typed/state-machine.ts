@@ -16,6 +16,7 @@ import type {
 } from './definition.js';
 import { format } from './format.js';
 import { FORMAT, isDefinition } from './calls/methods.js';
+import { checkDeclaredResults } from './calls/results.js';
 import { DefinedReplica } from './replica.js';
 import { versionOf } from './versions/versions.js';
 
@@ -36,7 +37,18 @@ export type {
 export { copy } from './drafts/copy.js';
 export { currentNodeId } from './node-id.js';
 
-const OPTIONS = ['name', 'state', 'args', 'commands', 'queries', 'version', 'previous', 'migrate', 'checkDeterminism'];
+const OPTIONS = [
+  'name',
+  'state',
+  'args',
+  'results',
+  'commands',
+  'queries',
+  'version',
+  'previous',
+  'migrate',
+  'checkDeterminism',
+];
 
 /** Like `NoInfer`, which older versions of TypeScript lack. */
 type Given<Type> = [Type][Type extends unknown ? 0 : never];
@@ -70,6 +82,7 @@ export function defineStateMachine(options: DefinitionOptions<object, object, ob
   const definition: AnyDefinition = { ...options, name, state, commands, queries };
   checkVersion(definition);
   checkDeclaredArguments(definition);
+  checkDeclaredResults(definition);
   if (definition.checkDeterminism !== undefined && typeof definition.checkDeterminism !== 'boolean')
     throw invalid('checkDeterminism must be a boolean.');
   const create = (): DefinedReplica => new DefinedReplica(definition);

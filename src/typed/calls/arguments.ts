@@ -5,7 +5,7 @@ import { isObject } from '../../input/objects.js';
 import { asSentence, counted } from '../../text/words.js';
 import { findConversion } from './conversion.js';
 import { callNamesOf, versionsOf } from './methods.js';
-import type { AnyDefinition, ArgumentOptions, SchemaIssue, StandardSchema } from '../definition.js';
+import type { AnyDefinition, ArgumentOptions, SchemaIssue, SchemaResult, StandardSchema } from '../definition.js';
 import { childPath, copyValue, formatPath, rootPath, type Path } from '../values/values.js';
 
 export interface ArgumentRefusal {
@@ -36,7 +36,7 @@ export function checkDeclaredArguments({ args = {}, commands, queries }: AnyDefi
   }
 }
 
-function isSchema(value: unknown): boolean {
+export function isSchema(value: unknown): boolean {
   return typeof (value as Partial<StandardSchema> | null)?.['~standard']?.validate === 'function';
 }
 
@@ -100,6 +100,15 @@ export function findRefusals(
 
 /** A clause on why the argument cannot have this value, or null. */
 export function findProblem(name: string, schema: StandardSchema, value: unknown): string | null {
+  const checked = runSchema(name, schema, value);
+  if (typeof checked === 'string') return checked;
+  const conversion = findConversion(value, checked.value, rootPath(name));
+  if (conversion === null) return null;
+  return `the schema ${conversion}, but schemas only check. Defaults and conversions belong in the handler`;
+}
+
+/** The schema's output, or a clause on why it refuses the value. */
+export function runSchema(name: string, schema: StandardSchema, value: unknown): SchemaResult | string {
   const path = rootPath(name);
   let result;
   try {
@@ -113,10 +122,7 @@ export function findProblem(name: string, schema: StandardSchema, value: unknown
     result.then(undefined, () => undefined);
     return `the schema of ${name} is async, or has thrown. It must return its result synchronously`;
   }
-  if (result.issues) return describeIssue(path, value, result.issues[0]);
-  const conversion = findConversion(value, result.value, path);
-  if (conversion === null) return null;
-  return `the schema ${conversion}, but schemas only check. Defaults and conversions belong in the handler`;
+  return result.issues ? describeIssue(path, value, result.issues[0]) : result;
 }
 
 /** The keys that lead from the argument to the value of an issue. */

@@ -1,0 +1,37 @@
+/** Checks a definition's `results`, and a result against them. No real call runs these schemas. */
+import { invalid } from '../../errors/errors.js';
+import { unknownName } from '../../input/known-names.js';
+import { isObject } from '../../input/objects.js';
+import type { AnyDefinition, ResultOptions, StandardSchema } from '../definition.js';
+import { toJsonValue } from '../values/json-value.js';
+import { isSchema, runSchema } from './arguments.js';
+import { callNamesOf } from './methods.js';
+
+/** Throws `InvalidArgument`. */
+export function checkDeclaredResults(definition: AnyDefinition): void {
+  const { results = {} } = definition;
+  if (!isObject(results) || isSchema(results))
+    throw invalid('results must be an object with a schema for each call, as in: { balance: z.number() }');
+  const calls = callNamesOf(definition);
+  for (const [call, schema] of Object.entries(results)) {
+    if (!calls.includes(call)) throw invalid(`results: ${unknownName(call, calls, 'command or query')}`);
+    if (!isSchema(schema))
+      throw invalid(`results.${call} must be a Standard Schema, such as one of zod, valibot or ArkType.`);
+  }
+}
+
+/** Undefined if the call declares none. */
+export function resultSchemaOf({ results }: ResultOptions, call: string): StandardSchema | undefined {
+  return results !== undefined && Object.hasOwn(results, call) ? results[call] : undefined;
+}
+
+/**
+ * A clause on why the JSON form of `result` does not match the call's schema, or null. Like the OpenAPI document, it
+ * allows every value that the schema accepts, even with fields that the schema would remove.
+ */
+export function findResultProblem(definition: ResultOptions, call: string, result: unknown): string | null {
+  const schema = resultSchemaOf(definition, call);
+  if (schema === undefined) return null;
+  const checked = runSchema('result', schema, toJsonValue(result));
+  return typeof checked === 'string' ? checked : null;
+}
