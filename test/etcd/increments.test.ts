@@ -17,6 +17,8 @@ const withEtcd = onEtcd(test, 'conditional increments on etcd');
 
 const CONTROLLERS = 8;
 const INCREMENTS = isInFull ? 1_000 : 48;
+/** On etcd, each has threads of its own. */
+const CONNECTIONS = isInFull ? CONTROLLERS : 2;
 const FAULTS = isInFull ? 10 : 2;
 /** Shorter than an election, so that writes end with an unknown outcome. It doubles, since a machine may be slow. */
 const FIRST_TIMEOUT_MS = 200;
@@ -103,7 +105,8 @@ test('on Raft nodes', () =>
 
 withEtcd('on etcd', async (etcd) => {
   const connect = (_: unknown, place: number) => connectStore(optionsAt(etcd, place, { prefix: '/increments' }));
-  const stores = await Promise.all(Array.from({ length: CONTROLLERS }, connect));
+  const stores = await Promise.all(Array.from({ length: CONNECTIONS }, connect));
+  const controllers = Array.from({ length: CONTROLLERS / CONNECTIONS }, () => stores).flat();
   const faults: Fault[] = [
     async () => {
       const leader = await etcd.leader();
@@ -117,7 +120,7 @@ withEtcd('on etcd', async (etcd) => {
     },
   ];
   try {
-    await withDeadline('increments', 240_000, incrementUnder(stores, faults)).catch(rethrowPrintable);
+    await withDeadline('increments', 240_000, incrementUnder(controllers, faults)).catch(rethrowPrintable);
   } finally {
     for (const member of etcd.members) member.resume();
     await Promise.all(stores.map((store) => store.close()));

@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { TopicInfo } from '../../src/metadata/model.js';
+import type { ClusterMetadata, TopicInfo } from '../../src/metadata/model.js';
 import { repositoryRoot } from '../support/project/repository.js';
 
 /** Logs are preallocated, so files end in many zeros. The fixture stores only how many. */
@@ -37,6 +37,14 @@ export interface ClearedFixture {
   readonly files: readonly KeptFile[];
   /** As the cluster reported them before it stopped. */
   readonly topics: readonly TopicInfo[];
+}
+
+export interface ConditionsFixture {
+  readonly files: readonly KeptFile[];
+  /** The results of the writes before the snapshot, and of those after it. */
+  readonly inSnapshot: readonly unknown[];
+  readonly inLog: readonly unknown[];
+  readonly metadata: ClusterMetadata;
 }
 
 export interface EtcdFixture {

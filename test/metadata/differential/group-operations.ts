@@ -1,7 +1,7 @@
 /** Generates the operations of classic, consumer, share and streams groups. */
 import { ASSIGNOR_NAMES } from '../../../src/metadata/groups/assignors.js';
 import { writeAssignment, writeSubscription } from '../../../src/metadata/groups/consumer-data.js';
-import { findGroup } from '../../../src/metadata/groups/group-image.js';
+import { findGroup, listGroups } from '../../../src/metadata/groups/group-image.js';
 import type { GroupType } from '../../../src/metadata/groups/group-record.js';
 import { listOffsets, NO_OFFSETS } from '../../../src/metadata/groups/offsets.js';
 import type { GroupOperationData } from '../../../src/metadata/groups/operations.js';
@@ -29,7 +29,13 @@ export const GROUP_OPERATIONS: Generators<GroupOperationData & ShareStateOperati
     return { groupId, members: [{ memberId, ...choose.optional({ instanceId: member?.instanceId ?? 'none' }) }] };
   },
   commit_offsets: commit,
-  delete_offsets: (choose) => ({ ...choose.member().ids, offsets: choose.offsets(), byGeneration: choose.chance() }),
+  delete_offsets(choose) {
+    const committed = listGroups(choose.image).flatMap(({ group, offsets }) =>
+      listOffsets(offsets).map((offset) => ({ groupId: group.groupId, offsets: [offset] })),
+    );
+    const wanted = choose.existing(committed) ?? { ...choose.member().ids, offsets: choose.offsets() };
+    return { ...wanted, byGeneration: choose.chance() };
+  },
   delete_group: (choose) => choose.member().ids,
   expire_group_members(choose) {
     const { groupId, generation, memberId } = choose.member('classic');

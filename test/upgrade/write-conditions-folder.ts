@@ -1,0 +1,32 @@
+/**
+ * Writes the fixture of `conditions-folder.test.ts` with the first build that has rules 17:
+ *
+ *     node dist/test/upgrade/write-conditions-folder.js BUILT_CLONE FIXTURE_FILE
+ */
+import fs from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
+import type { startCluster } from '../../src/index.js';
+import { registerBrokers, snapshotAll } from '../support/clusters.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { writeConditionally } from './conditional-writes.js';
+import { keepFiles, type ConditionsFixture } from './fixture.js';
+
+const [clone = '', file = ''] = process.argv.slice(2);
+const old = (await import(pathToFileURL(resolve(clone, 'dist/library/index.js')).href)) as {
+  startCluster: typeof startCluster;
+};
+
+await withDataDir(async (dataDir) => {
+  const cluster = await old.startCluster({ nodes: 3, dataDir, proposalTimeoutMs: 60_000 });
+  const store = cluster.store();
+  await registerBrokers(store, 5);
+  const inSnapshot = await writeConditionally(store, 'in-snapshot', 4);
+  await snapshotAll(cluster);
+  const inLog = await writeConditionally(store, 'in-log', 5);
+  const metadata = await store.metadata();
+  await cluster.stop();
+  const fixture: ConditionsFixture = { files: keepFiles(dataDir), inSnapshot, inLog, metadata };
+  fs.writeFileSync(file, gzipSync(JSON.stringify(fixture), { level: 9 }));
+});
