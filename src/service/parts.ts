@@ -58,6 +58,8 @@ export interface CommonParts {
   readonly limits: ServiceLimits;
   /** On a clock that never goes back. */
   readonly startedAtMs: number;
+  /** It aborts when the service begins to stop. */
+  readonly stopping: AbortSignal;
   /** Only with a user's definition. */
   readonly callMetrics?: CallMetrics;
 }

@@ -36,11 +36,13 @@ export async function startService(
   const served = servedOf(given);
   const limits = { ...defaults, callBodyBytes: options.maxCallBytes ?? defaults.callBodyBytes };
   const definition = served.machine?.definition;
+  const stopping = new AbortController();
   const parts: CommonParts = {
     served,
     options,
     limits,
     startedAtMs: performance.now(),
+    stopping: stopping.signal,
     ...(definition && { callMetrics: new CallMetrics(definition) }),
   };
   const routes = routesOf(parts);
@@ -58,6 +60,7 @@ export async function startService(
     hasServedHttp: () => loading !== undefined,
     close() {
       closed ??= withRealTicks(async () => {
+        stopping.abort();
         await drain.finishCalls(limits);
         await closeAll(server, listening, loading, limits);
       }).then(() => served.close());

@@ -1,11 +1,11 @@
 /**
- * The JSON Schemas of declared arguments, as parts of one OpenAPI document. Generators read only references to whole
- * components, so every schema that is referred to becomes one.
+ * The JSON Schemas of declared arguments and results, as parts of one OpenAPI document. Generators read only
+ * references to whole components, so every schema that is referred to becomes one.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { StandardSchema } from '../../typed/definition.js';
 import { isOptional } from '../results/declared-arguments.js';
-import { reachableFrom, resolve, type JsonSchema } from '../../typed/calls/json-schemas.js';
+import { lenientJsonSchemaOf, reachableFrom, resolve, type JsonSchema } from '../../typed/calls/json-schemas.js';
 import { acceptedSchema } from './accepted-schema.js';
 
 type Declared = Readonly<Record<string, StandardSchema>>;
@@ -16,39 +16,55 @@ export class ArgumentSchemas {
   readonly #references = new Map<string, string>();
   readonly #typeNames = new Set<string>();
 
+  readonly #marksDoubles: boolean;
+
+  /** `marksDoubles`: numbers without a format get `double`, since Go's generator would give them 32 bits. */
+  constructor({ marksDoubles = false } = {}) {
+    this.#marksDoubles = marksDoubles;
+  }
+
   /** `id`: the call's operation id, with which the names of its components begin. */
   asTuple(id: string, declared: Declared): object {
     const prefixItems = Object.entries(declared).map(([title, standard], position) => {
-      return { ...this.#embed(`${id}.${position + 1}`, acceptedSchema(standard)), title };
+      return { ...this.#embed(`${id}.${position + 1}`, acceptedSchema(standard), 'Input'), title };
     });
     const minItems = Object.values(declared).findLastIndex((standard) => !isOptional(standard)) + 1;
     const items = prefixItems.length === 0 ? { items: {} } : { prefixItems };
     return { type: 'array', ...items, minItems, maxItems: prefixItems.length };
   }
 
-  /** Objects become components too, since they would otherwise be anonymous structs in Go. */
   byName(id: string, declared: Declared): object {
     const entries = Object.entries(declared);
     const fields = entries.map(([name, standard]) => {
-      const schema = this.#embed(`${id}.${name}`, acceptedSchema(standard));
-      return [name, 'properties' in schema ? { $ref: this.#add(`${id}.${name}`, schema) } : schema] as const;
+      return [name, this.#embedField(`${id}.${name}`, acceptedSchema(standard), 'Input')] as const;
     });
     const required = entries.flatMap(([name, standard]) => (isOptional(standard) ? [] : name));
     const schema = { type: 'object', properties: Object.fromEntries(fields), required, additionalProperties: false };
     return { $ref: this.#add(`${id}.args`, schema) };
   }
 
+  /** The body of a call's response. `others`: its fields beside the result. */
+  asResponse(id: string, standard: StandardSchema, others: object): object {
+    const result = this.#embedField(`${id}.value`, lenientJsonSchemaOf(standard) ?? {}, 'Output');
+    const schema = { type: 'object', properties: { result, ...others }, required: ['result'] };
+    return { $ref: this.#add(`${id}.result`, schema) };
+  }
+
+  /** Objects become components too, since they would otherwise be anonymous structs in Go. */
+  #embedField(name: string, root: JsonSchema, suffix: string): JsonSchema {
+    const schema = this.#embed(name, root, suffix);
+    return 'properties' in schema ? { $ref: this.#add(name, schema) } : schema;
+  }
+
   /** Changes `root`, whose references are relative to itself, and returns what stands for it in the document. */
-  #embed(name: string, root: JsonSchema): JsonSchema {
+  #embed(name: string, root: JsonSchema, suffix: string): JsonSchema {
     for (const schema of reachableFrom(root, root)) simplify(schema, root);
     const schemas = reachableFrom(root, root);
     const moved = new Map<unknown, string>();
     for (const { $ref } of schemas) {
       const target = resolve(root, $ref);
       if (target === undefined || moved.has($ref)) continue;
-      // The suffix keeps a name such as Error or Client apart from the document's and the generator's own types.
-      const given = /^#\/\$defs\/([a-z][^/]*)$/i.exec($ref as string)?.[1];
-      const wanted = given === undefined ? `${name}${target === root ? '' : '.part'}` : `${given}Input`;
+      const wanted = givenNameOf($ref as string, suffix) ?? (target === root ? name : `${name}.part`);
       const content = JSON.stringify([wanted, reachableFrom(target, root)]);
       const reference = this.#references.get(content) ?? this.#add(wanted, target);
       this.#references.set(content, reference);
@@ -59,6 +75,8 @@ export class ArgumentSchemas {
       delete schema['$defs'];
       delete schema['$id'];
     }
+    // Only now, since `simplify` and the names of components depend on the schema as its library gave it.
+    if (this.#marksDoubles) markDoubles(schemas);
     return moved.has('#') ? { $ref: moved.get('#') } : root;
   }
 
@@ -72,6 +90,16 @@ export class ArgumentSchemas {
     this.components[name] = schema;
     return `#/components/schemas/${name}`;
   }
+}
+
+/** The suffix keeps a name such as Error or Client apart from the document's and the generator's own types. */
+function givenNameOf(reference: string, suffix: string): string | undefined {
+  const given = /^#\/\$defs\/([a-z][^/]*)$/i.exec(reference)?.[1];
+  return given === undefined ? undefined : `${given}${suffix}`;
+}
+
+function markDoubles(schemas: readonly JsonSchema[]): void {
+  for (const schema of schemas) if ([schema['type']].flat().includes('number')) schema['format'] ??= 'double';
 }
 
 /** Rewrites two forms on which generators fail, without changing what they allow. */

@@ -3,7 +3,9 @@ import { must } from '../../errors/assert.js';
 import { declaredFor, labelOf, type DeclaredArguments } from '../../text/call-arguments.js';
 import { schemasOf } from '../../typed/calls/arguments.js';
 import { callNamesOf } from '../../typed/calls/methods.js';
-import type { ArgumentOptions, StateMachineDefinition } from '../../typed/definition.js';
+import { resultSchemaOf } from '../../typed/calls/results.js';
+import type { StateMachineDefinition } from '../../typed/definition.js';
+import type { ApplicationOptions } from '../parts.js';
 import type { ErrorBody } from '../requests/error-response.js';
 import { findMovedArguments } from '../requests/named-arguments.js';
 import { describeArguments } from '../results/declared-arguments.js';
@@ -19,6 +21,7 @@ import {
   described,
   int32,
   type Fields,
+  type RecordShape,
   type Shape,
 } from './shape.js';
 
@@ -35,6 +38,18 @@ const CALL_HEADERS = {
   'Idempotency-Key': described(requestId, 'With up --idempotency-key, the request id of a call whose body has none.'),
 };
 
+const { waitMs: _waitMs, after: _after, ...COMMAND_PARAMETERS } = CALL.query ?? {};
+const TAG = must((CALL.gives as RecordShape).fields['tag'], 'the tag of a result');
+
+/** What a call's own path has in the place of the general route's parts. */
+interface CallParts {
+  /** The schema of that field in the body. Default: any array. */
+  readonly args: object | undefined;
+  readonly headers: Fields;
+  /** The schema of the response's body. Default: one with any result. */
+  readonly response?: object | undefined;
+}
+
 const PLAIN = {
   string: { type: 'string' },
   int32: { type: 'integer', format: 'int32' },
@@ -46,7 +61,7 @@ const PLAIN = {
 };
 
 /** Each call in the definition's `args` also gets a path of its own. */
-export function openApiDocument(version: string, definition?: ArgumentOptions | null): object {
+export function openApiDocument(version: string, definition?: StateMachineDefinition | null): object {
   const paths: Record<string, Record<string, object>> = {};
   for (const [subject, operations] of Object.entries(SUBJECTS)) {
     for (const [route, operation] of Object.entries(operations)) {
@@ -58,26 +73,42 @@ export function openApiDocument(version: string, definition?: ArgumentOptions | 
       (paths[path.replace(/:(\w+)/g, '{$1}')] ??= {})[method.toLowerCase()] = {
         operationId,
         tags: [subject],
-        ...withDescription(path, operation),
+        ...withDescription(path, operation, operation === CALL ? CALL_HEADERS : {}),
       };
     }
   }
   const schemas = new ArgumentSchemas();
-  const { args } = describeArguments(definition ?? {});
-  for (const [name, declared] of Object.entries(definition?.args ?? {}))
-    Object.assign(paths, callPath(name, args, schemas.asTuple(callId(name), declared)));
+  if (definition?.args !== undefined) {
+    const { args: all } = describeArguments(definition);
+    for (const [name, declared] of Object.entries(definition.args)) {
+      const args = schemas.asTuple(callId(name), declared);
+      Object.assign(paths, callPath(name, definition, all, { args, headers: CALL_HEADERS }));
+    }
+  }
   return documentOf({ title: 'Conclave', version }, paths, [...OPERATIONS.values()], schemas);
 }
 
 /** Only the calls of the version in force, with their arguments by name wherever the service takes names. */
-export function callsDocument(definition: StateMachineDefinition, inForce: StateMachineDefinition): object {
+export function callsDocument(
+  definition: StateMachineDefinition,
+  inForce: StateMachineDefinition,
+  { readsIdempotencyKey = false }: ApplicationOptions = {},
+): object {
   const paths = {};
-  const schemas = new ArgumentSchemas();
-  const { args } = describeArguments(inForce);
-  for (const name of callNamesOf(inForce)) {
+  const schemas = new ArgumentSchemas({ marksDoubles: true });
+  const { args: all } = describeArguments(inForce);
+  // All arguments come first, so that no result takes the name of their components.
+  const calls = callNamesOf(inForce).map((name) => {
     const declared = schemasOf(inForce, name);
     const form = findMovedArguments(definition, inForce, name).length === 0 ? 'byName' : 'asTuple';
-    Object.assign(paths, callPath(name, args, declared && schemas[form](callId(name), declared)));
+    return { name, args: declared && schemas[form](callId(name), declared) };
+  });
+  for (const { name, args } of calls) {
+    const isQuery = Object.hasOwn(inForce.queries, name);
+    const result = resultSchemaOf(inForce, name);
+    const response = result && schemas.asResponse(callId(name), result, isQuery ? { tag: schemaOf(TAG) } : {});
+    const headers = readsIdempotencyKey && !isQuery ? CALL_HEADERS : {};
+    Object.assign(paths, callPath(name, inForce, all, { args, headers, response }));
   }
   return documentOf({ title: inForce.name, version: `${inForce.version ?? 1}` }, paths, [CALL], schemas);
 }
@@ -108,40 +139,42 @@ function callId(name: string): string {
   return `call_${name.replaceAll(/\W/g, (other) => `-${other.charCodeAt(0)}-`)}`;
 }
 
-/** `args`: the schema of that field in the body. A call that declares no arguments takes any array. */
 function callPath(
   name: string,
+  { queries }: StateMachineDefinition,
   all: DeclaredArguments | undefined,
-  args: object = { type: 'array', items: {} },
+  { args = { type: 'array', items: {} }, headers, response }: CallParts,
 ): object {
   const declared = declaredFor(name, all);
   const path = `/v1/calls/${encodeURIComponent(name)}`;
   const required = declared?.some(({ optional }) => !optional) ?? false;
   const schema = { ...objectOf(CALL.body ?? {}, required ? ['args'] : [], { args }), additionalProperties: false };
+  const does = `runs ${name}(${declared?.map(labelOf).join(', ') ?? '…'})`;
+  const operation = { ...CALL, does, ...(!Object.hasOwn(queries, name) && { query: COMMAND_PARAMETERS }) };
   const post = {
     operationId: callId(name),
     tags: Object.entries(SUBJECTS).flatMap(([subject, operations]) => (CALL_ROUTE in operations ? subject : [])),
-    ...withDescription(path, { ...CALL, does: `runs ${name}(${declared?.map(labelOf).join(', ') ?? '…'})` }),
+    ...withDescription(path, operation, headers, response),
     requestBody: { required, content: { 'application/json': { schema } } },
   };
   return { [path]: { post } };
 }
 
-function withDescription(path: string, operation: Operation): object {
+function withDescription(path: string, operation: Operation, headers: Fields, response?: object): object {
   const { does, query = {}, body, needs = [], isPassedOn = false, waits = false, gives, status = 200 } = operation;
   const parameters = (fields: Fields, place: string): object[] =>
     Object.entries(fields).map(([name, shape]) => {
       return { name, in: place, required: place === 'path', schema: schemaOf(shape) };
     });
   const json = (schema: object): object => ({ 'application/json': { schema } });
-  const content = typeof gives === 'object' ? json(schemaOf(gives)) : { [gives ?? '']: {} };
+  const content = typeof gives === 'object' ? json(response ?? schemaOf(gives)) : { [gives ?? '']: {} };
   return {
     summary: `${does.charAt(0).toUpperCase()}${does.slice(1)}.`,
     parameters: [
       ...parameters(parametersOf(path), 'path'),
       ...parameters(query, 'query'),
       ...parameters(waits ? TIMEOUT : {}, 'header'),
-      ...parameters(body === CALL.body ? CALL_HEADERS : {}, 'header'),
+      ...parameters(headers, 'header'),
     ],
     ...(body && {
       requestBody: {

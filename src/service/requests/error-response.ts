@@ -105,6 +105,10 @@ export function invalid(message: string): Refusal {
   return new Refusal('InvalidArgument', message);
 }
 
+export function serviceStopping(): ClusterError {
+  return new ClusterError('Stopped', 'This service is stopping.');
+}
+
 /** Refuses a request for Kafka's metadata or brokers. */
 export function notForMachine(name: string): Refusal {
   const reason = `This cluster runs the state machine "${name}", so it has no Kafka metadata, brokers or topics.`;

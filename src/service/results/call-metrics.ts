@@ -1,5 +1,6 @@
 /** Counts and times the calls that arrive over HTTP, by name and outcome. */
 import { familyLines } from '../../cluster/metrics/prometheus.js';
+import { must } from '../../errors/assert.js';
 import { Histogram } from '../../metrics/histogram.js';
 import { callNamesOf, versionsOf } from '../../typed/calls/methods.js';
 import type { StateMachineDefinition } from '../../typed/definition.js';
@@ -13,30 +14,48 @@ const COUNT = { name: 'conclave_http_calls_total', type: 'counter', help: 'Calls
 const DURATION = {
   name: 'conclave_http_call_duration_seconds',
   type: 'histogram',
-  help: 'Time from the headers of a call to its response.',
+  help: 'Time from the headers of a call to its response, without calls that wait for a change.',
 } as const;
 
+interface Series {
+  count: number;
+  readonly durations: Histogram;
+}
+
 export class CallMetrics {
-  readonly #durations = new Map<string, ReadonlyMap<Outcome, Histogram>>();
+  readonly #series = new Map<string, ReadonlyMap<Outcome, Series>>();
 
   constructor(definition: StateMachineDefinition) {
+    const createSeries = (): Series => ({ count: 0, durations: new Histogram(0.0005, 15) });
     for (const name of [...versionsOf(definition).flatMap(callNamesOf), UNKNOWN])
-      this.#durations.set(name, new Map(OUTCOMES.map((outcome) => [outcome, new Histogram(0.0005, 15)])));
+      this.#series.set(name, new Map(OUTCOMES.map((outcome) => [outcome, createSeries()])));
   }
 
   observe(name: string, status: number, durationMs: number): void {
-    const byOutcome = this.#durations.get(name) ?? this.#durations.get(UNKNOWN);
-    byOutcome?.get(outcomeOf(status))?.observe(durationMs / 1_000);
+    const series = this.#seriesOf(name, status);
+    series.count += 1;
+    series.durations.observe(durationMs / 1_000);
+  }
+
+  /** For a call that waits for a change, whose duration says nothing about the service. */
+  count(name: string, status: number): void {
+    this.#seriesOf(name, status).count += 1;
   }
 
   /** Counters begin at 0, so that Prometheus sees a first failure as an increase. Empty histograms are left out. */
   prometheusText(): string {
-    const durations = [...this.#durations].flatMap(([name, byOutcome]) =>
-      [...byOutcome].map(([outcome, histogram]) => ({ labels: { name, outcome }, value: histogram.read() })),
+    const all = [...this.#series].flatMap(([name, byOutcome]) =>
+      [...byOutcome].map(([outcome, series]) => ({ labels: { name, outcome }, ...series })),
     );
-    const counts = durations.map(({ labels, value }) => ({ labels, value: value.counts.reduce((a, b) => a + b) }));
+    const counts = all.map(({ labels, count }) => ({ labels, value: count }));
+    const durations = all.map(({ labels, durations: histogram }) => ({ labels, value: histogram.read() }));
     const observed = durations.filter(({ value }) => value.counts.some((count) => count > 0));
     return `${[...familyLines(COUNT, counts), ...familyLines(DURATION, observed)].join('\n')}\n`;
+  }
+
+  #seriesOf(name: string, status: number): Series {
+    const byOutcome = this.#series.get(name) ?? this.#series.get(UNKNOWN);
+    return must(byOutcome?.get(outcomeOf(status)), 'a series for each outcome');
   }
 }
 

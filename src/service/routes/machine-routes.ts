@@ -7,23 +7,23 @@ import type { CommonParts } from '../parts.js';
 import { readInteger, waitOf } from '../requests/body.js';
 import { errorBody, errorStatus, invalid, Refusal } from '../requests/error-response.js';
 import type { Context, RouteTable } from '../requests/route-table.js';
-import { toJsonValue } from '../results/json-value.js';
 import type { Served, ServedMachine } from '../served.js';
 import { DEFAULT_ROWS, MAX_ROWS } from './browse-routes.js';
 import { MachineCalls, type DefinedMachine } from './machine-calls.js';
 
-export function addMachineRoutes(app: RouteTable, { served, options }: CommonParts): void {
+export function addMachineRoutes(app: RouteTable, parts: CommonParts): void {
+  const { served, options } = parts;
   const { machine } = served;
   let created: MachineCalls | undefined;
-  const calls = (): MachineCalls => (created ??= new MachineCalls(defined(machine), options));
+  const calls = (): MachineCalls => (created ??= new MachineCalls(defined(machine), parts));
   app.get('/v1/calls', async (context) => context.json(await calls().list(context)));
   app.get('/v1/calls/openapi.json', async (context) => {
     const { callsDocument } = await import('../api/openapi.js');
-    return context.json(callsDocument(defined(machine).definition, await calls().versionInForce(context)));
+    return context.json(callsDocument(defined(machine).definition, await calls().versionInForce(context), options));
   });
   app.post('/v1/calls/:name', async (context) => {
     try {
-      return context.json({ result: toJsonValue(await calls().run(context)) });
+      return context.json(await calls().run(context));
     } catch (error) {
       if (!isUnavailable(error, served)) throw error;
       return context.json(errorBody(error), 503);

@@ -28,6 +28,8 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'service/limits drainMs',
   ],
   '| a command or query with': ['store/limits maxOperationBytes', 'typed/format MAX_CALL_BYTES'],
+  '| queries that wait': ['service/limits waitingCalls'],
+  '| the wait of such a query': ['service/limits callWaitMs'],
   '| the result of a definition': ['typed/format MAX_RESULT_BYTES'],
   "| nesting of a definition's": ['typed/values/values MAX_DEPTH'],
   '| a field of a thrown error': ['typed/drafts/failure MAX_FIELD_LENGTH'],

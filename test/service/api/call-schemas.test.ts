@@ -9,6 +9,7 @@ import { z } from 'zod';
 import { callsDocument, openApiDocument } from '../../../src/service/api/openapi.js';
 import { takesNonJsonType } from '../../../src/service/requests/non-json-types.js';
 import { findProblem } from '../../../src/typed/calls/arguments.js';
+import { findResultProblem } from '../../../src/typed/calls/results.js';
 import type { StandardSchema, StateMachineDefinition } from '../../../src/typed/definition.js';
 import { defineStateMachine } from '../../../src/typed/state-machine.js';
 
@@ -84,6 +85,66 @@ test('the document of the calls has only them, and one component for each named 
     { args, requestId: '' },
   ])
     assert.not.ok(validator.validate(body).valid, JSON.stringify(body));
+});
+
+test('in the document of the calls alone, a number without a format is a double', () => {
+  const single = z.number().meta({ format: 'float' });
+  const definition = definitionWith({
+    a: price,
+    b: z.array(z.number().nullable()),
+    c: z.int(),
+    d: single,
+    e: z.json(),
+  });
+  const formatsIn = (document: object): unknown[] => {
+    const formats: unknown[] = [];
+    JSON.parse(JSON.stringify(document), (_, value: { type?: unknown; format?: unknown } | null) => {
+      if ([value?.type].flat().includes('number')) formats.push(value?.format);
+      return value;
+    });
+    return formats;
+  };
+  assert.equal(formatsIn(callsDocument(definition, definition)), ['double', 'double', 'float']);
+  assert.not.ok(formatsIn(openApiDocument('1', definition)).includes('double'));
+});
+
+test('a call offers only the parameters that the service obeys for it', () => {
+  const definition = definitionWith({});
+  const namesIn = (document: object, call: string): string => {
+    const { paths } = document as { paths: Record<string, { post: { parameters: { name: string }[] } }> };
+    return String(paths[`/v1/calls/${call}`]?.post.parameters.map(({ name }) => name));
+  };
+  const withKey = callsDocument(definition, definition, { readsIdempotencyKey: true });
+  assert.is(namesIn(callsDocument(definition, definition), 'add'), 'consistency,Conclave-Timeout-Ms');
+  assert.is(namesIn(withKey, 'add'), 'consistency,Conclave-Timeout-Ms,Idempotency-Key');
+  assert.is(namesIn(withKey, 'count'), 'consistency,waitMs,after,Conclave-Timeout-Ms');
+  for (const call of ['add', '{name}'])
+    assert.match(namesIn(openApiDocument('1', definition), call), 'Idempotency-Key');
+});
+
+test('declared results are described as they are checked, and rename no component', () => {
+  const args = { count: { result: z.object({}), price } };
+  const results = { add: z.object({ price }).nullable(), count: z.object({ sum: z.number() }) };
+  const options = { name: 'shop', state: () => ({}), commands: { add: () => 1 }, queries: { count: () => 1 }, args };
+  const definition = defineStateMachine({ ...options, results });
+  const document = callsDocument(definition, definition) as { components: { schemas: Record<string, object> } };
+  const plain = defineStateMachine(options);
+  const { schemas } = (callsDocument(plain, plain) as typeof document).components;
+  for (const [name, schema] of Object.entries(schemas)) assert.equal(document.components.schemas[name], schema, name);
+  assert.equal(
+    Object.keys(document.components.schemas).filter((name) => !(name in schemas)),
+    ['PriceOutput', 'call_add.result', 'call_count.value', 'call_count.result.other2'],
+  );
+  assert.match(JSON.stringify(document.components.schemas['call_count.value']), '"format":"double"');
+  assert.match(JSON.stringify(document.components.schemas['call_count.result.other2']), '"tag"');
+  for (const call of ['add', 'count']) {
+    const $ref = `#/paths/~1v1~1calls~1${call}/post/responses/200/content/application~1json/schema`;
+    const validator = new Validator({ ...(JSON.parse(JSON.stringify(document)) as object), $ref }, '2020-12');
+    for (const result of [null, {}, { price: {} }, { price: { a: '' } }, { sum: 1, more: 1 }, { sum: '1' }]) {
+      const matches = findResultProblem(definition, call, result) === null;
+      assert.is(validator.validate({ result }).valid, matches, `${call}: ${JSON.stringify(result)}`);
+    }
+  }
 });
 
 test('z.json() becomes the schema that allows everything', () => {

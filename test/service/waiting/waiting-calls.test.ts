@@ -1,0 +1,127 @@
+/** The races of waiting calls. The test decides when each query and each watch gets its result. */
+import { EventEmitter, on } from 'node:events';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { serviceLimits } from '../../../src/service/limits.js';
+import { withTag } from '../../../src/service/waiting/tagged-result.js';
+import { WaitingCalls } from '../../../src/service/waiting/waiting-calls.js';
+import { eventually } from '../../support/deadline.js';
+
+const test = suite('waiting calls');
+
+const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+
+function open({ sharedQueryMs = 60_000 } = {}) {
+  const stopping = new AbortController();
+  const calls = new WaitingCalls({ ...serviceLimits, sharedQueryMs }, stopping.signal);
+  const queries: ((result: unknown) => void)[] = [];
+  const watches: { signal: AbortSignal; results: EventEmitter }[] = [];
+  const query = {
+    key: 'key',
+    run: () => new Promise((resolve) => queries.push(resolve)),
+    async *watch(signal: AbortSignal) {
+      const results = new EventEmitter();
+      watches.push({ signal, results });
+      try {
+        for await (const [result] of on(results, 'result', { signal })) yield result as unknown;
+      } catch (error) {
+        if (!signal.aborted) throw error;
+      }
+    },
+  };
+  return {
+    queries,
+    watches,
+    /** `outcome` becomes the result, or the error's message. */
+    call(known: unknown, waitMs = 60_000) {
+      const call: { outcome?: unknown } = {};
+      calls
+        .respond(query, { waitMs, after: withTag(known).tag, options: {}, signal: new AbortController().signal })
+        .then(
+          ({ result }) => (call.outcome = result),
+          (error: unknown) => (call.outcome = (error as Error).message),
+        );
+      return call;
+    },
+    async answer(result: unknown) {
+      queries.shift()?.(result);
+      await nextTurn();
+    },
+    async emit(result: unknown) {
+      watches.at(-1)?.results.emit(result instanceof Error ? 'error' : 'result', result);
+      await nextTurn();
+    },
+    [Symbol.dispose]() {
+      stopping.abort();
+      for (const resolve of queries) resolve(null);
+    },
+  };
+}
+
+test('calls share the next query, and never one that began before their arrival', async () => {
+  using bench = open();
+  const calls = [bench.call('a'), bench.call('a'), bench.call('a')];
+  await bench.answer('old');
+  assert.is(bench.queries.length, 1);
+  await bench.answer('new');
+  assert.equal(calls, [{ outcome: 'old' }, { outcome: 'new' }, { outcome: 'new' }]);
+  assert.is(bench.queries.length, 0);
+});
+
+test('a query that hangs holds back the next only for a while', async () => {
+  using bench = open({ sharedQueryMs: 1 });
+  bench.call('a');
+  bench.call('a');
+  await eventually(() => bench.queries.length === 2, 'the second query', 5_000);
+});
+
+test('a watch serves no call that arrived after it began', async () => {
+  using bench = open();
+  const early = bench.call('a');
+  await bench.answer('a');
+  const late = bench.call('c');
+  await bench.answer('c');
+  await bench.emit('b');
+  assert.equal([early, late], [{ outcome: 'b' }, {}]);
+  await bench.emit('c');
+  await bench.emit('d');
+  assert.equal(late, { outcome: 'd' });
+  assert.ok(bench.watches.at(-1)?.signal.aborted, 'the last call ends the watch');
+});
+
+test('a call sees a return to the result that the watch has yielded last', async () => {
+  using bench = open();
+  const early = bench.call('held');
+  await bench.answer('held');
+  await bench.emit('held');
+  const late = bench.call('expired');
+  await bench.answer('expired');
+  assert.equal(
+    bench.watches.map(({ signal }) => signal.aborted),
+    [true, false],
+  );
+  await bench.emit('held');
+  assert.equal([early, late], [{}, { outcome: 'held' }]);
+});
+
+test('the failure of a watch reaches the calls that it serves', async () => {
+  using bench = open();
+  const early = bench.call('a');
+  await bench.answer('a');
+  const late = bench.call('a');
+  await bench.answer('a');
+  await bench.emit(new Error('thrown'));
+  await bench.emit('b');
+  assert.equal([early, late], [{ outcome: 'thrown' }, { outcome: 'b' }]);
+});
+
+test('at the deadline, an ordinary query gives the result', async () => {
+  using bench = open();
+  const call = bench.call('held', 50);
+  await bench.answer('held');
+  await eventually(() => bench.queries.length === 1, 'the last query', 5_000);
+  await bench.answer('expired');
+  assert.equal(call, { outcome: 'expired' });
+});
+
+test.run();
