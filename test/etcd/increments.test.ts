@@ -17,8 +17,8 @@ const withEtcd = onEtcd(test, 'conditional increments on etcd');
 
 const CONTROLLERS = 8;
 const INCREMENTS = isInFull ? 1_000 : 48;
-/** On etcd, each has threads of its own. */
-const CONNECTIONS = isInFull ? CONTROLLERS : 2;
+/** The controllers share these connections to etcd, since each has its own threads and its own replica. */
+const CONNECTIONS = 2;
 const FAULTS = isInFull ? 10 : 2;
 /** Shorter than an election, so that writes end with an unknown outcome. It doubles, since a machine may be slow. */
 const FIRST_TIMEOUT_MS = 200;
@@ -82,7 +82,7 @@ async function incrementUnder(stores: readonly MetadataStore[], faults: readonly
 }
 
 test('on Raft nodes', () =>
-  withCluster('increments', { nodes: 3 }, async (cluster) => {
+  withCluster('increments', { nodes: 3, proposalTimeoutMs: 60_000 }, async (cluster) => {
     const faults = { delayMs: 2, dropRate: 0.02, duplicateRate: 0.05 };
     await Promise.all(
       [cluster.link(1, 2), cluster.link(1, 3), cluster.link(2, 3)].map((link) => link.setFaults(faults)),

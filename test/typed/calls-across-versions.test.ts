@@ -3,6 +3,7 @@ import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { z } from 'zod';
+import { serviceLimits } from '../../src/service/limits.js';
 import { MachineCalls } from '../../src/service/routes/machine-calls.js';
 import { MachineClients } from '../../src/store/machine-clients.js';
 import type { StateMachine } from '../../src/consensus/state-machine/state-machine.js';
@@ -48,9 +49,11 @@ function start() {
     /** As by another process, so that no client here learns of it. */
     upgrade: () => append(must(definition.prepareUpgrade(true), 'an upgrade')),
     serve: (readOnly: boolean) => {
-      const calls = new MachineCalls({ definition: v2, runner } as never, { readOnly } as never);
+      const parts = { options: { readOnly }, limits: serviceLimits, stopping: new AbortController().signal };
+      const calls = new MachineCalls({ definition: v2, runner } as never, parts as never);
       const req = { header: () => undefined, query: () => undefined };
-      return (name: string, body = {}) => calls.run({ req: { ...req, param: () => name }, var: { body } } as never);
+      return async (name: string, body = {}) =>
+        (await calls.run({ req: { ...req, param: () => name }, var: { body } } as never)).result;
     },
   };
 }
