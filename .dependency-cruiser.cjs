@@ -101,6 +101,8 @@ const parts = {
       'typed/calls/arguments',
       'typed/calls/json-schemas',
       'typed/calls/methods',
+      'typed/calls/results',
+      'typed/values/json-value',
       'index',
       'registry/files',
       'registry/contexts',
@@ -182,7 +184,7 @@ const brokerParts = ['log', 'replication', 'security', 'findings', 'shortcuts', 
 const drillParts = ['service', 'places', 'faults', 'plan', 'evidence', 'verdicts', 'output', 'trace', 'runs'];
 
 /** The folders of `src/service`, in the same order. */
-const serviceParts = ['requests', 'results', 'api', 'isolation', 'live', 'routes', 'http'];
+const serviceParts = ['requests', 'results', 'api', 'isolation', 'live', 'waiting', 'routes', 'http'];
 
 const pathOf = (part) => `^src/${part}[/.]`;
 

@@ -124,6 +124,7 @@ type SettingsOperation =
   | 'reset_metadata'
   | 'clear_metadata'
   | 'advance_offsets'
+  | 'conditional_write'
   | 'reserve_records'
   | 'age_metadata'
   | 'age_messages'
