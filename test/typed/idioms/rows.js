@@ -253,9 +253,9 @@ const LANGUAGE = {
 
 /**
  * The row of an idiom in which immer looks into a draft, starting at `path`. A minified build cannot. In format 1 it
- * then gets undefined, and the command acts as `minifiedInFormat1` says, or `inImmer10`.
+ * then gets undefined, and the command acts as `minifiedInFormat1` says, or `inOlderImmer`.
  */
-function readByImmer(path, { run, plain = run, inFormat1 = {}, minifiedInFormat1, inImmer10 }) {
+function readByImmer(path, { run, plain = run, inFormat1 = {}, minifiedInFormat1, inOlderImmer }) {
   const refusal =
     `${path} is a draft that this build of immer cannot read. Pass it through copy() of conclave/state-machine first. ` +
     "With NODE_ENV=production, require('immer') loads such a build.";
@@ -263,7 +263,7 @@ function readByImmer(path, { run, plain = run, inFormat1 = {}, minifiedInFormat1
     if (!isMinified) return { like: plain, ...(format === 1 && inFormat1) };
     const warning = `${refusal} ${REPLAY_ADVICE}`;
     if (format > 1) return { warning, error: refusal };
-    return { warning, ...((immer === 'immer-10' && inImmer10) || minifiedInFormat1) };
+    return { warning, ...((immer !== 'immer' && inOlderImmer) || minifiedInFormat1) };
   }
   return { run, expects };
 }
@@ -343,7 +343,7 @@ const IMMER = {
       state.user = immer.applyPatches(state.user, [{ op: 'add', path: ['roles', 0], value: { name: 'admin' } }]);
     },
     minifiedInFormat1: READS_UNDEFINED,
-    inImmer10: { like: ({ user }) => void (user.roles[0] = { name: 'admin' }) },
+    inOlderImmer: { like: ({ user }) => void (user.roles[0] = { name: 'admin' }) },
   }),
   'createDraft()': readByImmer('state.user', {
     run({ user }, { immer }) {
@@ -351,7 +351,7 @@ const IMMER = {
       next.roles.pop();
       return immer.finishDraft(next);
     },
-    minifiedInFormat1: { error: /^Cannot (create proxy|read properties of undefined)/ },
+    minifiedInFormat1: { error: /^Cannot (create proxy|read properties of undefined|convert undefined)/ },
   }),
   'a draft that produce() only passes on': {
     run: ({ user, archive }, { immer }) => archive.push(immer.produce({}, (next) => void (next.by = { user }))),
