@@ -32,6 +32,8 @@ export interface SnapshotInspection {
   requestIds: number;
   /** The metadata. Null if the snapshot belongs to a user's own state machine. */
   state: ClusterMetadata | null;
+  /** For a definition: the version in force at that entry. */
+  version?: number;
 }
 
 /**
@@ -39,10 +41,13 @@ export interface SnapshotInspection {
  * `UnsupportedVersion` if a newer program wrote it, and with `StorageFailed` if it cannot be read.
  */
 export async function inspectSnapshot(file: string): Promise<SnapshotInspection> {
-  return Promise.resolve().then(() => inspect(absolutePath(file, 'file')));
+  const path = absolutePath(file, 'file');
+  // A static import would load the serializer of definitions with the public API.
+  const { versionInSnapshot } = await import('../typed/snapshots/snapshot.js');
+  return inspect(path, versionInSnapshot);
 }
 
-function inspect(path: string): SnapshotInspection {
+function inspect(path: string, versionIn: (bytes: Uint8Array) => number | undefined): SnapshotInspection {
   const file = openSnapshotFile(createNodeDisk(), path);
   try {
     const { identity, description } = file.header;
@@ -50,6 +55,7 @@ function inspect(path: string): SnapshotInspection {
     const { index, term, configuration } = description;
     if (records.index !== index || records.term !== term)
       throw corruptLog(path, 0, `it is not the state at entry ${index}`);
+    const version = versionIn(records.machine);
     return {
       file: path,
       clusterId: identity.clusterId,
@@ -63,6 +69,7 @@ function inspect(path: string): SnapshotInspection {
       sessions: records.sessions.sessions.length,
       requestIds: records.requestIds.length,
       state: isMetadataSnapshot(records.machine) ? metadataOf(path, records.machine) : null,
+      ...(version !== undefined && { version }),
     };
   } finally {
     file.close();

@@ -62,7 +62,18 @@ export async function restoreSnapshot(
   );
   if (Object.values(inspection.state?.brokers ?? {}).some(({ logs }) => logs !== undefined)) warn(LOST_MESSAGES);
   if (isDefinitionName(stateMachine ?? null)) warn(describeRepeatedIndexes(index));
+  if (isDefinition(options.stateMachine)) warnOfOtherVersion(inspection, options.stateMachine);
   return { clusterId, index };
+}
+
+/** Someone who undoes an upgrade could otherwise repeat it with the next start. */
+function warnOfOtherVersion({ version: stored }: SnapshotInspection, { version = 1 }: StateMachineDefinition): void {
+  if (stored === undefined || stored === version) return;
+  const effect = stored < version ? 'upgrades the state, and runs migrate()' : 'fails';
+  warn(
+    `The snapshot has version ${stored}, so a start with this definition, which has version ${version}, ${effect}. ` +
+      `To get the state as it was saved, start the code of version ${stored}.`,
+  );
 }
 
 function nameOf(stateMachine: unknown): string | undefined {

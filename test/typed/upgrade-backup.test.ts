@@ -12,8 +12,9 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startObservedCluster } from '../../src/cluster/start-cluster.js';
 import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
-import { startCluster } from '../../src/index.js';
+import { inspectSnapshot, restoreSnapshot, startCluster } from '../../src/index.js';
 import { onWindows } from '../../src/platform/system.js';
+import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { mainFile } from '../support/cli/command.js';
 import { withUp } from '../support/cli/up.js';
 import { withCluster } from '../support/clusters.js';
@@ -76,6 +77,20 @@ test('only a raised version is saved, and under a name that is free', () =>
     await add(dataDir, 4);
     assert.equal(backupsIn(dataDir), ['before-version-4-2.snapshot', 'before-version-4.snapshot']);
     assert.is(fs.readFileSync(join(dataDir, 'before-version-4.snapshot'), 'utf8'), 'earlier');
+  }));
+
+test("a restore warns if the definition's version is not that of the snapshot", () =>
+  withDataDir(async (dataDir) => {
+    for (const version of [2, 3]) await add(dataDir, version);
+    const file = join(dataDir, 'before-version-3.snapshot');
+    assert.is((await inspectSnapshot(file)).version, 2);
+    const restoreWith = async (version: number) => {
+      const stateMachine = defineStateMachine({ ...ledger, version });
+      return String(await warningsOf(() => restoreSnapshot(file, join(dataDir, `to-${version}`), { stateMachine })));
+    };
+    assert.match(await restoreWith(1), /has version 2.* version 1, fails/);
+    assert.not.match(await restoreWith(2), 'has version');
+    assert.match(await restoreWith(3), /has version 2.* version 3, upgrades the state/);
   }));
 
 test('a migrate that fails its trial saves nothing', () =>

@@ -46,9 +46,12 @@ const CHUNK_LENGTH = 1 << 16;
 /** Returns the exit code. */
 export function workOffline(request: OfflineRequest, terminal: Terminal): Promise<number> {
   return work(request, terminal).catch((error: unknown) => {
-    throw lacksStateMachine(request, error)
-      ? new ClusterError(error.code, `${error.message} Pass its module with --state-machine.`, error.details)
-      : error;
+    if (!lacksStateMachine(request, error)) throw error;
+    const advice =
+      request.command === 'upgrade'
+        ? 'Or, to upgrade that state machine, pass only the --url of one of its processes.'
+        : 'Pass its module with --state-machine.';
+    throw new ClusterError(error.code, `${error.message} ${advice}`, error.details);
   });
 }
 
@@ -105,7 +108,10 @@ async function work(request: OfflineRequest, terminal: Terminal): Promise<number
 async function restore(request: Extract<OfflineRequest, { command: 'snapshot restore' }>): Promise<string> {
   const { file, data, nodes, stateMachine } = request;
   const machine = stateMachine && (await readMachine(stateMachine.href, 'to be restored'));
-  const options = { ...(nodes !== null && { nodes }), ...(machine && { stateMachine: machine.name }) };
+  const options = {
+    ...(nodes !== null && { nodes }),
+    ...(machine && { stateMachine: machine.definition ?? machine.name }),
+  };
   const { clusterId, index } = await restoreSnapshot(file, data, options);
   const start = `start it: conclave up --data ${data}${stateMachine ? ` --state-machine ${fileURLToPath(stateMachine)}` : ''}`;
   return `${data} holds cluster ${clusterId} with the state up to entry ${index}; ${start}`;
@@ -125,7 +131,7 @@ function dump(folder: string, node: number | null, { stdout }: Terminal): void {
 
 function inspectionText(inspection: SnapshotInspection, output: OutputFormat, terminal: Terminal): string {
   if (output === 'json') return printableJson(inspection);
-  const { state, voters, learners } = inspection;
+  const { state, voters, learners, version } = inspection;
   const facts: [string, string][] = [
     ['file', inspection.file],
     ['cluster', inspection.clusterId],
@@ -136,6 +142,7 @@ function inspectionText(inspection: SnapshotInspection, output: OutputFormat, te
     ['content', formatBytes(inspection.contentBytes)],
     ['known', `${counted(inspection.sessions, 'session')}, ${counted(inspection.requestIds, 'request id')}`],
     ['state', state === null ? 'of your own state machine' : countsText(countsOf(state))],
+    ...(version === undefined ? [] : [['version', String(version)] as [string, string]]),
   ];
   const lines = facts.map(([name, value]) => `${name.padEnd(10)} ${printable(value)}`);
   if (state === null || Object.keys(state.topics).length === 0) return lines.join('\n');

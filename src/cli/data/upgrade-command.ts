@@ -61,7 +61,8 @@ function throughProcess(options: ParsedUpgrade, url: string): RemoteRequest {
 
 const askToUpgrade: Work = async (remote) => {
   const report = (await remote.postSlow('/upgrade')) as VersionChange;
-  return done(report, `the prefix of ${remote.url} ${describeVersionChange(report)}`);
+  const hint = report.from === report.to ? '; for a later one, first restart that process with its code' : '';
+  return done(report, `the prefix of ${remote.url} ${describeVersionChange(report)}${hint}`);
 };
 
 export interface VersionChange {

@@ -63,8 +63,8 @@ export function findMovedArguments(
   return names.filter((name) => new Set(candidates.map((each) => namesOf(each, call).indexOf(name))).size > 1);
 }
 
-/** The warnings of a start, about names that callers may still send. `version`: the one in force. */
-export function describeRefusedNames(definition: StateMachineDefinition, version: number): string[] {
+/** The warnings of a start, about arguments that callers may still send as before. `version`: the one in force. */
+export function describeChangedArguments(definition: StateMachineDefinition, version: number): string[] {
   const [, ...earlier] = versionsOf(definition);
   const inForce = earlier.find((each) => (each.version ?? 1) === version);
   const former = inForce ?? earlier[0];
@@ -79,11 +79,16 @@ export function describeRefusedNames(definition: StateMachineDefinition, version
       ? namesOf(former, call).filter((name) => !namesOf(definition, call).includes(name))
       : [],
   );
+  const reordered = list((call) =>
+    namesOf(former, call).filter((name, position) => ![-1, position].includes(namesOf(definition, call).indexOf(name))),
+  );
   return [
     moved &&
       `Until the upgrade, calls that pass these arguments by name are refused, since a later version moves or drops them: ${moved}.`,
     dropped &&
       `Under version ${definition.version}, calls that pass these arguments by name are refused, since it no longer declares them: ${dropped}.`,
+    reordered &&
+      `Under version ${definition.version}, callers that send an array must change its order, since these arguments have other positions: ${reordered}.`,
   ].filter((warning) => warning !== '');
 }
 

@@ -6,10 +6,10 @@
  */
 import { constants } from 'node:buffer';
 import type { DeclaredFields } from '../versions/added-fields.js';
-import { decodeLines, encodeLines } from './chunks.js';
+import { decodeLines, encodeLines, linesIn } from './chunks.js';
 import { findDifference } from '../values/difference.js';
 import { FORMAT_RULES } from '../format-rules.js';
-import { decodeRecord, encodeRecord, unlessTooLong } from '../format.js';
+import { decodeRecord, decodeValue, encodeRecord, unlessTooLong } from '../format.js';
 import type { Moment } from './history.js';
 import { rootPath } from '../values/values.js';
 import { FIRST_IN_FORCE, type InForce } from '../versions/versions.js';
@@ -23,6 +23,7 @@ export interface Snapshot {
 }
 
 const PREFIX = Buffer.from('conclave/');
+const RECORD_HEADER = Buffer.from('conclave/1 0\n');
 const CHUNKED_HEADER = Buffer.from('conclave/2 snapshot\n');
 
 /** Makes each slice on demand. All of them show the state at `moment`. */
@@ -52,6 +53,17 @@ export function decodeSnapshot(bytes: Uint8Array): Snapshot {
     : [FIRST_IN_FORCE, ...decodeRecord(bytes).values];
   if (state === undefined) throw new Error('The snapshot has no state.');
   return { inForce, declared, state } as Snapshot;
+}
+
+/** Decodes only the first line. Undefined if no definition has written the bytes. */
+export function versionInSnapshot(bytes: Uint8Array): number | undefined {
+  if (!startsWith(bytes, CHUNKED_HEADER)) return startsWith(bytes, RECORD_HEADER) ? FIRST_IN_FORCE.version : undefined;
+  try {
+    const [line = ''] = linesIn(bytes.subarray(CHUNKED_HEADER.length));
+    return (decodeValue(line) as [InForce])[0].version;
+  } catch {
+    return undefined;
+  }
 }
 
 /** The path at which two snapshots first differ. Null if their states are equal, or if no definition wrote them. */

@@ -288,6 +288,7 @@ withEtcd('a process without the version in force is not ready, until upgrade --u
   assert.match(firstStart, 'Created a new state under the prefix /alone/');
   assert.match(firstStart, 'unfinished restore');
   const newer = await up(...place, '--state-machine', till('v2Alone'), '--token=secret');
+  let secondStart: string;
   try {
     const { status, text } = await ask(newer, 'GET /readyz');
     assert.match(`${status} ${text}`, /^503 .*version 1 is in force, and this process lacks it/);
@@ -298,8 +299,10 @@ withEtcd('a process without the version in force is not ready, until upgrade --u
     assert.equal(JSON.parse((await upgrade('-o', 'json')).stdout), { from: 2, to: 2 });
     await eventually(async () => (await ask(newer, 'GET /readyz')).status === 200, 'readiness');
   } finally {
-    assert.not.match(await stop(newer), 'Created');
+    secondStart = await stop(newer);
   }
+  assert.not.match(secondStart, 'Created');
+  assert.match(secondStart, 'This process lacks it, and so serves no call');
 });
 
 withEtcd('with nothing to upgrade, the command saves nothing, and it ignores CONCLAVE_URL', async ({ endpoints }) => {

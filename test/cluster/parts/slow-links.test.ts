@@ -49,7 +49,7 @@ test('a timeout names the delays only if they keep a majority from responding', 
       eventually(async () => {
         const error = await timeOut();
         return error.details['reason'] === 'lostMajority' ? error : undefined;
-      }, 'the leader to step down');
+      }, 'the leader to step down') as Promise<ClusterError>;
     await delayAll(cluster, [2_000, 2_500]);
     const error = await lostMajority();
     assert.match(error.message, /links 1-2, 1-3, 2-3 are delayed.* 5000 ms.* 300 ms.*electionTimeoutMs/);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine, type ConnectedStateMachine } from '../../../src/index.js';
-import { describeRefusedNames, findMovedArguments } from '../../../src/service/requests/named-arguments.js';
+import { describeChangedArguments, findMovedArguments } from '../../../src/service/requests/named-arguments.js';
 import type { Service } from '../../../src/service/service.js';
 import { withCluster } from '../../support/clusters.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
@@ -91,11 +91,11 @@ withEtcd('the version in force orders the names until the upgrade', async ({ end
 test('a name that a later version only drops is still accepted, and a start names those that are refused', () => {
   assert.equal(findMovedArguments(seats2, seats, 'note'), []);
   const listed = (version: number) =>
-    describeRefusedNames(seats2, version).map((warning) => warning.match(/(?<=")\w+/g));
+    describeChangedArguments(seats2, version).map((warning) => warning.match(/(?<=")\w+/g));
   const dropped = ['fee', 'author', 'payload'];
   assert.equal(
-    [listed(1), listed(2), describeRefusedNames(seats, 1)],
-    [[['from', 'to', 'fee'], dropped], [dropped], []],
+    [listed(1), listed(2), describeChangedArguments(seats, 1)],
+    [[['from', 'to', 'fee'], dropped, ['from', 'to']], [dropped, ['from', 'to']], []],
   );
 });
 
