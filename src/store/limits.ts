@@ -32,10 +32,11 @@ export const clientLimits = {
   maxPendingReads: 65_536,
   /**
    * How many writes of a session that ended as `OutcomeUnknown` keep their results, and for how many later sequence
-   * numbers. An outage can end every write in flight that way, and each retry takes a sequence number. Together they
-   * stay well below the replicated `MAX_RESULTS`, which all sessions share.
+   * numbers. An outage can end every write in flight that way, and each retry takes a sequence number. So the age
+   * grows with their number: a few of them must not fill the replicated `MAX_RESULTS`, which all sessions share.
    */
   maxUnknownWrites: MAX_IN_FLIGHT_OPERATIONS,
+  minUnknownAge: 10_000,
   maxUnknownAge: 2 * MAX_IN_FLIGHT_OPERATIONS,
   /** A new session replaces the old one before its sequence numbers exceed 32 bits. */
   maxSequence: 0x7fff_ffff,

@@ -49,7 +49,7 @@ test('unknown outcomes are limited in number and age', () => {
   };
   take(clientLimits.maxPendingOperations);
   old.addUnknown(1);
-  take(clientLimits.maxUnknownAge);
+  take(clientLimits.minUnknownAge);
   assert.is(old.lowestUnanswered(), 1, 'however many waited behind it');
   take(1);
   assert.ok(old.lowestUnanswered() > 1);
@@ -203,6 +203,14 @@ test('every write that can be in flight keeps its result until all of them were 
   for (const sequence of sent) session.addUnknown(sequence);
   for (let retry = 0; retry <= sent.length; retry += 1) session.takeSequence();
   assert.is(session.lowestUnanswered(), 1);
+  for (const sequence of sent.slice(1)) session.dropUnknown(sequence);
+  assert.is(session.lowestUnanswered(), 1, 'also if its retry comes last');
+
+  session.dropUnknown(1);
+  const single = session.takeSequence();
+  session.addUnknown(single);
+  for (let later = 0; later <= clientLimits.minUnknownAge; later += 1) session.takeSequence();
+  assert.ok(session.lowestUnanswered() > single, 'a single one keeps few results, since all sessions share a limit');
 });
 
 test.run();
