@@ -135,7 +135,6 @@ const parts = {
       'cluster/broker-health',
       'consensus/state-machine/result-difference',
       'offline/back-up',
-      'offline/repeated-indexes',
       'offline/verify-folder',
       'etcd/connect-options',
       'etcd/etcd-host',

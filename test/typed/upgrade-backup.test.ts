@@ -11,9 +11,12 @@ import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startObservedCluster } from '../../src/cluster/start-cluster.js';
+import { upgradeAtStart } from '../../src/cluster/upgrade-definition.js';
 import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
 import { inspectSnapshot, restoreSnapshot, startCluster } from '../../src/index.js';
 import { onWindows } from '../../src/platform/system.js';
+import { StartDeadline } from '../../src/store/waiting.js';
+import { BuiltInCommand, encodeCall } from '../../src/typed/format.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { mainFile } from '../support/cli/command.js';
 import { withUp } from '../support/cli/up.js';
@@ -111,6 +114,16 @@ test('an abort during the backup leaves the folder to the former code', () =>
     assert.equal(backupsIn(dataDir), []);
     assert.is((await add(dataDir, 1)).count, 2);
   }));
+
+test('the upgrade is not proposed after an abort, even if the nodes still run', async () => {
+  const end = new AbortController();
+  const deadline = new StartDeadline(null, 60_000, end.signal, 'the upgrade');
+  const entry = encodeCall(BuiltInCommand.upgrade, [{ from: 1, to: 2 }]);
+  const store = { within: () => ({ prepareUpgrade: () => Promise.resolve({ entry }) }) };
+  const proposer = { propose: () => assert.unreachable('it was proposed') };
+  const upgrading = upgradeAtStart(store as never, proposer as never, deadline, () => Promise.resolve(end.abort()));
+  await rejects(upgrading, { code: 'Aborted' }).finally(() => deadline.end());
+});
 
 test("without room for each node's next snapshot, the start warns and goes on", () =>
   withDataDir(async (dataDir) => {

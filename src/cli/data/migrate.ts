@@ -2,7 +2,6 @@
 
 import { migrateFromEtcd, migrateToEtcd } from '../../index.js';
 import type { EtcdPlace, MigratedState, MigrateReport } from '../../index.js';
-import { describeRepeatedIndexes } from '../../offline/repeated-indexes.js';
 import { printable, printableJson } from '../../text/printable.js';
 import { counted } from '../../text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
@@ -33,8 +32,6 @@ export async function migrate(request: MigrateRequest, { stdout, stderr, environ
     const advice = `what it writes after entry ${report.source.index} is not in ${target}`;
     remark(stderr, `a process still leads at ${source}, or ended without resigning; ${advice}`);
   }
-  if (direction === 'to etcd' && request.stateMachine !== undefined)
-    remark(stderr, `If ${source} is a backup, this is a restore. ${describeRepeatedIndexes(report.target.index)}`);
   if (output === 'json') stdout.write(`${printableJson(report)}\n`);
   else
     stdout.write(

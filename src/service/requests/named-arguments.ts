@@ -67,20 +67,20 @@ export function findMovedArguments(
 export function describeChangedArguments(definition: StateMachineDefinition, version: number): string[] {
   const [, ...earlier] = versionsOf(definition);
   const inForce = earlier.find((each) => (each.version ?? 1) === version);
-  const former = inForce ?? earlier[0];
-  if (former === undefined) return [];
-  const list = (find: (call: string) => string[]): string =>
-    callNamesOf(former)
-      .flatMap((call) => find(call).map((name) => `"${name}" of ${call}()`))
-      .join(', ');
+  // A data folder has already switched, perhaps over several versions.
+  const formers = inForce === undefined ? earlier : [inForce];
+  const list = (find: (call: string, names: string[]) => string[]): string => {
+    const found = formers.flatMap((former) =>
+      callNamesOf(former).flatMap((call) => find(call, namesOf(former, call)).map((name) => `"${name}" of ${call}()`)),
+    );
+    return [...new Set(found)].join(', ');
+  };
   const moved = list((call) => (inForce === undefined ? [] : findMovedArguments(definition, inForce, call)));
-  const dropped = list((call) =>
-    callNamesOf(definition).includes(call)
-      ? namesOf(former, call).filter((name) => !namesOf(definition, call).includes(name))
-      : [],
+  const dropped = list((call, names) =>
+    callNamesOf(definition).includes(call) ? names.filter((name) => !namesOf(definition, call).includes(name)) : [],
   );
-  const reordered = list((call) =>
-    namesOf(former, call).filter((name, position) => ![-1, position].includes(namesOf(definition, call).indexOf(name))),
+  const reordered = list((call, names) =>
+    names.filter((name, position) => ![-1, position].includes(namesOf(definition, call).indexOf(name))),
   );
   return [
     moved &&

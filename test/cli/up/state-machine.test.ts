@@ -232,6 +232,7 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
     }
     const upgraded = await conclave('upgrade', ...place, '--state-machine', till('v2'));
     assert.match(upgraded.stdout, 'now has version 2; it had version 1', upgraded.stderr);
+    assert.match(String(await keysInEtcd(endpoints[0] ?? '', '/till/')), /snapshot/, 'previous can be removed');
     assert.equal(
       [await call('tip', { requestId: 'tip' }), await call('tip'), await call('cents')],
       [1, 'CallNotFound', 100],
@@ -241,6 +242,7 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
     const { exitCode, stderr } = await older.ended;
     assert.is(exitCode, 1);
     assert.match(stderr, 'UnsupportedVersion');
+    assert.not.match(stderr, 'unfinished restore');
   } finally {
     for (const { child } of [older, newer]) child.kill();
     await Promise.all([older.ended, newer.ended]);

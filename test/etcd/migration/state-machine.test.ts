@@ -17,6 +17,7 @@ import { crashShop, SHOP_MODULE } from '../../support/storage/crashed-shop.js';
 import { eventually } from '../../support/deadline.js';
 import shop from '../../support/machines/shop-machine.js';
 import { moduleOf, v2 } from '../../support/machines/till.js';
+import { warningsOf } from '../../support/warnings.js';
 
 const test = suite("moving a user's data");
 const onCluster = onEtcd(test, "moving a user's data");
@@ -32,7 +33,10 @@ onCluster('state, request ids and indexes arrive in etcd, and come back', (etcd)
     );
     await rejects(migrateToEtcd(dataDir, place), /belongs to the state machine "jobs \(typed\)"/);
     await rejects(migrateToEtcd(dataDir, place, { stateMachine: moduleOf('v1') }), /not to "till \(typed\)"/);
-    assert.ok((await migrateToEtcd(dataDir, place, { stateMachine })).equal);
+    const warnings = await warningsOf(async () =>
+      assert.ok((await migrateToEtcd(dataDir, place, { stateMachine })).equal),
+    );
+    assert.match(warnings.join(), 'this.index can repeat');
 
     await using replica = await connectStateMachine({ ...optionsAt(etcd, 0, place), stateMachine });
     assert.is(await replica.client(jobs, { requestId: 'once', timeoutMs: 60_000 }).add('mail'), id);
@@ -100,7 +104,9 @@ onCluster('a copy whose replay has other results is reported, in both directions
     assert.is(wrong.exitCode, 0);
     assert.match(wrong.stderr, /Warning: The copy has diverged.*"sell"/);
     assert.match(wrong.stdout, 'differs from the copy');
-    assert.not.match(await printed(...migrate('--to', '/shop', 'first')), 'differs');
+    const right = await runCommand(migrate('--to', '/shop', 'first'));
+    assert.is(right.exitCode, 0, right.stderr);
+    assert.not.match(right.stdout + right.stderr, /differs|diverged/);
 
     await using replica = await connectStateMachine({
       ...optionsAt(etcd, 0, { prefix: '/shop' }),
@@ -129,7 +135,8 @@ test('a snapshot file restores the state', () =>
     const save = ['snapshot', 'save', file, '--data', dataDir];
     assert.match((await runCommand(save)).stderr, 'Pass its module with --state-machine');
     await printed(...save, ...withModule);
-    await printed('snapshot', 'restore', file, '--data', restored, '--nodes', '1', ...withModule);
+    const restoring = await runCommand(['snapshot', 'restore', file, '--data', restored, '--nodes=1', ...withModule]);
+    assert.match(`${restoring.exitCode} ${restoring.stderr}`, /^0 .*this\.index can repeat/);
     await withCluster('restored', { stateMachine, dataDir: restored }, async (cluster) =>
       assert.is(await cluster.client(jobs).count('mail'), 1),
     );

@@ -7,6 +7,7 @@ import * as assert from 'uvu/assert';
 import { connectStateMachine, type ConnectedStateMachine } from '../../../src/index.js';
 import { describeChangedArguments, findMovedArguments } from '../../../src/service/requests/named-arguments.js';
 import type { Service } from '../../../src/service/service.js';
+import { defineStateMachine } from '../../../src/typed/state-machine.js';
 import { withCluster } from '../../support/clusters.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { seats, seats2, SEATS_MODULE } from '../../support/machines/seats-machine.js';
@@ -97,6 +98,8 @@ test('a name that a later version only drops is still accepted, and a start name
     [listed(1), listed(2), describeChangedArguments(seats, 1)],
     [[['from', 'to', 'fee'], dropped, ['from', 'to']], [dropped, ['from', 'to']], []],
   );
+  const third = defineStateMachine({ ...seats2, version: 3, previous: seats2 });
+  assert.equal(describeChangedArguments(third, 3).length, 2, 'a folder may have skipped version 2');
 });
 
 test.run();
