@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { StandardSchema } from '../../typed/definition.js';
-import { isOptional } from '../results/declared-arguments.js';
+import { isOptional } from '../../typed/calls/arguments.js';
 import { lenientJsonSchemaOf, reachableFrom, resolve, type JsonSchema } from '../../typed/calls/json-schemas.js';
 import { acceptedSchema } from './accepted-schema.js';
 

@@ -1,6 +1,6 @@
 /** Puts arguments that were passed by name in their declared order, so that the log holds only positions. */
 import { unknownName } from '../../input/known-names.js';
-import { schemasOf } from '../../typed/calls/arguments.js';
+import { schemasOf, withoutSkippedEnd } from '../../typed/calls/arguments.js';
 import { callNamesOf, versionsOf } from '../../typed/calls/methods.js';
 import type { StateMachineDefinition } from '../../typed/definition.js';
 import { Refusal } from './error-response.js';
@@ -40,8 +40,7 @@ export function orderArguments(
       moved,
       `Until the upgrade, args must be an array, since the argument "${moved}" of ${name}() has another position in a later version, or none.`,
     );
-  const values = names.map((each) => (Object.hasOwn(args, each) ? args[each] : undefined));
-  return values.slice(0, values.findLastIndex((value) => value !== undefined) + 1);
+  return withoutSkippedEnd(names.map((each) => (Object.hasOwn(args, each) ? args[each] : undefined)));
 }
 
 /**

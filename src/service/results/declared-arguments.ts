@@ -1,7 +1,7 @@
 /** The `args` of a definition as plain data, for the command, the console and the OpenAPI document. */
 import { isObject } from '../../input/objects.js';
 import { jsonTypeOf, type DeclaredArgument, type DeclaredArguments } from '../../text/call-arguments.js';
-import { findProblem } from '../../typed/calls/arguments.js';
+import { isOptional } from '../../typed/calls/arguments.js';
 import type { ArgumentOptions, StandardSchema } from '../../typed/definition.js';
 import { jsonSchemaOf, resolve, type JsonSchema } from '../../typed/calls/json-schemas.js';
 
@@ -10,10 +10,6 @@ export function describeArguments({ args }: ArgumentOptions = {}): { args?: Decl
   if (args === undefined) return {};
   const calls = Object.entries(args).map(([call, schemas]) => [call, Object.entries(schemas).map(describe)] as const);
   return { args: Object.fromEntries(calls) };
-}
-
-export function isOptional(standard: StandardSchema): boolean {
-  return findProblem('argument', standard, undefined) === null;
 }
 
 function describe([name, standard]: [string, StandardSchema]): DeclaredArgument {

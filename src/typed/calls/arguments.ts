@@ -112,17 +112,30 @@ export function runSchema(name: string, schema: StandardSchema, value: unknown):
   const path = rootPath(name);
   let result;
   try {
-    // A schema may change its input in place.
-    result = schema['~standard'].validate(copyValue(value, path));
+    result = validateCopy(schema, value, path);
   } catch (error) {
     return `the check of ${name} has thrown: ${messageOf(error)}`;
   }
-  if ('then' in result) {
-    // zod also returns a promise if a transform or a refinement throws. Its rejection must not end the process.
-    result.then(undefined, () => undefined);
-    return `the schema of ${name} is async, or has thrown. It must return its result synchronously`;
-  }
+  if (result === null) return `the schema of ${name} is async, or has thrown. It must return its result synchronously`;
   return result.issues ? describeIssue(path, value, result.issues[0]) : result;
+}
+
+/** A schema may change its input in place, so it gets a copy. Null if it is async. Throws if the schema does. */
+export function validateCopy(schema: StandardSchema, value: unknown, path: Path): SchemaResult | null {
+  const result = schema['~standard'].validate(copyValue(value, path));
+  if (!('then' in result)) return result;
+  // zod also returns a promise if a transform or a refinement throws. Its rejection must not end the process.
+  result.then(undefined, () => undefined);
+  return null;
+}
+
+export function isOptional(schema: StandardSchema): boolean {
+  return findProblem('argument', schema, undefined) === null;
+}
+
+/** Drops the skipped arguments at the end, so that a call has one encoding. */
+export function withoutSkippedEnd(values: readonly unknown[]): unknown[] {
+  return values.slice(0, values.findLastIndex((value) => value !== undefined) + 1);
 }
 
 /** The keys that lead from the argument to the value of an issue. */
