@@ -9,22 +9,31 @@ import { warn } from '../errors/warn.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { isDefinition } from '../typed/calls/methods.js';
+import type { SimulationFailure } from './checks/violation.js';
 import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.js';
 import { addResult, checksRun, createTotals, type Totals } from './totals.js';
 import type { CommandCounts } from './workloads/call-outcomes.js';
-import { searchOneReplica } from './workloads/generated/one-replica.js';
-import {
-  DefinitionWorkload,
-  type DefinitionWorkloadOptions,
-  type GeneratedCallsOptions,
-} from './workloads/user-definition.js';
+import { explainCalls, explainFailure, type ExplainedFailure } from './workloads/definition-failures.js';
+import type { DefinitionWorkloadOptions, GeneratedCallsOptions } from './workloads/definition-options.js';
+import { readCalls } from './workloads/given-calls.js';
+import { runCalls, searchOneReplica } from './workloads/one-replica.js';
+import type { SimulatedCall } from './workloads/user-calls.js';
+import { DefinitionWorkload } from './workloads/user-definition.js';
 import type { Draw, UserOptions } from './workloads/user-options.js';
 import type { CommittedCall } from './workloads/user-postconditions.js';
 import { UserWorkload } from './workloads/user-workload.js';
 import type { Workload } from './workloads/workload.js';
 
-export type { CommandCounts, CommittedCall, DefinitionWorkloadOptions, Draw, GeneratedCallsOptions, StateMachine };
+export type {
+  CommandCounts,
+  CommittedCall,
+  DefinitionWorkloadOptions,
+  Draw,
+  GeneratedCallsOptions,
+  SimulatedCall,
+  StateMachine,
+};
 
 export interface SimulateOptions<Machine extends StateMachine = StateMachine>
   extends UserOptions<Machine>, RunOptions {}
@@ -34,7 +43,11 @@ export interface SimulateDefinitionOptions<State = object, Commands = object, Qu
   extends DefinitionWorkloadOptions<State, Commands, Queries, Readonly<State>[]>, RunOptions {}
 
 /* oxlint-disable typescript/no-explicit-any -- a state machine of the type `any` can be of either kind */
-export interface UntypedSimulateOptions extends RunOptions, Pick<SimulateOptions, 'compareSnapshots'> {
+export interface UntypedSimulateOptions
+  extends
+    RunOptions,
+    Pick<SimulateOptions, 'compareSnapshots'>,
+    Pick<SimulateDefinitionOptions, 'fromPrevious' | 'calls'> {
   /** Only `any` is assignable to this, as from an `import()` of a URL. */
   readonly stateMachine: { readonly [Symbol.species]: never };
   readonly operations: (random: Draw, commands: any) => Uint8Array;
@@ -79,8 +92,10 @@ export interface SimulateFailure {
   readonly message: string;
   /** The actions that reproduce the failure, as few as a limited search has found. */
   readonly steps: readonly string[];
-  /** `simulate({ ...options, ...replay })` reproduces the failure. */
+  /** `simulate({ ...options, ...replay })` reproduces the failure, as long as the release and the definition stay. */
   readonly replay: { readonly from: number; readonly seeds: 1; readonly only?: string };
+  /** If one replica of a definition shows the failure: the fewest calls that do, for the option `calls`. */
+  readonly calls?: readonly SimulatedCall[];
 }
 
 const DEFAULT_SEEDS = 100;
@@ -98,6 +113,8 @@ const NAMES = Object.keys({
   log: true,
   maxClockStepMs: true,
   clockTickMs: true,
+  fromPrevious: true,
+  calls: true,
 } satisfies Record<keyof SimulateOptions | keyof SimulateDefinitionOptions, true>);
 const MAXIMUM_NODES = 7;
 /** Ten years. Even thousands of such steps leave a valid date. */
@@ -111,8 +128,6 @@ const HINTS: Readonly<Record<string, string>> = {
     'This check compares the bytes of snapshot(). If equal states can have different bytes, as with v8.serialize() or ' +
     'SQLite, pass compareSnapshots: false, and queries that read the whole state.',
 };
-const DEFINITION_HINT =
-  'Check that state() and the commands use no random numbers, no variables of the module, and no clock but this.now.';
 
 /* oxlint-disable typescript/unified-signatures -- the signatures that require `operations` are released */
 export function simulate(options: UntypedSimulateOptions): SimulateReport;
@@ -131,16 +146,32 @@ export function simulate<Machine extends StateMachine>(options: SimulateOptions<
 export function simulate(given: object): SimulateReport {
   const options = given as SimulateOptions | SimulateDefinitionOptions;
   checkOptions(options);
+  if (hasDefinition(options) && options.calls !== undefined) return simulateCalls(options);
   const { seeds = DEFAULT_SEEDS, from = 1, log } = options;
   const workload = hasDefinition(options) ? new DefinitionWorkload(options) : new UserWorkload(options);
   const common = { workload, checksProgress: false, ...runOptionsOf(options) };
   const totals = createTotals();
-  let explainFailure: (() => SimulateFailure) | undefined;
-  for (let seed = from; seed < from + seeds && explainFailure === undefined; seed += 1)
-    explainFailure = runSeed({ ...common, seed }, totals, log);
+  let explainLast: (() => SimulateFailure) | undefined;
+  for (let seed = from; seed < from + seeds && explainLast === undefined; seed += 1)
+    explainLast = runSeed({ ...common, seed }, totals, log);
+  return finish(workload, totals, explainLast);
+}
+
+function simulateCalls(options: SimulateDefinitionOptions): SimulateReport {
+  const { stateMachine, calls, from: seed = 1, log } = options;
+  const workload = new DefinitionWorkload(options);
+  const found = runCalls(workload, readCalls(calls, stateMachine), { log });
+  return finish(workload, createTotals(), found && (() => onOneReplica(seed, found, explainCalls(workload, found))));
+}
+
+function finish(
+  workload: DefinitionWorkload | UserWorkload<StateMachine>,
+  totals: Totals,
+  explainLast: (() => SimulateFailure) | undefined,
+): SimulateReport {
   // Read first, since the runs that shrink a failure must not count.
   const report = reportOf(totals, workload);
-  const failure = explainFailure?.();
+  const failure = explainLast?.();
   workload.warnings(failure !== undefined).forEach((message) => warn(message));
   return failure === undefined ? report : { ...report, failure };
 }
@@ -154,23 +185,20 @@ function runSeed(
   const { workload, seed, only } = options;
   if (workload instanceof DefinitionWorkload) {
     workload.seed = seed;
-    const found = workload.generatesCalls && only === undefined ? searchOneReplica(workload, seed, log) : undefined;
+    const found = only === undefined ? searchOneReplica(workload, seed, log) : undefined;
     if (found !== undefined) {
       totals.seeds += 1;
-      const { check, message } = found;
-      return () => ({
-        seed,
-        check,
-        message: message + adviceOf(options, check),
-        steps: [],
-        replay: { from: seed, seeds: 1 },
-      });
+      return () => onOneReplica(seed, found, explainFailure(workload, found));
     }
   }
   const result = simulateOne({ ...options, ...(log === undefined ? {} : { log }) });
   addResult(totals, result);
   const { failure } = result;
   return failure && (() => explain(options, failure));
+}
+
+function onOneReplica(seed: number, { check }: SimulationFailure, explained: ExplainedFailure): SimulateFailure {
+  return { seed, check, steps: [], replay: { from: seed, seeds: 1 }, ...explained };
 }
 
 function runOptionsOf({ nodes, only }: RunOptions): Pick<SimulationOptions, 'nodes' | 'only'> {
@@ -191,6 +219,7 @@ function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): voi
   refuseUnknown(options, NAMES, 'option');
   const { seeds, from, nodes, compareSnapshots = true } = options as SimulateOptions;
   checkFunction('stateMachine', options.stateMachine, "creates a state machine, such as its module's default export");
+  checkDefinitionOptions(options as SimulateDefinitionOptions);
   if (!hasDefinition(options) || (options.operations as unknown) !== undefined)
     checkFunction('operations', options.operations, 'returns the bytes of the next operation');
   if (seeds !== undefined) checkNumber('seeds', seeds, 1);
@@ -198,7 +227,6 @@ function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): voi
   if (nodes !== undefined) checkNumber('nodes', nodes, 1, MAXIMUM_NODES);
   if ('maxClockStepMs' in options) checkClockOption(options, 'maxClockStepMs', 0);
   if ('clockTickMs' in options) checkClockOption(options, 'clockTickMs', 1);
-  if ('postconditions' in options) checkPostconditions(options);
   if (typeof compareSnapshots !== 'boolean')
     throw new ClusterError(
       'InvalidArgument',
@@ -217,27 +245,29 @@ function checkClockOption(
   checkNumber(name, value, minimum, MAX_CLOCK_STEP_MS);
 }
 
-function checkPostconditions({ stateMachine, postconditions }: SimulateDefinitionOptions): void {
-  if (postconditions !== undefined && !isDefinition(stateMachine))
+function checkDefinitionOptions(options: SimulateDefinitionOptions): void {
+  const { stateMachine, postconditions, fromPrevious = false } = options;
+  if (typeof fromPrevious !== 'boolean')
+    throw invalid(`fromPrevious must be a boolean, but its type is ${typeof fromPrevious}.`);
+  if (isDefinition(stateMachine)) return;
+  if (postconditions !== undefined)
     throw invalid('postconditions need a stateMachine from defineStateMachine(). Use invariants instead.');
+  const misplaced = (['fromPrevious', 'calls'] as const).find((name) => options[name] !== undefined);
+  if (misplaced !== undefined) throw invalid(`The option ${misplaced} needs a stateMachine from defineStateMachine().`);
 }
 
-function explain(options: SimulationOptions, { check, message }: { check: string; message: string }): SimulateFailure {
-  const { seed } = options;
+function explain(options: SimulationOptions, failure: SimulationFailure): SimulateFailure {
+  const { seed, workload } = options;
+  const { check } = failure;
   const shrunk = options.only === undefined ? shrinkWithinLimit(options) : null;
   const kept = shrunk?.only ?? (options.only === undefined ? null : [...options.only]);
   const replay = { from: seed, seeds: 1 as const, ...(kept === null ? {} : { only: formatNumbers(kept) }) };
   const steps = shrunk?.steps ?? [];
-  const facts = shrunk?.result.failure?.message ?? message;
-  return { seed, check, message: facts + adviceOf(options, check), steps, replay };
-}
-
-/** The text that follows the facts of a failure. */
-function adviceOf({ workload }: SimulationOptions, check: string): string {
-  const hint = HINTS[check];
-  if (!(workload instanceof DefinitionWorkload)) return hint === undefined ? '' : `. ${hint}`;
-  const calls = workload.explain(check);
-  return (check.startsWith('equal ') ? `. ${DEFINITION_HINT}` : '') + (calls === null ? '' : `\n${calls}`);
+  const { message } = shrunk?.result.failure ?? failure;
+  if (workload instanceof DefinitionWorkload)
+    return { seed, check, ...explainFailure(workload, { check, message }), steps, replay };
+  const hint = HINTS[check] === undefined ? '' : `. ${HINTS[check]}`;
+  return { seed, check, message: `${message}${hint}\nIt happened with seed ${seed}.`, steps, replay };
 }
 
 function shrinkWithinLimit(options: SimulationOptions): Shrunk | null {

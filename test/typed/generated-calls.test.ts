@@ -3,6 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as v from 'valibot';
 import { z } from 'zod';
+import { z as z3 } from 'zod/v3';
 import { simulate } from '../../src/simulation/testing.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import { warningsOf } from '../support/warnings.js';
@@ -37,6 +38,7 @@ test('one replica finds a bug that needs an earlier result, and the replay has n
   );
   assert.match(failure?.message ?? '', /This call breaks it on one replica:\n.*refund\('receipt-/);
   assert.equal(run({ ...failure?.replay }).failure, failure);
+  assert.is(run({ calls: failure?.calls }).failure?.check, failure?.check);
 });
 
 test('a postcondition is checked on one replica too', () => {
@@ -57,7 +59,7 @@ test('a seed does not depend on earlier ones, and only skips the calls on one re
   const countCalls = (lines: string[]) => lines.filter((line) => line.startsWith('one replica')).length;
   const alone = linesOf({ from: 2 });
   assert.ok(linesOf({ seeds: 2 }).join().endsWith(alone.join()));
-  assert.equal([countCalls(alone), countCalls(linesOf({ only: '1-5' }))], [300, 0]);
+  assert.equal([countCalls(alone), countCalls(linesOf({ only: '1-5' }))], [1_200, 0]);
 });
 
 test('queries are generated unless they are given, and a failure in a cluster replays', () => {
@@ -94,6 +96,7 @@ test('a pass names each untested command and a stored NaN, but only without oper
     /close\(\) has thrown.*Add examples/s,
     /"iban" of pay\(\).*Add examples/,
     /undeclared\(\) .* no args/,
+    /rest\(\) has changed the state.*make it a query/,
     /add\(\) has stored NaN/,
   ];
   assert.is(warnings.length, expected.length, warnings.join('\n'));
@@ -102,6 +105,32 @@ test('a pass names each untested command and a stored NaN, but only without oper
     await warningsOf(() => simulate({ ...options, operations: (_, calls) => calls.add(undefined as never) })),
     [],
   );
+});
+
+test('a pass names a list that was always empty, but not the end of a recursion', async () => {
+  const tree: z.ZodType = z.object({ children: z.array(z.lazy(() => tree)).max(1) });
+  const stateMachine = defineStateMachine({
+    name: 'lists',
+    state: () => ({ calls: 0 }),
+    args: {
+      order: { items: z3.array(z3.object({ sku: z3.string() })), tree },
+      tag: { post: z.object({ tags: z.array(z.string().refine(() => false)) }) },
+    },
+    commands: { order: (state) => (state.calls += 1), tag: (state) => (state.calls += 1) },
+  });
+  const warnings = await warningsOf(() => simulate({ stateMachine, seeds: 1, nodes: 1 }));
+  assert.match(warnings.join('\n'), /^The list "items" .* order\(\).*zod 4.*\nThe list "tags" .* tag\(\).*examples.*$/);
+});
+
+test('this.now and generated times reach every hour of the day', () => {
+  const stateMachine = defineStateMachine({ ...shop, args: { refund: { at: z.iso.datetime() } } });
+  const hours = { now: new Set<number>(), given: new Set<number>() };
+  const noted = ({ now, args }: { now: number; args: unknown[] }) => {
+    hours.now.add(new Date(now).getUTCHours());
+    return hours.given.add(new Date(args[0] as string).getUTCHours()).size > 0;
+  };
+  simulate({ stateMachine, postconditions: { noted }, seeds: 2, nodes: 1 });
+  assert.ok(hours.now.size > 12 && hours.given.size === 24, `${hours.now.size}, ${hours.given.size}`);
 });
 
 test('with operations, a version that drops its args gets no warning', async () => {

@@ -30,6 +30,19 @@ const SCHEMAS: Record<string, StandardSchema> = {
     d: z.ulid(),
     e: z.string().regex(/^[A-Z]{3}-\d{4}$/),
   }),
+  'zod, patterns with a least length': z.tuple([
+    z.hex().length(64),
+    z
+      .string()
+      .regex(/^[0-9]+$/)
+      .min(16),
+    z
+      .string()
+      .regex(/^ID-(\d\d-)+[A-Z]$/)
+      .length(34),
+    z.base64().length(44),
+    z.email().min(60),
+  ]),
   'zod, types beyond JSON': z.object({
     a: z.date(),
     b: z.date(),
@@ -81,6 +94,20 @@ test('it tries the bounds, but no number that only the library has set', () => {
   assert.ok(numbers.includes(5) && numbers.includes(300) && lengths.includes(0) && lengths.includes(17));
   const open = valuesOf(z.int(), 100, { createdAt: NOW }) as number[];
   assert.ok(open.includes(-1) && open.every((number) => Math.abs(number) <= 100_000));
+});
+
+test('strings reach their greatest length, also with a pattern', () => {
+  const longestOf = (schema: StandardSchema) => Math.max(...valuesOf(schema, 100).map((text) => String(text).length));
+  const schemas = [
+    z.string().max(1_024),
+    z
+      .string()
+      .regex(/^[a-z]+\.txt$/)
+      .max(255),
+    z.email().max(254),
+    z.string().max(1e9),
+  ];
+  assert.equal(schemas.map(longestOf), [1_024, 255, 254, 10_000]);
 });
 
 test('dates lie within a week of this.now', () => {

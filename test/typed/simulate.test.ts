@@ -32,7 +32,10 @@ test('an invariant sees the state', () => {
     invariants: { few: ({ notes }) => notes.length < 3 },
   });
   assert.is(failure?.check, 'invariant: few');
-  assert.match(failure?.message ?? '', /after note\(1\), in the state .*notes: \[/s);
+  assert.match(
+    failure?.message ?? '',
+    /^.*\nIt happened with seed 1\..*\n( {2}index.*\n){3}The state after note\(1\) is [^]*notes: \[/,
+  );
 });
 
 test('a command that reads the real clock is found', () => {
@@ -88,6 +91,48 @@ test('a TypeError in only some calls gets a warning with its line', async () => 
     simulate({ ...short, stateMachine, operations: (random, calls) => calls.pad(random.pick(['a', null])) }),
   );
   assert.match(warnings.join(), /^A simulated call of pad\(\) has thrown TypeError: .*\n.*simulate\.test/);
+});
+
+test("the engine's own RangeError gets a warning, and one that is thrown on purpose does not", async () => {
+  const recurse = (): number => recurse() + 1;
+  const throwers = {
+    date: () => new Date(Number.NaN).toISOString(),
+    digits: () => (1).toFixed(101),
+    bigint: () => BigInt(0.5),
+    bytes: () => Buffer.alloc(1).readUInt32BE(),
+    length: () => Array<number>(-1),
+    divide: () => 1n / 0n,
+    power: () => 2n ** -1n,
+    recurse,
+    refuse() {
+      throw new RangeError('Invalid amount');
+    },
+  };
+  const stateMachine = defineStateMachine({ name: 'ranges', state: () => ({}), commands: throwers });
+  const calls = Object.keys(throwers).map((command) => ({ command }));
+  const warnings = await warningsOf(() => simulate({ stateMachine, calls }));
+  assert.equal(
+    warnings.map((warning) => /^A simulated call of (\w+)\(\) has thrown RangeError/.exec(warning)?.[1]),
+    Object.keys(throwers).slice(0, -1),
+  );
+});
+
+test('a condition that returns a string or an array gets a warning', async () => {
+  const conditions = { reason: () => 'overdrawn', offenders: () => [], fine: () => 1 } as never;
+  const calls = [{ command: 'note', args: [1] }];
+  const warnings = await warningsOf(() => {
+    simulate({ stateMachine: bank, calls, invariants: conditions, postconditions: conditions });
+    simulate({ ...short, stateMachine: () => bank(), operations: () => Uint8Array.of(1, 2), invariants: conditions });
+  });
+  assert.equal(
+    warnings.flatMap(
+      (warning) => /^The (.*) has returned an? (\w+), which counts as true/.exec(warning)?.slice(1).join() ?? [],
+    ),
+    ['invariant', 'postcondition', 'invariant'].flatMap((kind) => [
+      `${kind} "reason",string`,
+      `${kind} "offenders",array`,
+    ]),
+  );
 });
 
 const tickets = defineStateMachine({
@@ -170,7 +215,7 @@ test('a failed assertion in a command gets a warning with its line', async () =>
 
 test('a failed invariant shows only the calls that break it, also if it throws', () => {
   const expected =
-    /No fault is needed.*\n {2}index (\d+), now \d+ \(\+0 s\): open\(\) returns undefined\n.*close\(\d+\) returns undefined\nThe state/;
+    /No fault is needed.*\n {2}index (\d+), now \d+ \(\+0 s\): open\(\) returns undefined\n.*close\(\d+\) returns undefined\n(?! {2}index)[^]*The state/;
   const returns = ({ closed }: { closed: number }) => closed === 0;
   const throws = ({ closed }: { closed: number }) => {
     ok(closed === 0);
@@ -220,7 +265,7 @@ test('a postcondition finds what no invariant sees, and shows the fewest calls',
   assert.is(failure?.check, 'postcondition: only the leaver leaves');
   assert.match(
     failure?.message ?? '',
-    /does not hold\nThe call leave\('\w+'\) returns undefined.*\nBefore: .*\nAfter: /,
+    /does not hold\nIt happened with seed 1\..*\n( {2}index.*\n){2}The call leave\('\w+'\) returns undefined.*\nBefore: .*\nAfter: /,
   );
   assert.equal(callsIn(failure?.message), ['join', 'leave']);
 });

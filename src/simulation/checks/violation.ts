@@ -95,10 +95,15 @@ export const INVARIANTS = [
 
 export type Invariant = (typeof INVARIANTS)[number];
 /**
- * `assertion`: an assertion in the tested code failed. `equal query results` applies only to a user's state machine.
- * `invariant: …` and `postcondition: …`: checks that a user added.
+ * `assertion`: an assertion in the tested code failed. `equal query results` and `upgrade` apply only to a user's state
+ * machine. `invariant: …` and `postcondition: …`: checks that a user added.
  */
-export type Check = Invariant | 'assertion' | 'equal query results' | `${'invariant' | 'postcondition'}: ${string}`;
+export type Check =
+  | Invariant
+  | 'assertion'
+  | 'equal query results'
+  | 'upgrade'
+  | `${'invariant' | 'postcondition'}: ${string}`;
 export type CheckCounts = Record<Invariant, number>;
 
 export class Violation extends Error {

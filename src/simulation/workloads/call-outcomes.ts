@@ -9,6 +9,11 @@ export interface CommandCounts {
 
 /** These errors are rarely thrown on purpose. The assertions are those of Node, Chai and Vitest, and of uvu. */
 const BUG_NAMES = new Set(['TypeError', 'ReferenceError', 'AssertionError', 'Assertion']);
+/** A user throws a `RangeError` on purpose too. These messages are those of V8's operators, which have no stack frame. */
+const OPERATOR_RANGE_ERROR =
+  /^(Invalid (array|string) length|Maximum (call stack|BigInt) size exceeded|Division by zero|\w+ must be (positive|non-negative))$/;
+/** The first frame is a built-in function of V8 or of Node. */
+const THROWN_BY_BUILT_IN = /^.*\((<anonymous>|node:.*)\)(\n|$)/;
 
 /** Where a failed call has come from. */
 interface Origin {
@@ -22,7 +27,7 @@ export class CallOutcomes {
   readonly #counts: Map<string, { successes: number; throws: number }>;
   /** By command or query: its first error, or null once it has succeeded. */
   readonly #errors = new Map<string, string | null>();
-  /** By command or query: describes its first error of those in `BUG_NAMES`. */
+  /** By command or query: describes its first error that looks like a bug. */
   readonly #bugs = new Map<string, () => string>();
 
   constructor(commands: readonly string[]) {
@@ -40,13 +45,13 @@ export class CallOutcomes {
       this.#errors.set(name, null);
       return;
     }
-    const isBug = BUG_NAMES.has(outcome.name);
-    if ((isBug ? this.#bugs : this.#errors).has(name)) return;
+    const mayBeBug = BUG_NAMES.has(outcome.name) || outcome.name === 'RangeError';
+    if ((mayBeBug ? this.#bugs : this.#errors).has(name)) return;
     const { frames, explain } = originOf(outcome);
     const error = Object.assign(new Error(), { stack: `\n${frames}` });
     const description = [`${outcome.name}: ${outcome.message}`, ...userFramesOf(error)].join('\n');
-    if (isBug) this.#bugs.set(name, () => `${description}\n${explain()}`);
-    else this.#errors.set(name, description);
+    if (isBug(outcome, frames)) this.#bugs.set(name, () => `${description}\n${explain()}`);
+    else if (!this.#errors.has(name)) this.#errors.set(name, description);
   }
 
   counts(): Record<string, CommandCounts> {
@@ -63,4 +68,9 @@ export class CallOutcomes {
     const bugs = [...this.#bugs].map(([name, describe]) => `A simulated call of ${name}() has thrown ${describe()}`);
     return [...neverWorked, ...bugs];
   }
+}
+
+function isBug({ name, message }: Failure, frames: string): boolean {
+  if (name !== 'RangeError') return BUG_NAMES.has(name);
+  return OPERATOR_RANGE_ERROR.test(message) || THROWN_BY_BUILT_IN.test(frames);
 }

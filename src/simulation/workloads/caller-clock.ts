@@ -1,28 +1,34 @@
 /** The callers' clock in one simulated run, which commands and queries see as `this.now`. */
 import type { Draw } from './user-options.js';
-import { FIRST_UNIX_MS } from './user-globals.js';
 
 /** The clock advances by less than this for most commands. */
 const SMALL_STEP_MS = 1_000;
 /** Each run has one of these shares of large steps, so that in some runs most leases expire, and in others few. */
 const LARGE_STEP_RATES = [0.02, 0.1, 0.3];
 
+interface ClockOptions {
+  readonly maxClockStepMs?: number | undefined;
+  readonly clockTickMs?: number | undefined;
+}
+
 export class CallerClock {
   elapsedMs = 0;
+  readonly #startUnixMs: number;
   readonly #tickMs: number;
   readonly #maxStepMs: number | undefined;
   readonly #largeStepRate: number;
 
   /** `variant`: any integer that depends only on the run's seed. */
-  constructor(maxStepMs: number | undefined, tickMs: number, variant: number) {
-    this.#tickMs = tickMs;
-    this.#maxStepMs = maxStepMs;
+  constructor({ maxClockStepMs, clockTickMs = 1 }: ClockOptions, startUnixMs: number, variant: number) {
+    this.#startUnixMs = startUnixMs;
+    this.#tickMs = clockTickMs;
+    this.#maxStepMs = maxClockStepMs;
     this.#largeStepRate = LARGE_STEP_RATES.at(variant % LARGE_STEP_RATES.length) ?? 0;
   }
 
   /** Only the reading is rounded, so steps below a tick add up, and the tick changes no random draw. */
   get now(): number {
-    const exactMs = FIRST_UNIX_MS + this.elapsedMs;
+    const exactMs = this.#startUnixMs + this.elapsedMs;
     return exactMs - (exactMs % this.#tickMs);
   }
 

@@ -82,7 +82,7 @@ export function readInvariants(given: unknown, warn: Warn): (machine: StateMachi
     warn('The option "invariants" contains no invariant. Pass an object of functions, by name.');
   return (machine) => {
     for (const [name, invariant] of invariants) {
-      const problem = problemOf(invariant(machine));
+      const problem = problemOf(`invariant "${name}"`, invariant(machine), warn);
       if (problem !== null) throw new Violation(`invariant: ${name}`, problem);
     }
   };
@@ -94,7 +94,12 @@ export function listInvariants<Subject>(given: unknown): [name: string, invarian
 }
 
 /** Null if the result of a user's condition means that it holds. */
-export function problemOf(result: unknown): string | null {
+export function problemOf(condition: string, result: unknown, warn: Warn): string | null {
+  if (Array.isArray(result) || (typeof result === 'string' && result !== ''))
+    warn(
+      `The ${condition} has returned ${Array.isArray(result) ? 'an array' : 'a string'}, which counts as true. ` +
+        'Return true if it holds, and false otherwise.',
+    );
   if (result === undefined) return 'does not hold: it returned nothing, but must return true';
   if (!isPromise(result)) return result ? null : 'does not hold';
   result.catch(() => undefined);

@@ -1,10 +1,10 @@
 /** A definition's postconditions: conditions on one committed call, with the states before and after it. */
 import { invalid } from '../../errors/errors.js';
 import type { ArgumentsOf, Replica } from '../../typed/definition.js';
-import { decodeRecord, decodeValue, type Failure, type Outcome } from '../../typed/format.js';
+import { decodeValue, type Failure, type Outcome } from '../../typed/format.js';
 import { describeFailure, Violation } from '../checks/violation.js';
-import { describeCall, describeOutcome, describeState, type CommandEntry } from './user-breaking-calls.js';
-import { listInvariants, problemOf } from './user-options.js';
+import { decodeCall, describeCall, describeOutcome, describeState } from './user-calls.js';
+import { listInvariants, problemOf, type Warn } from './user-options.js';
 
 /** What a command has thrown, as an `Error` with its name, message, code and other fields. */
 type CommandError = Error & { readonly code?: string | number; readonly [field: string]: unknown };
@@ -36,9 +36,11 @@ type Verdict = (outcome: Outcome) => Violation | null;
 
 export class Postconditions {
   readonly #conditions: readonly (readonly [name: string, holds: (call: object) => unknown])[];
+  readonly #warn: Warn;
 
   /** Throws `InvalidArgument`. */
-  constructor(given: unknown) {
+  constructor(given: unknown, warn: Warn) {
+    this.#warn = warn;
     this.#conditions = listInvariants<object>(given);
     const isList = typeof given === 'object' || typeof given === 'function';
     if (!isList || this.#conditions.some(([, holds]) => typeof holds !== 'function'))
@@ -46,19 +48,17 @@ export class Postconditions {
   }
 
   /** Call it before the replica applies the call. Each postcondition gets copies of its own, which it may change. */
-  watch(replica: Replica<object>, { entry, index }: CommandEntry): Verdict {
+  watch(replica: Replica<object>, entry: Uint8Array, index: number): Verdict {
     if (this.#conditions.length === 0) return () => null;
     const unchanged = replica.state();
     const checks = this.#conditions.map(([name, holds]) => ({ name, holds, before: replica.state() }));
     return (outcome) => {
       for (const { name, holds, before } of checks) {
-        const { now, values } = decodeRecord(entry);
-        const [command, ...args] = values;
-        const call = { command, args, before, after: replica.state(), now, index, ...decodeOutcome(outcome) };
-        const problem = problemOfCall(holds, call);
+        const call = { ...decodeCall(entry, index), before, after: replica.state(), ...decodeOutcome(outcome) };
+        const problem = problemOfCall(name, () => holds(call), this.#warn);
         if (problem === null) continue;
         const facts = [
-          `The call ${describeCall(entry)} ${describeOutcome(outcome)}, at now ${now}.`,
+          `The call ${describeCall(decodeCall(entry, index))} ${describeOutcome(outcome)}, at now ${call.now}.`,
           `Before: ${describeState(unchanged)}`,
           `After: ${describeState(replica.state())}`,
         ];
@@ -69,9 +69,9 @@ export class Postconditions {
   }
 }
 
-function problemOfCall(holds: (call: object) => unknown, call: object): string | null {
+function problemOfCall(name: string, holds: () => unknown, warn: Warn): string | null {
   try {
-    return problemOf(holds(call));
+    return problemOf(`postcondition "${name}"`, holds(), warn);
   } catch (error) {
     return `has thrown ${describeFailure(error).message}`;
   }

@@ -1,11 +1,11 @@
 /** Draws a valid value for one argument. Its JSON Schema gives the shape, and its own schema judges the result. */
-import { isObject } from '../../../input/objects.js';
-import { findProblem } from '../../../typed/calls/arguments.js';
+import { findProblem, isOptional, keysOf, validateCopy } from '../../../typed/calls/arguments.js';
 import { lenientJsonSchemaOf } from '../../../typed/calls/json-schemas.js';
 import type { StandardSchema } from '../../../typed/definition.js';
-import { copyValue, rootPath } from '../../../typed/values/values.js';
+import { rootPath } from '../../../typed/values/values.js';
 import type { Draw } from '../user-options.js';
-import { ValueBuilder, type Schema } from './value-builder.js';
+import type { Schema } from './schema.js';
+import { ValueBuilder } from './value-builder.js';
 import type { ChooseScalar } from './value-pool.js';
 
 const ATTEMPTS = 100;
@@ -25,7 +25,7 @@ export class ArgumentValues {
 
   constructor(name: string, standard: StandardSchema) {
     this.name = name;
-    this.isOptional = findProblem(name, standard, undefined) === null;
+    this.isOptional = isOptional(standard);
     this.#standard = standard;
     const schema = lenientJsonSchemaOf(standard);
     this.hasJsonSchema = schema !== undefined;
@@ -51,15 +51,10 @@ export class ArgumentValues {
   #invalidPaths(value: unknown): unknown[][] {
     if (typeof value !== 'object') return [];
     try {
-      const result = this.#standard['~standard'].validate(copyValue(value, rootPath(this.name)));
-      if (!('then' in result))
-        return Array.from(result.issues ?? [], ({ path = [] }) =>
-          Array.from(path, (step) => (isObject(step) ? step['key'] : step)),
-        );
-      result.then(undefined, () => undefined);
+      return Array.from(validateCopy(this.#standard, value, rootPath(this.name))?.issues ?? [], keysOf);
     } catch {
       // `findProblem` has reported it.
+      return [];
     }
-    return [];
   }
 }

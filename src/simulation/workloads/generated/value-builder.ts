@@ -1,31 +1,19 @@
 /** Builds a value in the shape of a JSON Schema. It need not be valid, since the schema may lack some checks. */
 import { resolve } from '../../../typed/calls/json-schemas.js';
 import type { Draw } from '../user-options.js';
-import type { ScalarSchema } from './scalars.js';
+import type { Schema } from './schema.js';
 import type { ChooseScalar } from './value-pool.js';
-
-export interface Schema extends ScalarSchema {
-  readonly [keyword: string]: unknown;
-  readonly type?: string | string[];
-  readonly enum?: unknown[];
-  readonly examples?: unknown[];
-  readonly anyOf?: Schema[];
-  readonly oneOf?: Schema[];
-  readonly allOf?: Schema[];
-  readonly prefixItems?: Schema[];
-  readonly items?: Schema | boolean;
-  readonly minItems?: number;
-  readonly maxItems?: number;
-  readonly properties?: Record<string, Schema>;
-  readonly required?: string[];
-  readonly propertyNames?: Schema;
-  readonly additionalProperties?: Schema | boolean;
-}
 
 /** Below this many references, only required parts are drawn, and below twice as many, nothing is. */
 const MAX_REFERENCES = 4;
 const UNKNOWN_TYPES = ['string', 'integer', 'date', 'bigint'];
 const RARE_TYPES = ['boolean', 'bytes', 'array', 'set', 'map', 'object'];
+/** For a schema without a type, once it has refused the usual values. */
+const RARE_TYPE_RATE = 0.6;
+const EXAMPLE_RATE = 0.5;
+const OPTIONAL_FIELD_RATE = 0.5;
+/** How many elements a collection has beyond its least. */
+const EXTRA_ELEMENTS = [0, 0, 1, 1, 2, 3];
 
 export class ValueBuilder {
   isFresh = false;
@@ -52,7 +40,7 @@ export class ValueBuilder {
   /** `depth`: the number of references that have led here. */
   draw(name: string, given: Schema | boolean | undefined, depth: number): unknown {
     const { $ref, examples = [], ...schema }: Schema = typeof given === 'object' ? given : {};
-    if (examples.length > 0 && this.#random.chance(0.5)) return this.#random.pick(examples);
+    if (examples.length > 0 && this.#random.chance(EXAMPLE_RATE)) return this.#random.pick(examples);
     if ($ref === undefined) return this.#drawCombined(name, schema, depth);
     return depth < 2 * MAX_REFERENCES ? this.draw(name, { ...resolve(this.#root, $ref), ...schema }, depth + 1) : null;
   }
@@ -63,8 +51,9 @@ export class ValueBuilder {
     if (parts.length > 0) return this.draw(name, parts.reduce(merge, schema), depth);
     const values = 'const' in schema ? [schema['const']] : (schema.enum ?? []);
     if (values.length > 0) return this.#random.pick(values);
-    const guessed = this.isFresh && depth < MAX_REFERENCES && this.#random.chance(0.6) ? RARE_TYPES : UNKNOWN_TYPES;
-    return this.#drawOfType(name, this.#random.pick([schema.type ?? guessed].flat()), schema, depth);
+    const isRare = this.isFresh && depth < MAX_REFERENCES && this.#random.chance(RARE_TYPE_RATE);
+    const types = [schema.type ?? (isRare ? RARE_TYPES : UNKNOWN_TYPES)].flat();
+    return this.#drawOfType(name, this.#random.pick(types), schema, depth);
   }
 
   #drawOfType(name: string, type: string, schema: Schema, depth: number): unknown {
@@ -72,7 +61,7 @@ export class ValueBuilder {
       case 'null':
         return null;
       case 'boolean':
-        return this.#random.chance(0.5);
+        return this.#random.pick([true, false]);
       case 'bytes':
         return Uint8Array.of(this.#random.integer(0, 4));
       case 'array':
@@ -103,7 +92,9 @@ export class ValueBuilder {
     const { properties, required = [], propertyNames, additionalProperties } = schema;
     // A call that leaves a default to the schema is refused.
     const isIncluded = ([key, field]: [string, Schema]): boolean =>
-      required.includes(key) || field['default'] !== undefined || (depth < MAX_REFERENCES && this.#random.chance(0.5));
+      required.includes(key) ||
+      field['default'] !== undefined ||
+      (depth < MAX_REFERENCES && this.#random.chance(OPTIONAL_FIELD_RATE));
     const fields = Object.entries(properties ?? {}).filter(isIncluded);
     const drawKey = (): string => String(this.draw(name, { type: 'string', ...propertyNames }, depth));
     const keys =
@@ -119,7 +110,7 @@ export class ValueBuilder {
   }
 
   #drawCount(depth: number): number {
-    return depth < MAX_REFERENCES ? this.#random.pick([0, 0, 1, 1, 2, 3]) : 0;
+    return depth < MAX_REFERENCES ? this.#random.pick(EXTRA_ELEMENTS) : 0;
   }
 
   #fill<Container extends object>(container: Container, parts: readonly Part[]): Container {

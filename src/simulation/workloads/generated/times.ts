@@ -1,0 +1,49 @@
+/** Draws times near the caller's clock, as dates, ISO strings or Unix milliseconds. */
+import type { Draw } from '../user-options.js';
+import { suitsNumber } from './numbers.js';
+import type { Scalar } from './schema.js';
+import { matches } from './strings.js';
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+/** A run's times are a few multiples of one unit, so that they meet. Those of five hours span a whole day. */
+const UNITS_MS = [1_000, 60_000, 900_000, HOUR_MS, 5 * HOUR_MS, DAY_MS];
+const EXACTLY_NOW_RATE = 0.1;
+/** Only its name suggests that a number is a time, so it gets other values too. */
+const NUMBER_AS_TIME_RATE = 0.7;
+const TIME_NAME =
+  /(At|_at|^at|[tT]ime(stamp)?|[uU]ntil|[dD]eadline|[dD]ate|^due|^expir(y|es)|^start|^end|^notBefore)(Ms)?$/;
+/** The lengths of an ISO string up to its zone, its day, its seconds and its minutes. */
+const ISO_LENGTHS = [24, 10, 19, 16];
+
+export function isTimeName(name: string): boolean {
+  return TIME_NAME.test(name);
+}
+
+export function drawTimeUnitMs(random: Draw): number {
+  return random.pick(UNITS_MS);
+}
+
+/** Undefined if the scalar takes no time, or gets another value for once. */
+export function drawTime(random: Draw, scalar: Scalar, now: number, usualUnitMs: number): unknown {
+  const unitMs = scalar.schema.format === 'date' ? DAY_MS : usualUnitMs;
+  const unixMs = random.chance(EXACTLY_NOW_RATE) ? now : now - (now % unitMs) + random.integer(-1, 6) * unitMs;
+  const forms = formsOf(scalar, unixMs);
+  if (forms.length === 0 || (typeof forms[0] === 'number' && !random.chance(NUMBER_AS_TIME_RATE))) return undefined;
+  return random.pick(forms);
+}
+
+function formsOf(scalar: Scalar, unixMs: number): unknown[] {
+  const { name, type, schema } = scalar;
+  // oxlint-disable-next-line no-restricted-globals -- it reads no clock
+  const time = new Date(unixMs);
+  if (type === 'date') return [time];
+  if (type !== 'string') return isTimeName(name) && suitsNumber(scalar, unixMs, true) ? [unixMs] : [];
+  const { format = '', pattern } = schema;
+  if (pattern === undefined && !format.startsWith('date')) return [];
+  const text = time.toISOString();
+  const forms = ISO_LENGTHS.map((length) => text.slice(0, length));
+  if (pattern === undefined) return forms;
+  // The pattern of a name may take a date too, but then also a longer string.
+  return forms.filter((form) => matches(pattern, form) && !matches(pattern, `${form}-0`)).slice(0, 1);
+}
