@@ -2,6 +2,7 @@
 import { ok } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { z } from 'zod';
 import { simulate, type SimulateDefinitionOptions } from '../../src/simulation/testing.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 import bank from '../support/machines/bank-machine.js';
@@ -132,6 +133,28 @@ test('a condition that returns a string or an array gets a warning', async () =>
       `${kind} "reason",string`,
       `${kind} "offenders",array`,
     ]),
+  );
+});
+
+test("a result whose JSON does not match the definition's results gets one warning", async () => {
+  const stateMachine = defineStateMachine({
+    name: 'clock',
+    state: () => ({}),
+    results: { right: z.iso.datetime(), wrong: z.date(), missing: z.number() },
+    commands: { right: () => new Date(0), wrong: () => new Date(0) },
+    queries: { missing: () => undefined },
+  });
+  const warnings = await warningsOf(() =>
+    simulate({
+      ...short,
+      stateMachine,
+      operations: (random, calls) => calls[random.pick(['right', 'wrong'] as const)](),
+      queries: (_, calls) => calls.missing(),
+    }),
+  );
+  assert.match(
+    warnings.sort().join('\n'),
+    /^The call missing\(\) returns undefined, .*results\.missing: .*null.*\nThe call wrong\(\) returns 1970.*results\.wrong: .*$/,
   );
 });
 
