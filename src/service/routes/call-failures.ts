@@ -7,7 +7,7 @@ import { schemasOf } from '../../typed/calls/arguments.js';
 import type { StateMachineDefinition } from '../../typed/definition.js';
 import { Refusal } from '../requests/error-response.js';
 import { takesNonJsonType } from '../requests/non-json-types.js';
-import { toJsonValue } from '../results/json-value.js';
+import { toJsonValue } from '../../typed/values/json-value.js';
 
 const BUG_ERRORS = ['TypeError', 'ReferenceError'];
 const NOT_IN_JSON =
