@@ -191,12 +191,12 @@ export interface Persist {
  * electionTimeoutMs):
  *
  * - election: [t, 2t)
- * - electionSoon: [0, t / 12 * 2^attempt), at most the range of election
+ * - electionSoon: [0, t / 12 * 2^attempt), at most the range of election; with `hasYielded` [t / 3, 2t / 3)
  * - leaderLease, checkQuorum, transfer: t
  * - heartbeat: heartbeatIntervalMs
  */
 export type TimerCommand =
-  | { readonly action: 'start'; readonly timer: TimerName; readonly attempt: number }
+  | { readonly action: 'start'; readonly timer: TimerName; readonly attempt: number; readonly hasYielded?: true }
   | { readonly action: 'stop'; readonly timer: TimerName };
 
 /**

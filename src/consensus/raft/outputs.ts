@@ -21,6 +21,11 @@ export function startTimer(state: RaftState, timer: TimerName, attempt = 0): voi
   state.outputs.timers.push({ action: 'start', timer, attempt });
 }
 
+export function startTimerAfterYield(state: RaftState): void {
+  forgetTimer(state, 'electionSoon');
+  state.outputs.timers.push({ action: 'start', timer: 'electionSoon', attempt: 0, hasYielded: true });
+}
+
 export function stopTimer(state: RaftState, timer: TimerName): void {
   forgetTimer(state, timer);
   state.outputs.timers.push({ action: 'stop', timer });

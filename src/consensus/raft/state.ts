@@ -114,8 +114,8 @@ export interface RaftState {
   applying: Applying;
   /** Whether a leader's message arrived within `leaderLease`. */
   leaseHeld: boolean;
-  /** Set after the leader's death: how many early elections have been refused. */
-  electionSoon: { attempt: number; armed: boolean } | null;
+  /** Set after the leader's death: how many early elections have been refused, and how often this node has yielded. */
+  electionSoon: { attempt: number; armed: boolean; yields: number } | null;
   /** The open admission, and the number of the latest one. */
   admission: number | null;
   admissions: number;

@@ -22,6 +22,8 @@ export function timerDelayMs(
     case 'election':
       return electionTimeoutMs * (1 + drawFraction(random));
     case 'electionSoon': {
+      // The grants for the abandoned pre-vote must have arrived by then, or they would count for the next one.
+      if (command.hasYielded === true) return (electionTimeoutMs / 3) * (1 + drawFraction(random));
       const range = Math.min((electionTimeoutMs / 12) * 2 ** command.attempt, electionTimeoutMs * 2);
       return range * drawFraction(random);
     }

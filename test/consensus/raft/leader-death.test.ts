@@ -9,6 +9,7 @@ import {
   addNode,
   configurationOf,
   createNetwork,
+  deliver,
   elect,
   fire,
   fireAndSettle,
@@ -100,7 +101,11 @@ test('retries end at their limit; then only the normal time-out is left', () => 
 test('after a split vote both try again soon, in another term', () => {
   const network = leaderDies([1, 2, 3, 4], [2, 3, 4]);
   network.loses = ({ from, to, kind }) => from.id === 1 || to.id === 1 || (kind === 'requestVote' && to.id === 4);
-  for (const id of [2, 3]) fire(network, id, 'electionSoon');
+  // Node 3 grants the pre-vote before it campaigns, so it does not yield, and its own requests overtake the grants.
+  fire(network, 2, 'electionSoon');
+  for (const request of network.queue.splice(0)) deliver(network, request);
+  fire(network, 3, 'electionSoon');
+  network.queue.reverse();
   settle(network);
   assert.equal(
     [2, 3].map((id) => [stateOf(network, id).role, stateOf(network, id).electionSoon?.armed]),

@@ -51,7 +51,7 @@ function fullState(): RaftState {
   Object.assign(state, {
     snapshot,
     configurations: [{ index: 0, configuration: snapshot.configuration }],
-    electionSoon: { attempt: 1, armed: true },
+    electionSoon: { attempt: 1, armed: true, yields: 1 },
     reads: { round: 2, running: { index: 2, reads: [{ id: 6, from: memberOf(2) }] }, waiting: [{ id: 7, from: null }] },
     forwarded: { waiting: [8], asked: [{ ids: [9, 10], heartbeats: 1 }] },
     transfer: { id: 11, to: memberOf(2), ordered: true },
