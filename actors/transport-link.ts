@@ -6,7 +6,16 @@
 import type { MessagePort } from 'node:worker_threads';
 import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.js';
 import { createLink, directionsOf, nextWakeUp, report, takePosts } from '../src/consensus/transport/link-state.js';
-import { attach, cut, detached, heal, receive, setFaults, wake } from '../src/consensus/transport/link.js';
+import {
+  attach,
+  cut,
+  detached,
+  heal,
+  receive,
+  setFaults,
+  setRegionDelay,
+  wake,
+} from '../src/consensus/transport/link.js';
 import type { Hello, LinkFaultSettings, LinkReport, NodeToLink } from '../src/consensus/transport/messages.js';
 import { bytesIn } from '../src/consensus/transport/packing.js';
 import { buffersToMove, type TransportLinkControl } from '../src/ports/messages.js';
@@ -66,6 +75,10 @@ class TransportLink implements TransportLinkControl {
   setFaults(faults: LinkFaultSettings, from: number | null): void {
     setFaults(this.#link, faults, from, performance.now());
     this.#perform();
+  }
+
+  setRegionDelay(delayMs: number): void {
+    setRegionDelay(this.#link, delayMs);
   }
 
   status(): LinkReport {

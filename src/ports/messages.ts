@@ -234,6 +234,7 @@ export interface TransportLinkControl {
   cut(from: number | null): void;
   heal(): void;
   setFaults(faults: LinkFaultSettings, from: number | null): void;
+  setRegionDelay(delayMs: number): void;
   status(): LinkReport;
   metrics(): {
     readonly report: LinkReport;

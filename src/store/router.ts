@@ -51,7 +51,7 @@ export interface RouterOptions extends Encoding {
   /** Names a method of the user's state machine that has not returned, if there is one. */
   readonly describeStall?: () => string | null;
   /** Names the faults that leave the Raft nodes without a majority, if there are any. */
-  readonly describeLostMajority?: () => LostMajority | null;
+  readonly describeLostMajority?: (timeoutMs?: number) => LostMajority | null;
   /** The failure of the user's state machine that has ended this node, if any. */
   readonly crashOf?: (nodeId: number) => StateMachineError | null;
   /** Absent in a broker, whose errors no user sees. */
@@ -244,7 +244,8 @@ export class Router {
 
   explainTimeout(error: ClusterError, call?: TimedCall): ClusterError {
     const { describeStall, describeLostMajority } = this.options;
-    return withTimeoutCauses(error, { call, stall: describeStall?.(), lostMajority: describeLostMajority?.() });
+    const lostMajority = describeLostMajority?.(call && call.deadline - call.calledAtMs);
+    return withTimeoutCauses(error, { call, stall: describeStall?.(), lostMajority });
   }
 
   withAdvice(error: ClusterError): ClusterError {

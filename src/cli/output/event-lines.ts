@@ -2,6 +2,7 @@
 
 import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo } from '../../index.js';
 import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
+import { faultsEventText } from '../../cluster/faults/link-fault-text.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
 import { printable } from '../../text/printable.js';
 import { processText } from './engine-text.js';
@@ -66,8 +67,10 @@ export function clusterText(event: ClusterEvent): string {
       return shown(details['message']);
     case 'node':
       return `node ${subject(node, change, details)}`;
-    case 'link':
-      return `link ${subject((ends as readonly number[]).join('-'), change, details)}`;
+    case 'link': {
+      const name = (ends as readonly number[]).join('-');
+      return `link ${change === 'faults' ? `${name} ${faultsEventText(details)}` : subject(name, change, details)}`;
+    }
     default:
       return fieldsText(details);
   }

@@ -1,5 +1,5 @@
 /** Lists the active faults, for the live page, the CLI and test reports. */
-import { faultText } from './link-fault-text.js';
+import { faultPhrase } from './link-fault-text.js';
 import type { BrokerLinkHandle, BrokerLinkStatus, Cluster } from '../cluster.js';
 import type { BrokerMetrics, ClusterMetrics, LinkMetrics } from '../metrics/metrics.js';
 import type { ClusterStatus, NodeStatus } from '../status.js';
@@ -68,16 +68,16 @@ function ofBrokerLink({ ends: [a, b], isCut, delayMs }: BrokerLinkStatus): Fault
 }
 
 function ofLink({ ends: [a, b], directions }: LinkMetrics): FaultInForce[] {
-  const faulty = directions.flatMap(({ from, to, cut, faults }) => {
-    const state = cut ? 'is cut' : faultText(faults) && `is faulty: ${faultText(faults)}`;
+  const faulty = directions.flatMap(({ from, to, cut, faults, regionDelayMs }) => {
+    const state = cut ? 'cut' : faultPhrase(faults, regionDelayMs);
     return state === '' ? [] : [{ from, to, state }];
   });
   const [one, other] = faulty;
   if (one === undefined) return [];
   const text =
     one.state === other?.state
-      ? `the link between nodes ${a} and ${b} ${one.state}`
-      : faulty.map(({ from, to, state }) => `the link from node ${from} to node ${to} ${state}`).join('; ');
+      ? `the link between nodes ${a} and ${b} is ${one.state}`
+      : faulty.map(({ from, to, state }) => `the link from node ${from} to node ${to} is ${state}`).join('; ');
   return [{ text, path: `/v1/links/${a}/${b}`, remedy: 'heal' }];
 }
 

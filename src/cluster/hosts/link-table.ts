@@ -7,6 +7,7 @@ import type { ActorSystem } from '../../runtime/actor-system.js';
 import { LinkHost } from './link-host.js';
 import type { NodeHost, NodeInstance } from './node-host.js';
 import { MAX_NODES } from '../../consensus/raft/limits.js';
+import { crossesRegions, type Regions } from '../options/regions.js';
 import type { ClusterActors } from './cluster-actors.js';
 
 export interface LinkTableOptions {
@@ -22,6 +23,8 @@ export interface LinkTableOptions {
 export class LinkTable {
   readonly #options: LinkTableOptions;
   readonly #links = new Map<string, LinkHost>();
+  #regions: Regions = [];
+  #regionDelayMs = 0;
 
   constructor(options: LinkTableOptions) {
     this.#options = options;
@@ -39,11 +42,19 @@ export class LinkTable {
     return must(this.#links.get(linkKey(a, b)), `link ${a}-${b}`);
   }
 
+  /** Delays the links between regions, also those that are created later. */
+  async delayBetween(regions: Regions, delayMs: number): Promise<void> {
+    this.#regions = regions;
+    this.#regionDelayMs = delayMs;
+    await Promise.all(this.all().map((link) => this.#delay(link)));
+  }
+
   /** Creates the links from a new node to all others. */
   connect(id: number): void {
     for (const other of this.#options.nodes.values()) {
       const link = this.#create(other.id < id ? [other.id, id] : [id, other.id]);
       this.#links.set(linkKey(id, other.id), link);
+      void this.#delay(link);
       if (other.instance !== null) this.#attach(link, other.id, other.instance);
     }
   }
@@ -75,6 +86,11 @@ export class LinkTable {
       },
     });
     return link;
+  }
+
+  async #delay(link: LinkHost): Promise<void> {
+    if (this.#regionDelayMs > 0 && crossesRegions(this.#regions, link.ends))
+      await link.setRegionDelay(this.#regionDelayMs);
   }
 
   #attach(link: LinkHost, id: number, instance: NodeInstance): void {

@@ -8,6 +8,7 @@ import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { Cluster, NodeHandle } from '../cluster.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import type { BaselineContent } from './baseline.js';
+import { fitTimeoutMs } from '../../time/default-timeouts.js';
 import { RETRY_TIMEOUT_MS } from '../../time/wait-durations.js';
 
 export async function resetCluster(
@@ -15,7 +16,8 @@ export async function resetCluster(
   host: ClusterHost,
   baseline: BaselineContent | null,
 ): Promise<void> {
-  await onRevivedNodes(cluster, host, deadlineIn(RETRY_TIMEOUT_MS, null, 'the cluster to be reset'), () =>
+  const timeoutMs = fitTimeoutMs(RETRY_TIMEOUT_MS, host.options.linkDelayMs);
+  await onRevivedNodes(cluster, host, deadlineIn(timeoutMs, null, 'the cluster to be reset'), () =>
     host.registry.resetWith(() => host.brokers.reset(baseline?.metadata), baseline?.schemas ?? []),
   );
 }

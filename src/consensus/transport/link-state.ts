@@ -113,9 +113,11 @@ export function report(link: Link): LinkReport {
 
 export function directionsOf(link: Link): DirectionReport[] {
   return link.ends.map((end) => {
-    const { delivered, dropped, queue, kinds, cut } = end.outgoing;
+    const { delivered, dropped, queue, kinds, cut, regionDelayMs } = end.outgoing;
     const faults = faultsInForce(end.outgoing);
-    return { from: end.id, to: otherEnd(link, end).id, delivered, dropped, queued: queue.length, kinds, cut, faults };
+    const counts = { delivered, dropped, queued: queue.length, kinds };
+    const distance = regionDelayMs > 0 && { regionDelayMs };
+    return { from: end.id, to: otherEnd(link, end).id, ...counts, cut, faults, ...distance };
   });
 }
 

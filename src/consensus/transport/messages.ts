@@ -62,6 +62,8 @@ export interface DirectionReport {
   /** The faults that are set now. */
   readonly cut: boolean;
   readonly faults: LinkFaultSettings;
+  /** The cluster's `linkDelayMs`, if the ends are in different regions. A fault's `delayMs` replaces it. */
+  readonly regionDelayMs?: number;
 }
 
 export type MessageCounts = Record<RaftMessage['kind'], number>;

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LinkLimits } from '../../../src/consensus/transport/limits.js';
 import { directionsOf, nextWakeUp, report } from '../../../src/consensus/transport/link-state.js';
-import { heal, setFaults } from '../../../src/consensus/transport/link.js';
+import { heal, setFaults, setRegionDelay } from '../../../src/consensus/transport/link.js';
 import { advance, connectedScenario, nodeOf, rounds, send, settle } from './scenario.js';
 import type { Scenario } from './scenario.js';
 
@@ -62,6 +62,38 @@ for (const seed of [1, 2, 3]) {
     assert.ok(overtaken > 0.02 * MESSAGES && overtaken < 0.3 * MESSAGES, `${overtaken} overtaken`);
   });
 }
+
+faults('the delay between regions outlives a heal, and only a fault with a delay replaces it', () => {
+  const scenario = connectedScenario();
+  const { link } = scenario;
+  const travelMs = (meanwhile = (): void => undefined): number => {
+    const { now } = scenario;
+    const { length } = nodeOf(scenario, 2).received;
+    send(scenario, 1, [1]);
+    meanwhile();
+    settle(scenario);
+    while (nodeOf(scenario, 2).received.length === length) advance(scenario, 1);
+    return scenario.now - now;
+  };
+  setRegionDelay(link, 70);
+  assert.is(
+    travelMs(() => heal(link, scenario.now)),
+    70,
+  );
+  for (const [settings, expectedMs] of [
+    [{ delayMs: 5 }, 5],
+    [{ delayMs: 0 }, 0],
+    [{ refuseHandshakes: 1 }, 70],
+  ] as const) {
+    setFaults(link, settings, null, scenario.now);
+    assert.is(travelMs(), expectedMs);
+  }
+  setFaults(link, { delayMs: 900 }, null, scenario.now);
+  assert.is(
+    travelMs(() => heal(link, scenario.now)),
+    70,
+  );
+});
 
 faults('the same seed gives the same run', () => {
   const run = (seed: number): readonly number[] => {

@@ -1,0 +1,96 @@
+/** The options `regions` and `linkDelayMs`. */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { listFaults } from '../../src/cluster/faults/faults-in-force.js';
+import { resolveOptions } from '../../src/cluster/options/options.js';
+import type { Cluster, ClusterOptions } from '../../src/index.js';
+import { registerBrokers, withCluster } from '../support/clusters.js';
+import { warningsOf } from '../support/warnings.js';
+
+const test = suite('regions');
+
+/** The links whose threads delay both directions by the regions' delay. */
+async function farLinks(cluster: Cluster): Promise<string[]> {
+  const { links } = await cluster.metrics({ metadata: false });
+  const far = links.filter(({ directions }) => directions.every(({ regionDelayMs }) => regionDelayMs !== undefined));
+  return far.map(({ ends }) => ends.join('-')).sort();
+}
+
+async function faultsOf(cluster: Cluster): Promise<string[]> {
+  return listFaults(cluster, await cluster.status(), await cluster.metrics()).map(({ text }) => text);
+}
+
+test('wrong regions and delays are refused', () => {
+  const refusals: [unknown, RegExp][] = [
+    [{ regions: [[1], [2, 3]] }, /regions needs linkDelayMs/],
+    [{ regions: [[1, 2], [2]], linkDelayMs: 1 }, /Node 2 is listed twice/],
+    [{ regions: [[1, 1]], linkDelayMs: 1 }, /Node 1 is listed twice/],
+    [{ regions: [1, 2], linkDelayMs: 1 }, /arrays of node ids/],
+    [{ regions: [['1']], linkDelayMs: 1 }, /arrays of node ids/],
+    [{ linkDelayMs: 5_001 }, /from 0 to 5000/],
+  ];
+  for (const [options, message] of refusals) assert.throws(() => resolveOptions(options), message);
+});
+
+test('the default timeouts grow to fit the delay, and given ones win', () => {
+  const timeoutsOf = (options: ClusterOptions): number[] => {
+    const { electionTimeoutMs, proposalTimeoutMs, brokerSessionTimeoutMs } = resolveOptions(options);
+    return [electionTimeoutMs, proposalTimeoutMs, brokerSessionTimeoutMs];
+  };
+  assert.equal(timeoutsOf({ linkDelayMs: 5 }), [300, 5_000, 9_000]);
+  assert.equal(timeoutsOf({ linkDelayMs: 500 }), [5_000, 20_000, 20_000]);
+  assert.equal(timeoutsOf({ linkDelayMs: 5, electionTimeoutMs: 9_000 }), [9_000, 36_000, 9_000]);
+  assert.equal(timeoutsOf({ linkDelayMs: 500, electionTimeoutMs: 50, proposalTimeoutMs: 7 }), [50, 7, 20_000]);
+  assert.equal(timeoutsOf({ electionTimeoutMs: 9_000 }), [9_000, 5_000, 9_000]);
+});
+
+test('the delay is no fault, and outlives a heal, a reset and a restart', () =>
+  withCluster('regions', { regions: [[1, 2]], linkDelayMs: 40, proposalTimeoutMs: 30_000 }, async (cluster) => {
+    assert.equal(await faultsOf(cluster), []);
+    await cluster.link(1, 3).setFaults({ delayMs: 5 }, { from: 3 });
+    assert.equal(await faultsOf(cluster), ['the link from node 3 to node 1 is delayed by 5 ms']);
+    assert.equal((await cluster.link(1, 3).status()).delays, [
+      { from: 1, delayMs: 40 },
+      { from: 3, delayMs: 5 },
+    ]);
+    await cluster.node(3).kill();
+    await cluster.reset();
+    assert.equal(await farLinks(cluster), ['1-3', '2-3']);
+    await cluster.transferLeadership(3);
+    await registerBrokers(cluster.store(), 1);
+    const startedAt = performance.now();
+    await cluster.store().updateBroker(1, { rack: 'far' });
+    assert.ok(performance.now() - startedAt >= 79);
+  }));
+
+test('a node that is added later is its own region, even if it is listed', async () => {
+  const options = { nodes: 1, regions: [[1, 2]], linkDelayMs: 2, proposalTimeoutMs: 30_000 };
+  const warnings = await warningsOf(() =>
+    withCluster('added node', options, async (cluster) => {
+      await cluster.addNode();
+      assert.equal(await farLinks(cluster), ['1-2']);
+    }),
+  );
+  assert.match(warnings.join(), 'The regions list 2, but the cluster has only the nodes 1.');
+});
+
+test('the health names the election timeout if delays prevent an election', () =>
+  withCluster('slow regions', { linkDelayMs: 1_000, electionTimeoutMs: 300 }, async (cluster) => {
+    await (await cluster.waitForLeader()).kill();
+    const { problems } = await cluster.status();
+    assert.is(problems[0], 'no leader: a round trip takes up to 2000 ms, while the election timeout is 300 ms');
+  }));
+
+test('a call that is too short for an election names both timeouts', () =>
+  withCluster('short call', { electionTimeoutMs: 60_000 }, async (cluster) => {
+    const view = await cluster.store().view();
+    await rejects(view.waitForIndex(1e9, { timeoutMs: 1 }), ({ message }: Error) => !message.includes('election'));
+    await (await cluster.waitForLeader()).pause();
+    await rejects(
+      cluster.store().listBrokers({ timeoutMs: 20 }),
+      /timeout was 20 ms.*too short for an election.*election timeout of 60000 ms/,
+    );
+  }));
+
+test.run();
