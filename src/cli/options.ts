@@ -7,6 +7,8 @@ import { isIP } from 'node:net';
 import { homedir } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import { InvalidArgumentError, Option } from 'commander';
+import { checkRegions, MAX_LINK_DELAY_MS, type Regions } from '../cluster/options/regions.js';
+import { messageOf } from '../errors/errors.js';
 import { MAX_AGE_MS } from '../metadata/ages.js';
 
 export type OutputFormat = 'table' | 'json';
@@ -114,6 +116,24 @@ export function parseElectionTimeout(text: string): number {
   const timeoutMs = millisecondsIn(text);
   if (timeoutMs >= 10 && timeoutMs <= 3_600_000 && /[smh]$/.test(text)) return timeoutMs;
   throw new InvalidArgumentError('It must be a time from 10ms to 1h, with its unit, such as 1500ms or 2s.');
+}
+
+/** Requires a unit, like the election timeout. */
+export function parseLinkDelay(text: string): number {
+  const delayMs = millisecondsIn(text);
+  if (delayMs <= MAX_LINK_DELAY_MS && text.endsWith('s')) return delayMs;
+  throw new InvalidArgumentError(`It must be a time of up to ${MAX_LINK_DELAY_MS}ms, with its unit, such as 70ms.`);
+}
+
+/** Accepts "1,2/3,4,5". */
+export function parseRegions(text: string): Regions {
+  if (!/^[1-9]\d{0,8}([,/][1-9]\d{0,8})*$/.test(text))
+    throw new InvalidArgumentError('It must be node ids, with a slash between regions, such as 1,2/3,4,5.');
+  try {
+    return checkRegions(text.split('/').map(parseIds));
+  } catch (error) {
+    throw new InvalidArgumentError(messageOf(error));
+  }
 }
 
 export function parseAge(text: string): number {

@@ -5,7 +5,7 @@ import type { LinkFaults, LinkStatus } from '../../index.js';
 import { done, rowsOf } from './verb-result.js';
 import { remark, usageError } from '../errors.js';
 import { parseDuration, parseId, parseIds } from '../options.js';
-import { orDash, type Column } from '../output/tables.js';
+import { formatDuration, orDash, type Column } from '../output/tables.js';
 import { readingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
@@ -51,7 +51,7 @@ export function linkCommands(ask: AskRemote): Command {
   const link = noun('link', 'manage the links between nodes: cut, delay, drop, heal', EXAMPLES);
   link.addCommand(
     readingVerb('list', 'list the links with their traffic').action((options: ParsedRemoteOptions) => {
-      ask(options, async (remote) => rowsOf((await remote.get('/links')) as LinkStatus[], COLUMNS));
+      ask(options, async (remote) => linkRows((await remote.get('/links')) as LinkStatus[]));
     }),
   );
   link.addCommand(
@@ -64,6 +64,19 @@ export function linkCommands(ask: AskRemote): Command {
   link.addCommand(partitionVerb(ask));
   link.addCommand(healVerb(ask));
   return link;
+}
+
+/** A last column has the delays, if there are any. */
+function linkRows(links: LinkStatus[]): ReturnType<typeof rowsOf> {
+  const isDelayed = links.some(({ delays }) => delays !== undefined);
+  return rowsOf(links, isDelayed ? [...COLUMNS, { heading: 'DELAY', text: delaysText }] : COLUMNS);
+}
+
+/** "70ms" for both directions, or else each on its own, as in "1>2:5ms..20ms,2>1:70ms". */
+function delaysText({ ends: [a, b], delays = [] }: LinkStatus): string {
+  const times = delays.map(({ delayMs }) => [delayMs].flat().map(formatDuration).join('..'));
+  if (times[0] === times[1]) return times[0] ?? '-';
+  return delays.map(({ from }, position) => `${from}>${from === a ? b : a}:${times[position]}`).join();
 }
 
 function delayVerb(ask: AskRemote): Command {
@@ -106,7 +119,7 @@ function partitionVerb(ask: AskRemote): Command {
             takeOver().stderr,
             `This partition adds to the earlier cuts of ${earlier.join(', ')}. To replace them, run conclave link heal first.`,
           );
-        return rowsOf(links, COLUMNS);
+        return linkRows(links);
       });
     });
 }

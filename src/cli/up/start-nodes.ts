@@ -1,6 +1,6 @@
 /** The steps of `up` that concern only the Raft nodes, whatever they replicate. */
 import type { Cluster, ClusterOptions, ClusterStatus, LogSink, Wait } from '../../index.js';
-import { DEFAULT_TIMEOUT_MS } from '../../time/default-timeouts.js';
+import { DEFAULT_TIMEOUT_MS, ELECTION_TIMEOUTS_PER_CALL, fitTimeoutMs } from '../../time/default-timeouts.js';
 import { asSentence, counted } from '../../text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { Progress } from '../output/progress.js';
@@ -10,8 +10,6 @@ import { pause } from './check.js';
 import type { NodesRequest } from './up-command.js';
 
 const DEFAULT_NODES = 3;
-/** A call's deadline outlasts a failover: up to two timeouts of silence, then the election and the write. */
-const ELECTION_TIMEOUTS_PER_CALL = 4;
 
 export interface NodesRun {
   options: NodesRequest;
@@ -32,15 +30,18 @@ export function clusterOptions(
   log: LogSink['write'],
   { timeoutMs, signal }: TimeLimit['wait'],
 ): ClusterOptions {
-  const { nodes, data, durability, logLevel, electionTimeoutMs } = options;
+  const { nodes, data, durability, logLevel, electionTimeoutMs, regions, linkDelayMs } = options;
+  const callTimeoutMs = fitTimeoutMs(DEFAULT_TIMEOUT_MS, linkDelayMs ?? 0);
   return {
     ...(logLevel === null ? {} : { logger: { level: logLevel, write: log } }),
     ...(nodes === null ? {} : { nodes }),
     ...(data === null ? {} : { dataDir: data, durability }),
     ...(electionTimeoutMs !== undefined && {
       electionTimeoutMs,
-      proposalTimeoutMs: Math.max(DEFAULT_TIMEOUT_MS, ELECTION_TIMEOUTS_PER_CALL * electionTimeoutMs),
+      proposalTimeoutMs: Math.max(callTimeoutMs, ELECTION_TIMEOUTS_PER_CALL * electionTimeoutMs),
     }),
+    ...(regions !== undefined && { regions }),
+    ...(linkDelayMs !== undefined && { linkDelayMs }),
     startTimeoutMs: timeoutMs,
     signal,
   };

@@ -23,7 +23,9 @@ import {
   parseDuration,
   parseElectionTimeout,
   parseIds,
+  parseLinkDelay,
   parseListenAddress,
+  parseRegions,
   stateMachineOption,
   timeoutOption,
   type ListenAddress,
@@ -31,6 +33,7 @@ import {
 } from '../options.js';
 import { checkServing } from './serving.js';
 import { addApplicationOptions, applicationOptionsOf, type ParsedApplicationOptions } from './application-options.js';
+import type { Regions } from '../../cluster/options/regions.js';
 import type { ApplicationOptions } from '../../service/parts.js';
 
 /** The options of every kind of `up`. */
@@ -55,6 +58,8 @@ export interface NodesRequest extends ServingRequest {
   /** The nodes whose files are deleted before they start. */
   wipe: number[];
   electionTimeoutMs?: number;
+  regions?: Regions;
+  linkDelayMs?: number;
 }
 
 /** The options for Kafka's metadata that do not depend on the engine. */
@@ -128,6 +133,9 @@ export const UP_DEFAULTS: ClusterDefaults = { brokers: 6, hasSample: true, hasFr
 export const SUBJECT_RULE =
   'a file NAME-value.* or NAME-key.* gets that subject, and any other its Avro name or its path';
 
+/** The default `--timeout` grows by this many round trips, since brokers and topics are created behind the delay. */
+const START_ROUND_TRIPS = 50;
+
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 type LogLevel = (typeof LOG_LEVELS)[number];
 
@@ -136,6 +144,8 @@ Examples:
   $ conclave up                           six brokers on three racks, sample topics
   $ conclave up --brokers 1 --empty       one broker, no topics
   $ conclave up --brokers 0 --nodes 5     only Raft nodes, with the metadata store
+  $ conclave up --nodes 5 --regions 1,2/3,4,5 --link-delay 70ms
+                                          two regions, with round trips of 140 ms between them
   $ conclave up --state-machine bank.js   Raft nodes with your state machine; see conclave call
   $ conclave up --topic orders:6          one topic with six partitions
   $ conclave up --schema-registry         with a schema registry at 127.0.0.1:8081
@@ -172,8 +182,18 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
   addClusterOptions(command, UP_DEFAULTS)
     .option(
       '--election-timeout <duration>',
-      'how long a Raft node waits for its leader, such as 2s; raise it for slow links (default: 300ms)',
+      'how long a Raft node waits for its leader, such as 2s; raise it for slow links (default: 300ms, or more to fit --link-delay)',
       parseElectionTimeout,
+    )
+    .option(
+      '--regions <ids>',
+      'with --link-delay: the Raft nodes of each region, such as 1,2/3,4,5 (default: each node is its own region)',
+      parseRegions,
+    )
+    .option(
+      '--link-delay <duration>',
+      'delay each direction between Raft nodes of different regions, such as 70ms',
+      parseLinkDelay,
     )
     .addOption(stateMachineOption())
     .option('--no-compare-results', 'with --state-machine: turn off the automatic checks of results and state')
@@ -194,7 +214,10 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
     );
   return addEtcdOptions(addApplicationOptions(command), 'with --engine etcd')
     .addHelpText('after', UP_HELP)
-    .action((options: ParsedUpOptions) => {
+    .action((given: ParsedUpOptions) => {
+      const hasOwnTimeout = command.getOptionValueSource('timeout') !== 'default';
+      const addedMs = hasOwnTimeout ? 0 : START_ROUND_TRIPS * 2 * (given.linkDelay ?? 0);
+      const options = { ...given, timeout: given.timeout + addedMs };
       if (options.stateMachine !== undefined) ask(machineRequest(options, options.stateMachine));
       else if (options.compareResults === false) throw usageError('--no-compare-results needs --state-machine.');
       else ask(options.engine === 'etcd' ? etcdRequest(options) : embeddedRequest(options));
@@ -304,7 +327,7 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
     data,
     durability,
     wipe,
-    ...(options.electionTimeout !== undefined && { electionTimeoutMs: options.electionTimeout }),
+    ...timingOf(options),
     strict,
     ...(options.eager === true && { eager: true }),
     advice,
@@ -312,6 +335,17 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
     security,
     ...(schemas !== undefined && { schemas }),
     ...(options.validateNewSchemas === false && { validateNewSchemas: false }),
+  };
+}
+
+function timingOf(options: ParsedClusterOptions): Pick<NodesRequest, 'electionTimeoutMs' | 'regions' | 'linkDelayMs'> {
+  const { electionTimeout, regions, linkDelay } = options;
+  if (regions !== undefined && linkDelay === undefined)
+    throw usageError('--regions requires --link-delay, such as --link-delay 70ms.');
+  return {
+    ...(electionTimeout !== undefined && { electionTimeoutMs: electionTimeout }),
+    ...(regions !== undefined && { regions }),
+    ...(linkDelay !== undefined && { linkDelayMs: linkDelay }),
   };
 }
 
@@ -361,7 +395,7 @@ function refuseNodeFlags(options: ParsedUpOptions): void {
     return given !== undefined && !(Array.isArray(given) && given.length === 0);
   });
   if (foreign !== undefined) {
-    const flag = foreign === 'electionTimeout' ? 'election-timeout' : foreign;
+    const flag = foreign.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
     throw usageError(`--${flag} applies to Raft nodes in this process. Remove either it or --engine etcd.`);
   }
 }
@@ -379,7 +413,16 @@ function refuseBrokerFlags(options: ParsedUpOptions, cause: string): void {
 }
 
 const BROKER_FLAGS = ['config', 'configFromEnv', 'set', 'port', 'firstBrokerId', 'kafkaVersion', 'racks'] as const;
-const EMBEDDED_FLAGS = ['nodes', 'data', 'durability', 'wipe', 'check', 'electionTimeout'] as const;
+const EMBEDDED_FLAGS = [
+  'nodes',
+  'data',
+  'durability',
+  'wipe',
+  'check',
+  'electionTimeout',
+  'regions',
+  'linkDelay',
+] as const;
 
 function workOf(options: ParsedClusterOptions): UpWork {
   checkServing(options);
@@ -431,6 +474,8 @@ export interface ParsedClusterOptions
   timeout: number;
   exitWhenUnready?: number;
   electionTimeout?: number;
+  regions?: Regions;
+  linkDelay?: number;
 }
 
 /** Throws a usage `CommandError` if killing the leader would leave no majority. */

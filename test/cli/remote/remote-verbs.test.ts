@@ -115,6 +115,20 @@ test('brokers, groups and links', async () => {
   ]);
 });
 
+test('links get a last column while one is delayed', async () => {
+  const link = { state: 'connected', delivered: 1, dropped: 0, reconnects: 0 };
+  const links = [
+    { ...link, ends: [1, 2] },
+    { ...link, ends: [1, 3], delays: [1, 3].map((from) => ({ from, delayMs: 70 })) },
+    { ...link, ends: [2, 3], delays: [{ from: 3, delayMs: [5, 20] }] },
+  ];
+  const { shown } = await runVerb('link list', { 'GET /links': links });
+  assert.equal(
+    shown.split('\n').map((line) => line.split(' ').at(-1)),
+    ['DELAY', '-', '70ms', '3>2:5ms..20ms'],
+  );
+});
+
 test('the overview of the cluster, and its health with exit code 10', async () => {
   const status = await lines('status');
   assert.equal(status.slice(0, 8), [

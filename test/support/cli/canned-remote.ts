@@ -26,13 +26,16 @@ interface Done {
   exitCode: number;
 }
 
-export async function runVerb(words: string): Promise<Done> {
+export async function runVerb(
+  words: string,
+  answers: Readonly<Record<string, unknown>> = cannedAnswers,
+): Promise<Done> {
   const { options, work } = parseVerb(words);
   const sent: unknown[] = [];
   const answer = (call: string, body?: unknown): Promise<unknown> => {
     sent.push(call, ...(body === undefined ? [] : [body]));
-    assert.ok(call in cannedAnswers, call);
-    return Promise.resolve(cannedAnswers[call]);
+    assert.ok(call in answers, call);
+    return Promise.resolve(answers[call]);
   };
   const remote: Remote = {
     url: options.url,
