@@ -8,7 +8,7 @@ import { runArrivals } from '../load/arrivals.js';
 import { realClock } from '../load/clock.js';
 import { readStateBytes } from '../load/growth.js';
 import { runClosedLoop, type LoopResult } from '../load/closed-loop.js';
-import { delayLinks } from './link-delays.js';
+import { delayLinks, keepDelay } from './link-delays.js';
 import type { BenchmarkOptions, Load, LoadContext } from './types.js';
 
 /** The defaults of `timeoutMs`. A call of the cluster ends sooner than `operation` says, by its own deadline. */
@@ -45,13 +45,15 @@ export async function prepareLoad(
   clock = realClock,
 ): Promise<PreparedLoad> {
   const step = stepsOf(load, options);
+  let linkDelayMs: number | undefined;
+  // Before the set-up, which may keep the handle of a link.
+  const stopKeepingDelay = options.linkDelayMs && keepDelay(cluster, () => linkDelayMs ?? 0, options.regions);
   const context = createContext(cluster, await step('setup', () => load.setup?.(createContext(cluster, undefined))));
   const maxCalls = load.maxOperations ?? Number.POSITIVE_INFINITY;
   let sequence = 0;
-  let linkDelayMs: number | undefined;
   const setLinkDelay = async (delayMs: number | undefined): Promise<void> => {
     linkDelayMs = delayMs;
-    if (delayMs !== undefined) await delayLinks(cluster, delayMs);
+    if (delayMs !== undefined) await delayLinks(cluster, delayMs, options.regions);
   };
   const loop = ({ clients, rate, durationMs, isWarmUp = false }: Run, end: AbortController): Promise<LoopResult> => {
     const call = (): PromiseLike<unknown> => {
@@ -75,7 +77,7 @@ export async function prepareLoad(
       await clock.waitUntil(0); // lets a signal in between short runs
       if (run.linkDelayMs !== linkDelayMs) await setLinkDelay(run.linkDelayMs);
       await step('beforeRun', () => load.beforeRun?.(context));
-      // A hook may have healed the links.
+      // A hook may have set another delay.
       if ('beforeRun' in load || 'afterRun' in load) await setLinkDelay(linkDelayMs);
       const plannedMs = run.durationMs + (run.rate === undefined ? 0 : DRAIN_MS);
       const measured = (): Promise<LoopResult> => step('operation', (end) => loop(run, end), plannedMs);
@@ -86,6 +88,7 @@ export async function prepareLoad(
     async teardown() {
       // The load is torn down even if its cluster has failed.
       if (linkDelayMs !== undefined) await setLinkDelay(0).catch(() => undefined);
+      stopKeepingDelay?.();
       return step('teardown', () => load.teardown?.(context));
     },
   };

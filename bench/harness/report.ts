@@ -40,7 +40,20 @@ export function formatTable({ measurements }: BenchmarkResult): string {
     ...notesOn(oneLine(nameOf(each)), each),
     ...(each.checkout ? notesOn(`${oneLine(nameOf(each))}, in the checkout`, each.checkout) : []),
   ]);
-  return [lines.join('\n'), ...notes, ...notesOnOtherPrograms(measurements)].join('\n\n');
+  return [lines.join('\n'), ...notesOnDelays(measurements), ...notes, ...notesOnOtherPrograms(measurements)].join(
+    '\n\n',
+  );
+}
+
+function notesOnDelays(measurements: readonly Measurement[]): string[] {
+  const regions = measurements[0]?.regions?.join('/');
+  const raisedMs = measurements.find((row) => row.electionTimeoutMs !== undefined)?.electionTimeoutMs;
+  return [
+    regions !== undefined &&
+      `Only the links between the regions ${regions} are delayed. The figures depend on the leader's region.`,
+    raisedMs !== undefined &&
+      `The election timeout is raised to ${countText(raisedMs)} ms at every delay, to fit the longest one.`,
+  ].filter((note) => note !== false);
 }
 
 /** The first row has the headings. The columns are closer than in the CLI's tables, so that ten of them fit. */

@@ -21,7 +21,10 @@ export interface Load<State = unknown> {
   /** The module of your own state machine. Default: the metadata store. */
   readonly stateMachine?: URL;
   /** Further options of `startCluster`, such as `snapshotEntries`. */
-  readonly clusterOptions?: Omit<ClusterOptions, 'nodes' | 'dataDir' | 'durability' | 'stateMachine'>;
+  readonly clusterOptions?: Omit<
+    ClusterOptions,
+    'nodes' | 'dataDir' | 'durability' | 'stateMachine' | 'regions' | 'linkDelayMs'
+  >;
   /** Called once for each cluster. */
   setup?(context: LoadContext<undefined>): State | Promise<State>;
   /** A run ends early after this many operations. The default warm-up is then one run, unless `isRepeatable`. */
@@ -53,6 +56,8 @@ export interface BenchmarkOptions {
    * the cluster's timeouts rise to fit the longest one.
    */
   readonly linkDelayMs?: readonly number[];
+  /** The node ids of each region. With it, `linkDelayMs` applies only between regions. An unlisted node is its own. */
+  readonly regions?: readonly (readonly number[])[];
   /** Gives each load its own cluster, as for a module's loads. By default the loads share one. */
   readonly isolate?: boolean;
   /** The time limit of each hook, and of the last operations of a run. */
@@ -128,6 +133,10 @@ export interface Measurement extends Throughput {
   readonly rate?: number;
   /** The delay of each direction of a link, if the option `linkDelayMs` was set. */
   readonly linkDelayMs?: number;
+  /** The option `regions`, if it was set. */
+  readonly regions?: readonly (readonly number[])[];
+  /** The cluster's election timeout, if the benchmark has raised it to fit the longest delay of all rows. */
+  readonly electionTimeoutMs?: number;
   /** The share of all cores that other programs used during the runs. Absent if the runs were too short to tell. */
   readonly otherCpuPercent?: number;
   /** The same on the build of `checkout`. */

@@ -25,6 +25,8 @@ interface Paths extends Pick<Settings, 'compare' | 'charts' | 'json'> {
 export function openFiles({ compare, charts, json, csv = null }: Paths): SavedRun | null {
   if (csv !== null && [json, compare].some((path) => path !== null && resolve(path) === resolve(csv)))
     throw new UsageError(`--csv would replace the saved run ${csv}. Name another file.`);
+  for (const [flag, path] of Object.entries({ json, csv }))
+    if (path === '-') console.error(`bench: warning: --${flag} - writes a file named "-", not to standard output.`);
   try {
     const before = compare === null ? null : readRun(compare);
     if (charts !== null) mkdirSync(charts, { recursive: true });

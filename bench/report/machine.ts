@@ -3,6 +3,7 @@
  * says otherwise.
  */
 import { availableParallelism, cpus, loadavg, totalmem } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
 import { packageVersion } from '../../src/cli/version.js';
 
 export interface Circumstances {
@@ -47,13 +48,24 @@ export function circumstancesText({ startedAt, machine, configuration }: Circums
 }
 
 /** The settings that change a figure without being a part of its name. */
-const COMPARED_SETTINGS = ['cpu', 'cores', 'node', 'platform', 'quick', 'warmUpMs', 'runMs', 'repeats'];
+const COMPARED_SETTINGS = [
+  'cpu',
+  'cores',
+  'node',
+  'platform',
+  'quick',
+  'warmUpMs',
+  'runMs',
+  'repeats',
+  'electionTimeoutMs',
+  'regions',
+];
 
 export function warnOfDifferences(before: Circumstances, now: Record<'machine' | 'configuration', object>): void {
   const saved = { ...before.machine, ...before.configuration };
   const current: Record<string, unknown> = { ...now.machine, ...now.configuration };
   for (const name of COMPARED_SETTINGS) {
-    if (name in saved && name in current && saved[name] !== current[name])
+    if (name in saved && name in current && !isDeepStrictEqual(saved[name], current[name]))
       console.error(
         `bench: warning: The runs differ: ${name} was ${JSON.stringify(saved[name])}, and is now ${JSON.stringify(current[name])}.`,
       );

@@ -58,6 +58,45 @@ test('every link is delayed in the runs, even after a hook has replaced its faul
   assert.match(formatTable(result), /STORAGE +DELAY.*\n.*memory +0 ms.*\n.*memory +200 ms/);
 });
 
+test('the delay between the regions outlives what a load does to the links, and a raised timeout is reported', async () => {
+  const seen: string[] = [];
+  const load: Load = {
+    name: 'heals',
+    maxOperations: 1,
+    async operation({ cluster }) {
+      const link = cluster.link(1, 3);
+      for (const act of [() => cluster.heal(), () => link.heal(), () => link.setFaults({}), () => cluster.reset()]) {
+        await act();
+        const { links } = await cluster.status();
+        seen.push(links.map(({ delays = [] }) => delays.map(({ delayMs }) => delayMs).join('+')).join());
+      }
+    },
+  };
+  const result = await benchmark(load, { linkDelayMs: [31], regions: [[1, 2]], clients: [1], warmUpMs: 0, repeats: 1 });
+  assert.equal([...new Set(seen)], [',31+31,31+31']);
+  assert.match(formatTable(result), /regions 1,2 are delayed[^]*election timeout is raised to 310 ms/);
+  assert.throws(() => resolveOptions({ regions: [[1]] }), /Also set linkDelayMs/);
+});
+
+test('a comparison warns of another election timeout, and a file named "-" gets a warning', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-sweep-'));
+  const bench = (flags: string): ReturnType<typeof runCommand> =>
+    runCommand(`bench ops --only getPartition --nodes 1 --warm-up-ms 0 --run-ms 20 --repeats 1 ${flags}`.split(' '));
+  const before = process.cwd();
+  try {
+    process.chdir(folder);
+    assert.match(
+      (await bench('--link-delay-ms 0,40 --json run.json --csv -')).stderr,
+      '--csv - writes a file named "-"',
+    );
+    const { stderr } = await bench('--link-delay-ms 0,50 --compare run.json');
+    assert.match(stderr, 'electionTimeoutMs was 400, and is now 500');
+  } finally {
+    process.chdir(before);
+    rmSync(folder, { recursive: true });
+  }
+});
+
 test('the length of a run and the timeouts fit the longest delay, unless they are set', () => {
   const slow = { linkDelayMs: [0, 250] };
   assert.equal(
