@@ -4,7 +4,7 @@
  */
 import type { ClusterEvent } from '../index.js';
 import type { DashboardState } from '../service/live/dashboard-state.js';
-import { ApiFailure, ask } from './api.js';
+import { ApiFailure, ask, read } from './api.js';
 import type { PageEvent } from './state/page-state.js';
 import { createEventReader } from './state/sse.js';
 import { authorization, readToken } from './token.js';
@@ -65,6 +65,7 @@ export class Feed {
     try {
       silence.broken();
       const response = await ask(PATH, { headers: authorization(), signal });
+      void this.#readHistory(signal);
       const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
       const take = createEventReader();
       for (;;) {
@@ -76,6 +77,12 @@ export class Feed {
     } finally {
       silence.end();
     }
+  }
+
+  /** Call it once the stream is open, so that no event falls between the two. The page also works without a history. */
+  async #readHistory(signal: AbortSignal): Promise<void> {
+    const events = await read<ClusterEvent[]>('/v1/events/recent', {}, signal).catch(() => []);
+    this.#onEvent({ kind: 'history', events });
   }
 
   #take(event: string, data: string): void {

@@ -130,7 +130,10 @@ inBrowser('cuts one direction of a link, makes both slow and lossy, and heals it
     await page.getByLabel('Drop, %').fill('12.5');
     await press(page, 'Apply to both');
     await page.getByRole('button', { name: /^From node 2 to node 1: 7 ms, 12.5 % lost/ }).waitFor();
-    await faultNamed(page, 'node 1 to node 2 is cut; the link from node 2 to node 1 is faulty: 7 ms, 12.5 % lost');
+    await faultNamed(
+      page,
+      'node 1 to node 2 is cut; the link from node 2 to node 1 is delayed by 7 ms and faulty: 12.5 % lost',
+    );
     await press(page, 'Heal link');
     for (const [from, to] of [
       [1, 2],

@@ -162,4 +162,16 @@ test('lost messages stay visible, and are not drawn as if they arrived', () => {
   assert.is(lost.dashboard, state.dashboard);
 });
 
+test('the history joins the events of the stream in order, and none appears twice', () => {
+  const leads = (term: number): ClusterEvent => ({ at: term, kind: 'leader', leader: 1, term });
+  const live = withNews(initialState, { kind: 'event', event: leads(2) });
+  const withHistory = withNews(live, { kind: 'history', events: [1, 2, 3].map(leads) });
+  const { events } = withNews(withHistory, { kind: 'event', event: leads(3) });
+  assert.equal(
+    events.map(({ at }) => at),
+    [3, 2, 1],
+  );
+  assert.is(new Set(events.map(({ number }) => number)).size, 3);
+});
+
 test.run();

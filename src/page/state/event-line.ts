@@ -1,9 +1,10 @@
 /** The text for a cluster event: one line, made from plain data whose fields depend on the kind. */
 import type { ClusterEvent, HealthProblem } from '../../index.js';
+import { faultsEventText } from '../../cluster/faults/link-fault-text.js';
 import { reasonText } from './reason-text.js';
 
 export interface EventLine {
-  /** The lines are numbered consecutively. */
+  /** The lines are numbered in the order of their arrival. */
   readonly number: number;
   readonly at: number;
   readonly kind: string;
@@ -66,6 +67,7 @@ function describeNode({ node, change, stopReason }: ClusterEvent): Pick<EventLin
 function describeLink({ ends, change, ...more }: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
   const name = Array.isArray(ends) ? ends.join('–') : '';
   const { at: _at, kind: _kind, ...details } = more;
+  if (change === 'faults') return { text: `link ${name} ${faultsEventText(details)}`, tone: 'plain' };
   const tone = change === 'cut' || change === 'disconnected' ? 'bad' : change === 'healed' ? 'good' : 'plain';
   return {
     text: [`link ${name} ${String(change)}`, fieldsText(details)].filter((part) => part !== '').join(', '),

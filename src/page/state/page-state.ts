@@ -26,12 +26,16 @@ export interface PageState {
   readonly history: History;
   /** The newest comes first. */
   readonly events: readonly EventLine[];
+  /** The time of the last event in the cluster's history, up to which the stream may repeat an event. */
+  readonly rememberedUntil: number;
 }
 
 export type PageEvent =
   | { readonly kind: 'connection'; readonly connection: Connection }
   | { readonly kind: 'picture'; readonly dashboard: DashboardState }
-  | { readonly kind: 'event'; readonly event: ClusterEvent };
+  | { readonly kind: 'event'; readonly event: ClusterEvent }
+  /** What the cluster remembers, the oldest first. */
+  | { readonly kind: 'history'; readonly events: readonly ClusterEvent[] };
 
 export const initialState: PageState = {
   connection: { kind: 'connecting' },
@@ -41,6 +45,7 @@ export const initialState: PageState = {
   drawnOverMs: 0,
   history: emptyHistory,
   events: [],
+  rememberedUntil: 0,
 };
 
 /** The most messages to draw for each direction between two dashboard states. */
@@ -56,6 +61,8 @@ export function withNews(state: PageState, pageEvent: PageEvent): PageState {
       return withDashboard(state, pageEvent.dashboard);
     case 'event':
       return withEvent(state, pageEvent.event);
+    case 'history':
+      return pageEvent.events.reduce(withEvent, { ...state, rememberedUntil: pageEvent.events.at(-1)?.at ?? 0 });
   }
 }
 
@@ -76,7 +83,11 @@ function withDashboard(state: PageState, dashboard: DashboardState): PageState {
   };
 }
 
+/** The history overlaps with the stream, and with what an earlier connection has delivered. */
 function withEvent(state: PageState, event: ClusterEvent): PageState {
-  const line = eventLine((state.events[0]?.number ?? 0) + 1, event);
-  return { ...state, events: [line, ...state.events].slice(0, MAX_LINES) };
+  const line = eventLine(Math.max(0, ...state.events.map(({ number }) => number)) + 1, event);
+  const isShown = state.events.some(({ at, text }) => at === line.at && text === line.text);
+  if (isShown && line.at <= state.rememberedUntil) return state;
+  const events = [line, ...state.events].sort((one, other) => other.at - one.at);
+  return { ...state, events: events.slice(0, MAX_LINES) };
 }

@@ -20,7 +20,7 @@ const SHOWN_NAMES = 5;
 
 /** For unknown kinds, the text comes from the service. */
 export function reasonText({ reason, count, names, detail }: HealthProblem): string {
-  if (reason === 'noLeader') return 'no leader';
+  if (reason === 'noLeader') return detail.startsWith('no leader: ') ? detail : 'no leader';
   const nouns = NOUNS[reason];
   if (nouns === undefined) return detail;
   const shown = names.slice(0, SHOWN_NAMES).join(', ');

@@ -24,6 +24,11 @@ function lift(ids: readonly number[]): number {
   return ids.length === 3 ? RING.radius / 6 : 0;
 }
 
+/** The centre of the text for a node's role, on the outer side of the node. */
+export function rolePlace({ x, y }: Point): Point {
+  return { x, y: y < RING.height / 2 ? y - RING.nodeRadius - 14 : y + RING.nodeRadius + 15 };
+}
+
 export interface Line {
   readonly start: Point;
   readonly end: Point;
@@ -50,17 +55,6 @@ const SIDE = 3.5;
 export function pointOn({ start, end }: Line, share: number): Point {
   return { x: start.x + (end.x - start.x) * share, y: start.y + (end.y - start.y) * share };
 }
-
-/** The position of that direction's label, on its own side of the line. */
-export function besideLine(line: Line, share: number): Point {
-  const { x, y } = pointOn(line, share);
-  const dx = line.end.x - line.start.x;
-  const dy = line.end.y - line.start.y;
-  const length = Math.hypot(dx, dy) || 1;
-  return { x: x - (dy / length) * LABEL_OFFSET, y: y + (dx / length) * LABEL_OFFSET };
-}
-
-const LABEL_OFFSET = 10;
 
 /** Uses the even-odd rule. */
 export function isInside(point: Point, outline: readonly Point[]): boolean {

@@ -1,4 +1,4 @@
-/** What has happened since this page was opened, the newest first. */
+/** What the cluster remembers, and what has happened since this page was opened, the newest first. */
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import type { EventLine } from '../../state/event-line.js';
@@ -11,7 +11,7 @@ export const EventFeed = memo(function EventFeed({ events }: { readonly events: 
   return (
     <Panel title="Events">
       {events.length === 0 ? (
-        <p class="note">No events since this page was opened.</p>
+        <p class="note">No events yet.</p>
       ) : (
         <ol class="events" tabIndex={0} aria-label="Events, the newest first">
           {events.map(({ number, at, kind, text, tone }) => (

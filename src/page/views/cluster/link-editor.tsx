@@ -47,13 +47,16 @@ function trafficText(traffic: DirectionTraffic | undefined, reconnects: number):
 /** The fields start with the direction's current faults. */
 function FaultForm({ selection: { from, to }, traffic }: Pick<LinkEditorProps, 'selection' | 'traffic'>): JSX.Element {
   const action = useAction();
-  const { delayMs = 0, dropRate = 0 } = traffic?.report.faults ?? {};
+  const regionDelayMs = traffic?.report.regionDelayMs ?? 0;
+  const { delayMs = regionDelayMs, dropRate = 0 } = traffic?.report.faults ?? {};
   const [delay, setDelay] = useState(String(typeof delayMs === 'number' ? delayMs : delayMs[1]));
   const [drop, setDrop] = useState(String(dropRate * 100));
   const ask = (verb: 'cut' | 'faults' | 'heal', body: object): void => {
     void action.run(verb, () => post(`/v1/links/${from}/${to}/${verb}`, body));
   };
-  const faults = { delayMs: Number(delay), dropRate: Number(drop) / 100 };
+  // The delay between the regions is no fault.
+  const isRegionDelay = regionDelayMs > 0 && Number(delay) === regionDelayMs;
+  const faults = { ...(!isRegionDelay && { delayMs: Number(delay) }), dropRate: Number(drop) / 100 };
   return (
     <form
       onSubmit={(event) => {
@@ -88,7 +91,7 @@ function FaultForm({ selection: { from, to }, traffic }: Pick<LinkEditorProps, '
         <button
           type="button"
           onClick={() => {
-            setDelay('0');
+            setDelay(String(regionDelayMs));
             setDrop('0');
             ask('heal', {});
           }}

@@ -5,7 +5,7 @@ import type { JSX } from 'preact';
 import { post } from '../../api.js';
 import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { faultText } from '../../../cluster/faults/link-fault-text.js';
-import type { Selection } from '../../state/link-text.js';
+import { conditionsOf, isFaulty, type Selection } from '../../state/link-text.js';
 import { compact } from '../../state/numbers.js';
 import { directionKey, type DirectionTraffic } from '../../state/traffic.js';
 import { useAction } from '../../components/action.js';
@@ -110,7 +110,7 @@ function Cell({ direction, dashboard, traffic, selected, onSelect }: CellProps):
   );
 }
 
-/** Describes a direction's faults, or returns '' if it has none. */
+/** Describes a direction's faults and its delay, or returns '' if it has neither. */
 function stateOf(
   { from, to }: Selection,
   { links }: DashboardState,
@@ -118,7 +118,7 @@ function stateOf(
 ): { kind: '' | 'cut' | 'down' | 'faulty'; text: string } {
   if (traffic?.report.cut === true) return { kind: 'cut', text: '✕ cut' };
   const link = links.find(({ ends }) => ends.includes(from) && ends.includes(to));
-  const faults = traffic === undefined ? '' : faultText(traffic.report.faults);
   if (link?.state === 'connecting') return { kind: 'down', text: 'down' };
-  return faults === '' ? { kind: '', text: '' } : { kind: 'faulty', text: faults };
+  if (traffic === undefined) return { kind: '', text: '' };
+  return { kind: isFaulty(traffic.report) ? 'faulty' : '', text: faultText(conditionsOf(traffic.report)) };
 }

@@ -8,8 +8,10 @@ import type { DirectionReport } from '../../../index.js';
 import type { DashboardLink, DashboardNode, DashboardState } from '../../../service/live/dashboard-state.js';
 import { groupOf, isSplit, type Groups } from '../../state/groups.js';
 import { roleText, termTone } from '../../state/node-text.js';
-import { besideLine, directionLine, placeNodes, pointOn, RING, type Line, type Point } from '../../state/ring.js';
-import { shortFaultText, type Selection } from '../../state/link-text.js';
+import { directionLine, placeNodes, pointOn, RING, rolePlace, type Line, type Point } from '../../state/ring.js';
+import { placeLabels } from '../../state/link-labels.js';
+import { isFaulty, linkLabel, type Selection } from '../../state/link-text.js';
+import { regionsOf } from '../../state/regions.js';
 import { drawMessages } from './dots.js';
 import { useLasso } from './lasso.js';
 import { Legend } from './legend.js';
@@ -31,6 +33,7 @@ export function Ring({ dashboard, selection, groups, onSelect, onGroups }: RingP
   const lasso = useLasso({ places, groups, onGroups });
   useEffect(() => (canvas.current === null ? undefined : drawMessages(canvas.current)), []);
   const split = isSplit(groups, ids);
+  const regions = regionsOf(dashboard);
   return (
     <Panel title="Ring" aside={<span class="note">{onGroups !== null && 'draw around nodes to group them'}</span>}>
       <div class="ring">
@@ -40,6 +43,13 @@ export function Ring({ dashboard, selection, groups, onSelect, onGroups }: RingP
           aria-label={ringText(dashboard)}
           {...lasso.handlers}
         >
+          {regions.map((members, position) => (
+            <RegionArea
+              key={members.join()}
+              position={position}
+              points={members.flatMap((id) => places.get(id) ?? [])}
+            />
+          ))}
           {dashboard.links.map((link) => (
             <LinkLines
               key={link.ends.join('-')}
@@ -49,6 +59,7 @@ export function Ring({ dashboard, selection, groups, onSelect, onGroups }: RingP
               onSelect={onSelect}
             />
           ))}
+          <LinkLabels dashboard={dashboard} places={places} />
           {dashboard.nodes.map((node) => (
             <NodeMark
               key={node.id}
@@ -62,6 +73,15 @@ export function Ring({ dashboard, selection, groups, onSelect, onGroups }: RingP
         </svg>
         <canvas ref={canvas} aria-hidden="true" />
       </div>
+      {regions.length > 0 && (
+        <ul class="legend regions" aria-label="Regions">
+          {regions.map((members, position) => (
+            <li key={members.join()} class={`term-${termTone(position)}`}>
+              Region {position + 1}: {members.length === 1 ? 'node' : 'nodes'} {members.join(', ')}
+            </li>
+          ))}
+        </ul>
+      )}
       <Legend />
     </Panel>
   );
@@ -73,6 +93,40 @@ function ringText({ nodes, links }: DashboardState): string {
     .filter(({ state }) => state !== 'connected')
     .map(({ ends, state }) => `link ${ends.join('–')} ${state}`);
   return [...texts, ...faulty].join(', ');
+}
+
+/** A shaded area around the nodes of one region. */
+function RegionArea({
+  position,
+  points,
+}: {
+  readonly position: number;
+  readonly points: readonly Point[];
+}): JSX.Element {
+  return (
+    <path class={`region term-${termTone(position)}`} d={`M${points.map(({ x, y }) => `${x} ${y}`).join('L')}Z`} />
+  );
+}
+
+/** At most one label for each link. Those of faults get their room first. */
+function LinkLabels({ dashboard, places }: Pick<LinkLinesProps, 'places'> & Pick<RingProps, 'dashboard'>): JSX.Element {
+  const nodes = dashboard.nodes.map((node) => ({ x: 0, y: 0, ...places.get(node.id), role: roleText(node) }));
+  const wanted = dashboard.links.flatMap(({ ends, directions }) => {
+    const [start, end] = ends.map((id) => places.get(id));
+    const text = linkLabel(directions);
+    if (start === undefined || end === undefined || text === '') return [];
+    return [{ name: ends.join('-'), text, line: { start, end }, isFault: directions.some(isFaulty) }];
+  });
+  wanted.sort((one, other) => Number(other.isFault) - Number(one.isFault));
+  return (
+    <>
+      {placeLabels(wanted, nodes).map(({ name, text, x, y, isFault }) => (
+        <text key={name} class={`link-label ${isFault ? 'fault' : ''}`} x={x} y={y + 4}>
+          {text}
+        </text>
+      ))}
+    </>
+  );
 }
 
 interface LinkLinesProps {
@@ -119,21 +173,14 @@ interface DirectionLineProps {
 
 function DirectionLine({ line, report, isDown, isSelected, onPick }: DirectionLineProps): JSX.Element {
   const isCut = report?.cut === true;
-  const faults = report === undefined ? '' : shortFaultText(report.faults);
   const middle = pointOn(line, 0.36);
-  const label = besideLine(line, 0.3);
   const ends = { x1: line.start.x, y1: line.start.y, x2: line.end.x, y2: line.end.y };
-  const kind = isCut ? 'cut' : isDown ? 'down' : faults === '' ? '' : 'faulty';
+  const kind = isCut ? 'cut' : isDown ? 'down' : report !== undefined && isFaulty(report) ? 'faulty' : '';
   return (
     <g class={`direction ${kind} ${isSelected ? 'selected' : ''}`}>
       <line {...ends} class="wire" />
       <line {...ends} class="wire-target" onClick={onPick} />
       {isCut && <path class="cross" d={cross(middle)} />}
-      {faults !== '' && (
-        <text class="fault" x={label.x} y={label.y + 4}>
-          {faults}
-        </text>
-      )}
     </g>
   );
 }
@@ -163,7 +210,7 @@ function NodeMark({ node, place: { x, y }, leads, group }: NodeMarkProps): JSX.E
       <text x={x} y={y + 15} class="mark-term">
         t{node.term}
       </text>
-      <text x={x} y={y < RING.height / 2 ? y - nodeRadius - 10 : y + nodeRadius + 19} class="mark-role">
+      <text x={x} y={rolePlace({ x, y }).y + 4} class="mark-role">
         {roleText(node)}
       </text>
       {group !== null && (

@@ -1,0 +1,63 @@
+/** Places the labels of the ring's links, so that they cover neither a node, its role, nor each other. */
+import { pointOn, RING, rolePlace, type Line, type Point } from './ring.js';
+
+export interface WantedLabel {
+  readonly text: string;
+  /** From the centre of one node to that of the other. */
+  readonly line: Line;
+}
+
+interface PlacedNode extends Point {
+  readonly role: string;
+}
+
+interface Box extends Point {
+  readonly width: number;
+}
+
+/** The size of a label in the font of `ring.css`, with its outline. */
+const CHARACTER_WIDTH = 7;
+const HEIGHT = 17;
+/** The positions to try along a link, from its middle outwards. */
+const SHARES = [0.5, 0.45, 0.55, 0.4, 0.6, 0.35, 0.65, 0.3, 0.7, 0.25, 0.75, 0.2, 0.8];
+/** If there is no room on the link, the label moves beside it. */
+const SHIFTS = [
+  [0, 0],
+  [0, -9],
+  [0, 9],
+  [-18, 18],
+  [18, 18],
+] as const;
+
+/** Earlier labels choose first. One that finds no room is left out, since the table of links has its text too. */
+export function placeLabels<Label extends WantedLabel>(
+  wanted: readonly Label[],
+  nodes: readonly PlacedNode[],
+): (Label & Box)[] {
+  const taken = nodes.map((node) => boxOf(node.role, rolePlace(node)));
+  const isFree = (box: Box): boolean =>
+    !nodes.some((node) => coversNode(box, node)) && !taken.some((other) => overlap(box, other));
+  return wanted.flatMap((label) => {
+    const points = SHARES.map((share) => pointOn(label.line, share));
+    const free = SHIFTS.flatMap(([dx, dy]) =>
+      points.map(({ x, y }) => boxOf(label.text, { x: x + dx, y: y + dy })),
+    ).find(isFree);
+    if (free === undefined) return [];
+    taken.push(free);
+    return [{ ...label, ...free }];
+  });
+}
+
+function boxOf(text: string, { x, y }: Point): Box {
+  return { x, y, width: text.length * CHARACTER_WIDTH + 4 };
+}
+
+function overlap(one: Box, other: Box): boolean {
+  return Math.abs(one.x - other.x) < (one.width + other.width) / 2 && Math.abs(one.y - other.y) < HEIGHT;
+}
+
+function coversNode({ x, y, width }: Box, node: Point): boolean {
+  const dx = Math.max(0, Math.abs(x - node.x) - width / 2);
+  const dy = Math.max(0, Math.abs(y - node.y) - HEIGHT / 2);
+  return Math.hypot(dx, dy) < RING.nodeRadius;
+}
