@@ -16,8 +16,8 @@ interface Box extends Point {
 }
 
 /** The size of a label in the font of `ring.css`, with its outline. */
-const CHARACTER_WIDTH = 7;
-const HEIGHT = 17;
+const CHARACTER_WIDTH = 7.5;
+const HEIGHT = 18;
 /** The positions to try along a link, from its middle outwards. */
 const SHARES = [0.5, 0.45, 0.55, 0.4, 0.6, 0.35, 0.65, 0.3, 0.7, 0.25, 0.75, 0.2, 0.8];
 /** If there is no room on the link, the label moves beside it. */
@@ -49,7 +49,7 @@ export function placeLabels<Label extends WantedLabel>(
 }
 
 function boxOf(text: string, { x, y }: Point): Box {
-  return { x, y, width: text.length * CHARACTER_WIDTH + 4 };
+  return { x, y, width: text.length * CHARACTER_WIDTH + 6 };
 }
 
 function overlap(one: Box, other: Box): boolean {
