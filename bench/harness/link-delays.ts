@@ -73,12 +73,16 @@ export function keepDelay(cluster: Cluster, getDelayMs: () => number, regions: R
     const link = plain.link(a, b);
     return {
       ...link,
-      heal: async () => void (await Promise.all([link.heal(), restore(a, b)])),
+      async heal() {
+        await Promise.all([link.heal(), restore(a, b)]);
+      },
       setFaults: (faults, options) =>
         link.setFaults(isDelayed(a, b) ? { ...faults, delayMs: faults.delayMs ?? getDelayMs() } : faults, options),
     };
   };
-  cluster.heal = async () => void (await Promise.all([plain.heal(), ...cluster.nodeIds.flatMap(restoreToLowerIds)]));
+  cluster.heal = async () => {
+    await Promise.all([plain.heal(), ...cluster.nodeIds.flatMap(restoreToLowerIds)]);
+  };
   cluster.addNode = async (options) => {
     const node = await plain.addNode(options);
     await Promise.all(restoreToLowerIds(node.id));
