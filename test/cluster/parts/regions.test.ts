@@ -2,11 +2,11 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listFaults } from '../../src/cluster/faults/faults-in-force.js';
-import { resolveOptions } from '../../src/cluster/options/options.js';
-import type { Cluster, ClusterOptions } from '../../src/index.js';
-import { registerBrokers, withCluster } from '../support/clusters.js';
-import { warningsOf } from '../support/warnings.js';
+import { listFaults } from '../../../src/cluster/faults/faults-in-force.js';
+import { resolveOptions } from '../../../src/cluster/options/options.js';
+import type { Cluster, ClusterOptions } from '../../../src/index.js';
+import { registerBrokers, withCluster } from '../../support/clusters.js';
+import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('regions');
 
