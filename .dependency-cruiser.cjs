@@ -124,6 +124,8 @@ const parts = {
   cli: {
     may: [
       'cluster/faults/faults-in-force',
+      'cluster/faults/link-fault-text',
+      'cluster/options/regions',
       'cluster/backup-warning',
       'cluster/machine-name',
       'consensus/state-machine/state-difference',
@@ -167,7 +169,7 @@ const parts = {
       'store/method-forms',
       'typed/calls/methods',
     ],
-    types: ['cluster/cluster', 'service'],
+    types: ['cluster/cluster', 'cluster/events', 'service'],
   },
   build: {},
 };
