@@ -12,6 +12,7 @@ test file's path. Without one, all files run except the long ones.
   -t, --name TEXT   run only the tests whose name contains TEXT, in any letter case
   -w, --watch       build and run again after each change
   -v, --verbose     also print the output of the files that pass
+      --bail        stop at the first process with a failed test
       --all         also run the long files, as CI does
   -h, --help        print this help`;
 
@@ -21,6 +22,7 @@ export interface RunnerOptions {
   readonly name: string | undefined;
   readonly watch: boolean;
   readonly verbose: boolean;
+  readonly bail: boolean;
   readonly all: boolean;
 }
 
@@ -35,6 +37,7 @@ export function readOptions(): RunnerOptions {
         name: { type: 'string', short: 't' },
         watch: { type: 'boolean', short: 'w', default: false },
         verbose: { type: 'boolean', short: 'v', default: false },
+        bail: { type: 'boolean', default: false },
         all: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h', default: false },
       },
@@ -49,8 +52,8 @@ export function readOptions(): RunnerOptions {
 }
 
 /** The options that a run after a change gets. */
-export function toArguments({ filters, name, verbose, all }: RunnerOptions): string[] {
-  const flags = [name !== undefined && `--name=${name}`, verbose && '--verbose', all && '--all'];
+export function toArguments({ filters, name, verbose, bail, all }: RunnerOptions): string[] {
+  const flags = [name !== undefined && `--name=${name}`, verbose && '--verbose', bail && '--bail', all && '--all'];
   return [...flags.filter((flag) => flag !== false), '--', ...filters];
 }
 

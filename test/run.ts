@@ -1,6 +1,6 @@
 /**
  * The test runner. uvu alone would run all files in one process, without time-outs. Here each long file has a process,
- * and the short files of each folder in `test` share one: loading and optimising the code took half of their time.
+ * and the short files of a folder in `test` share a few: loading and optimising the code took half of their time.
  * `options.ts` has its command line. A path that matches no file is a failure.
  * A test that lacks a program prints a line that begins with `skipped:`. The run ends with these lines, and each is a
  * failure where the variable `CI` is set.
@@ -15,7 +15,7 @@ import { readOptions, toArguments } from './options.js';
 import { runSideBySide } from './support/runner/side-by-side.js';
 import { killTestProcesses, NAME_FILTER, runTestFiles, summarizeFailure } from './support/runner/test-process.js';
 import type { TestReport } from './support/runner/test-process.js';
-import { findTestFiles, type TestFile } from './test-files.js';
+import { findTestFiles, groupByProcess, type TestFile } from './test-files.js';
 import { watchAndRun } from './watch.js';
 import { watchSilence } from './support/runner/silence.js';
 
@@ -34,28 +34,26 @@ const { filters } = options;
 
 const reports = new Map<string, TestReport>();
 
-/** The paths of the files that share a process, by its name. */
-function groupByProcess(files: readonly TestFile[]): Map<string, string[]> {
-  const groups = new Map<string, string[]>();
-  for (const { path, isLong, isProof } of files) {
-    const name = isLong || isProof ? path : path.replace(/\/.*/, '/');
-    groups.set(name, [...(groups.get(name) ?? []), path]);
-  }
-  return groups;
-}
+/** With `--bail`, after the first failure. */
+let hasBailed = false;
 
 async function runGroup(path: string, members: readonly string[]): Promise<void> {
+  if (hasBailed) return;
   const compiled = members.map((member) => fileURLToPath(new URL(member.replace(/\.ts$/, '.js'), compiledTests)));
-  const silence = watchSilence(SILENCE_MS[path.endsWith('/') ? 'short' : 'long'], (line) =>
+  const silence = watchSilence(SILENCE_MS[path.endsWith('.ts') ? 'long' : 'short'], (line) =>
     console.log(`wait  test/${path}  ${line}`),
   );
   const report = await runTestFiles(compiled, timeoutMs, undefined, silence.onOutput);
   silence.stop();
+  // The processes that a bail has ended have no verdict.
+  if (hasBailed) return;
   reports.set(path, report);
   const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms, CPU ${report.cpuMs} ms`;
   const problem = report.problem === undefined ? '' : `: ${report.problem}`;
   if (report.failed === 0) console.log(`ok    ${summary}${options.verbose ? `\n${report.output.trimEnd()}` : ''}`);
   else console.log(`FAIL  ${summary}, ${report.failed} failed${problem}\n${report.output.trimEnd()}`);
+  hasBailed = options.bail && report.failed > 0;
+  if (hasBailed) killTestProcesses();
 }
 
 /** The reasons may follow uvu's dots on the same line. */
@@ -98,6 +96,7 @@ if (options.all) {
     .slice(0, COSTLIEST))
     console.log(`${[cpuMs, elapsedMs].map((ms) => (ms / 1000).toFixed(0).padStart(5)).join('')}  test/${path}`);
 }
+if (reports.size < queue.length) console.log(`left out: ${queue.length - reports.size} processes, because of --bail`);
 const unmatched = filters.filter((filter) => !files.some((file) => matches(file, filter)));
 for (const filter of unmatched) console.log(`FAIL  no test file matches ${filter}`);
 const longFiles = allFiles.filter(({ isLong }) => isLong).length;

@@ -33,3 +33,27 @@ export function findTestFiles(sources = new URL('../../test/', import.meta.url))
       };
     });
 }
+
+/** More files in one process would set the time of the whole run. Fewer would each load and optimise the same code. */
+const MAX_FILES_PER_PROCESS = 12;
+
+/** The paths of the files that share a process, by its name: a long file, `store/`, or `cluster/ (2 of 5)`. */
+export function groupByProcess(files: readonly TestFile[]): Map<string, string[]> {
+  const byFolder = new Map<string, string[]>();
+  for (const { path, isLong, isProof } of files) {
+    const name = isLong || isProof ? path : path.replace(/\/.*/, '/');
+    byFolder.set(name, [...(byFolder.get(name) ?? []), path]);
+  }
+  return new Map([...byFolder].flatMap(([name, paths]) => split(name, paths)));
+}
+
+/** Neighbours stay together, since they load the same code. */
+function split(name: string, paths: string[]): [name: string, paths: string[]][] {
+  const count = Math.ceil(paths.length / MAX_FILES_PER_PROCESS);
+  if (count === 1) return [[name, paths]];
+  const startOf = (part: number): number => Math.round((part * paths.length) / count);
+  return Array.from({ length: count }, (_, part) => [
+    `${name} (${part + 1} of ${count})`,
+    paths.slice(startOf(part), startOf(part + 1)),
+  ]);
+}

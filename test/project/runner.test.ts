@@ -24,6 +24,7 @@ import { runSideBySide } from '../support/runner/side-by-side.js';
 import { runTestFiles, summarizeFailure } from '../support/runner/test-process.js';
 import type { TestReport } from '../support/runner/test-process.js';
 import { watchSilence } from '../support/runner/silence.js';
+import { groupByProcess, type TestFile } from '../test-files.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-runner-'));
 const opening = `import { suite } from '${import.meta.resolve('uvu')}';\nconst sample = suite('sample');\n`;
@@ -232,6 +233,29 @@ runner('--name runs only the matching tests, and no hook of another suite', asyn
   assert.match(stdout, /brewed[^]*\n1 passed, 0 failed\n$/);
   const unmatched = await runProgram(folder, process.execPath, [program, '-t', 'milk']).then(() => '', String);
   assert.match(unmatched, /no test name contains "milk"\n[^]*\n0 passed, 1 failed\n$/);
+});
+
+runner('--bail ends the other processes at the first failure, and starts no more', async () => {
+  const program = copyRunner(`${opening}sample('a', () => { throw new Error('no'); }); sample.run();`);
+  const waiting = `${opening}sample('a', () => new Promise(() => setInterval(() => {}, 1000))); sample.run();`;
+  const names = Array.from({ length: 40 }, (_, number) => `waits-${number}.test`);
+  for (const name of names) {
+    writeFileSync(join(folder, `test/${name}.ts`), '');
+    writeFileSync(join(folder, `dist/test/${name}.js`), waiting);
+  }
+  const output = await runProgram(folder, process.execPath, [program, '--bail']).then(() => '', String);
+  for (const name of names) rmSync(join(folder, `test/${name}.ts`));
+  assert.match(output, /left out: 40 processes, because of --bail\n[^]*\n0 passed, 1 failed\n$/);
+});
+
+runner("a large folder's short files are split evenly among processes, and each runs once", () => {
+  const paths = ['small/a', 'large/long', ...Array.from({ length: 53 }, (_, number) => `large/part/${number}`)];
+  const groups = groupByProcess(paths.map((path) => ({ path, isLong: path.endsWith('long') }) as TestFile));
+  assert.equal([...groups.values()].flat(), paths);
+  assert.equal(
+    [...groups.values()].map(({ length }) => length),
+    [1, 1, 11, 10, 11, 10, 11],
+  );
 });
 
 runner('--watch builds and runs again after each change', async () => {
