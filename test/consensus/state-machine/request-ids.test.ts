@@ -2,7 +2,11 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { generatedRequestId, parseGeneratedRequestId } from '../../../src/consensus/state-machine/request-id.js';
-import { MAX_REQUEST_IDS } from '../../../src/consensus/state-machine/request-id-table.js';
+import {
+  MAX_REQUEST_IDS,
+  requestIdLines,
+  RequestIdTable,
+} from '../../../src/consensus/state-machine/request-id-table.js';
 import { createReplicatedTester, seal, sessionOf, uuidOf } from './replicated-tester.js';
 
 const test = suite('state machine: request ids');
@@ -39,6 +43,19 @@ test('an id is remembered after its session has dropped the answer', () => {
   const first = tester.write({ session: 1, sequence: 1, command: 'a', requestId: 'mine' });
   tester.write({ session: 1, sequence: 2, command: 'b', lowestUnanswered: 2 });
   assert.is(tester.write({ session: 1, sequence: 3, command: 'a', requestId: 'mine' }).index, first.index);
+});
+
+test('a capture keeps its ids while the table forgets them, and gains none', () => {
+  const table = new RequestIdTable();
+  const remember = (from: number, to: number): void => {
+    for (let index = from; index < to; index += 1) table.remember(`id-${index}`, { index, result: null } as never);
+  };
+  remember(0, 1_500);
+  const captured = table.capture();
+  const lines = [...requestIdLines(captured)];
+  remember(1_500, MAX_REQUEST_IDS + 2_500);
+  assert.is(table.find('id-2000'), undefined);
+  assert.equal([lines.length, [...requestIdLines(captured)]], [1_500, lines]);
 });
 
 test('the last 100,000 operations that carried an id are remembered, and the oldest forgotten first', () => {
