@@ -232,7 +232,7 @@ export default defineConfig({
         'src/broker/control/host-messages.ts',
         'src/broker/security/msk-login.ts',
         'src/kafka/protocol/scram-proof.ts',
-        'src/simulation/workloads/user-{breaking-calls,definition,options,queries}.ts',
+        'src/simulation/workloads/user-{calls,definition,options,queries}.ts',
       ],
       rules: { 'no-restricted-imports': 'off' },
     },

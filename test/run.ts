@@ -34,11 +34,10 @@ const { filters } = options;
 
 const reports = new Map<string, TestReport>();
 
-/** With `--bail`, after the first failure. */
-let hasBailed = false;
+const hasBailed = (): boolean => options.bail && [...reports.values()].some(({ failed }) => failed > 0);
 
 async function runGroup(path: string, members: readonly string[]): Promise<void> {
-  if (hasBailed) return;
+  if (hasBailed()) return;
   const compiled = members.map((member) => fileURLToPath(new URL(member.replace(/\.ts$/, '.js'), compiledTests)));
   const silence = watchSilence(SILENCE_MS[path.endsWith('.ts') ? 'long' : 'short'], (line) =>
     console.log(`wait  test/${path}  ${line}`),
@@ -46,14 +45,13 @@ async function runGroup(path: string, members: readonly string[]): Promise<void>
   const report = await runTestFiles(compiled, timeoutMs, undefined, silence.onOutput);
   silence.stop();
   // The processes that a bail has ended have no verdict.
-  if (hasBailed) return;
+  if (hasBailed()) return;
   reports.set(path, report);
   const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms, CPU ${report.cpuMs} ms`;
   const problem = report.problem === undefined ? '' : `: ${report.problem}`;
   if (report.failed === 0) console.log(`ok    ${summary}${options.verbose ? `\n${report.output.trimEnd()}` : ''}`);
   else console.log(`FAIL  ${summary}, ${report.failed} failed${problem}\n${report.output.trimEnd()}`);
-  hasBailed = options.bail && report.failed > 0;
-  if (hasBailed) killTestProcesses();
+  if (hasBailed()) killTestProcesses();
 }
 
 /** The reasons may follow uvu's dots on the same line. */

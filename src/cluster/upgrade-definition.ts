@@ -29,8 +29,8 @@ export async function proposeUpgrade(
 }
 
 /**
- * Like `proposeUpgrade`, in the start of a cluster. Each run of `migrate` gets the time of one step. `backUp` runs after
- * the trials, if the entry raises the version of a stored state, and its time does not count.
+ * Like `proposeUpgrade`, in the start of a cluster. Each run of `migrate` gets the time of one step. `backUp` runs
+ * after the trials, if the entry raises the version of a stored state, and its time does not count.
  */
 export async function upgradeAtStart(
   store: Store,

@@ -30,7 +30,8 @@ async function assertSynced(folder: string, save: (file: string) => Promise<unkn
 
 test('of a running cluster, a stopped folder, a replay with short writes, and a download', () =>
   withDataDir(async (root) => {
-    const [dataDir, folder] = [join(root, 'data'), join(root, 'backups')];
+    const dataDir = join(root, 'data');
+    const folder = join(root, 'backups');
     fs.mkdirSync(folder);
     await withCluster('syncs', { nodes: 1, dataDir }, async (cluster) => {
       await registerBrokers(cluster.store(), 2);

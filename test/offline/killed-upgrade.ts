@@ -1,8 +1,9 @@
-/** Starts the ledger on a data folder, and kills this process during the upgrade. Arguments: FOLDER PARAMETERS MOMENT. */
+/** Starts the ledger on a data folder, and kills itself during the upgrade. Arguments: FOLDER PARAMETERS MOMENT. */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { startCluster } from '../../src/index.js';
 import { ledgerAt } from '../support/machines/ledger-machine.js';
+import { pause } from '../support/runtime/pause.js';
 
 /** `moment`: 'saving', 'saved', or the milliseconds after that, in which the upgrade is logged and applied. */
 const [dataDir = '', parameters = '', moment = ''] = process.argv.slice(2);
@@ -13,7 +14,7 @@ fs.renameSync = (from, to) => {
   if (isBackup && moment === 'saving') kill();
   renameSync(from, to);
   if (isBackup && moment === 'saved') kill();
-  if (isBackup) setTimeout(kill, Number(moment));
+  if (isBackup) void pause(Number(moment)).then(kill);
 };
 syncBuiltinESMExports();
 await startCluster({ dataDir, stateMachine: ledgerAt(parameters), proposalTimeoutMs: 120_000 });

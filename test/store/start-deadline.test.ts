@@ -1,10 +1,10 @@
 /** How long a start may take: progress extends the default deadline, but not a limit that the caller sets. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { endsBy, stepTimeoutMs, StartDeadline } from '../../src/store/waiting.js';
 import { codeOf } from '../support/clusters.js';
 import { withDeadline } from '../support/deadline.js';
+import { pause } from '../support/runtime/pause.js';
 
 const test = suite('deadline of a start');
 const STEP_MS = 100;
@@ -36,8 +36,8 @@ test('a step has ten seconds, and more while a large snapshot is read', () => {
 test('a pause does not count, and the limit applies again after it', async () => {
   const deadline = new StartDeadline(10 * STEP_MS, STEP_MS, null, 'leader');
   const waiting = codeOf(endsBy(never, deadline));
-  const pause = deadline.pauseDuring(delay(12 * STEP_MS, 'paused'));
-  assert.is(await Promise.race([waiting, pause]), 'paused');
+  const paused = deadline.pauseDuring(pause(12 * STEP_MS).then(() => 'paused'));
+  assert.is(await Promise.race([waiting, paused]), 'paused');
   assert.ok(deadline.at > performance.now());
   assert.is(await withDeadline('its end', 60_000, waiting), 'Timeout');
 });

@@ -92,7 +92,7 @@ test('the conditions apply from the switch, and the time and the index go on', a
 test('a migrate that throws, or that its trial refuses, fails the check "upgrade"', () => {
   const throwing = tillWith((state) => ({
     ...convert(state),
-    total: state.euros.length > 0 ? state.euros[9]!.valueOf() : 0,
+    total: (state.euros[9] as number).valueOf(),
   }));
   const { failure } = simulate({
     stateMachine: throwing,
@@ -132,7 +132,7 @@ test('fromPrevious is refused if it can generate nothing', () => {
     assert.throws(() => simulate({ stateMachine, fromPrevious } as never), message);
   refuses(euros, /needs a definition with previous/);
   refuses(
-    defineStateMachine({ ...till, previous: defineStateMachine({ ...euros, args: {} }) }),
+    defineStateMachine({ ...till, queries: {}, previous: defineStateMachine({ ...euros, queries: {}, args: {} }) }),
     /no command of version 1.*\n.*pay/,
   );
   refuses(till, /must be a boolean/, 'yes');
@@ -176,7 +176,7 @@ test('a given call that its args refuse does not run, and gets a warning', async
 });
 
 test('given calls may pass through several versions, but must reach the newest', () => {
-  const third = defineStateMachine({ ...till, version: 3, previous: lossyTill, migrate: undefined });
+  const third = defineStateMachine({ ...till, queries: {}, version: 3, previous: lossyTill, migrate: undefined });
   const payments = [1, 2, 3].map((amount) => ({ command: 'pay', args: [amount] }));
   const run = (...calls: object[]) => simulate({ stateMachine: third, invariants, calls }).failure?.check;
   assert.is(

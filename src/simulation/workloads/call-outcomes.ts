@@ -9,7 +9,7 @@ export interface CommandCounts {
 
 /** These errors are rarely thrown on purpose. The assertions are those of Node, Chai and Vitest, and of uvu. */
 const BUG_NAMES = new Set(['TypeError', 'ReferenceError', 'AssertionError', 'Assertion']);
-/** A user throws a `RangeError` on purpose too. These messages are those of V8's operators, which have no stack frame. */
+/** A user throws a `RangeError` on purpose too. These come from V8's operators, which have no stack frame. */
 const OPERATOR_RANGE_ERROR =
   /^(Invalid (array|string) length|Maximum (call stack|BigInt) size exceeded|Division by zero|\w+ must be (positive|non-negative))$/;
 /** The first frame is a built-in function of V8 or of Node. */

@@ -109,20 +109,19 @@ export function findProblem(name: string, schema: StandardSchema, value: unknown
 
 /** The schema's output, or a clause on why it refuses the value. */
 export function runSchema(name: string, schema: StandardSchema, value: unknown): SchemaResult | string {
-  const path = rootPath(name);
   let result;
   try {
-    result = validateCopy(schema, value, path);
+    result = validateCopy(schema, value, name);
   } catch (error) {
     return `the check of ${name} has thrown: ${messageOf(error)}`;
   }
   if (result === null) return `the schema of ${name} is async, or has thrown. It must return its result synchronously`;
-  return result.issues ? describeIssue(path, value, result.issues[0]) : result;
+  return result.issues ? describeIssue(rootPath(name), value, result.issues[0]) : result;
 }
 
 /** A schema may change its input in place, so it gets a copy. Null if it is async. Throws if the schema does. */
-export function validateCopy(schema: StandardSchema, value: unknown, path: Path): SchemaResult | null {
-  const result = schema['~standard'].validate(copyValue(value, path));
+export function validateCopy(schema: StandardSchema, value: unknown, name: string): SchemaResult | null {
+  const result = schema['~standard'].validate(copyValue(value, rootPath(name)));
   if (!('then' in result)) return result;
   // zod also returns a promise if a transform or a refinement throws. Its rejection must not end the process.
   result.then(undefined, () => undefined);

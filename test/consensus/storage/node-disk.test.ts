@@ -59,7 +59,8 @@ test('each operation makes its system call, and only "create" empties a file', (
     const syncs: number[] = [];
     const disk = createNodeDisk({ synced: (tookMs) => syncs.push(tookMs) });
     const openBefore = countOpenFiles();
-    const [first, second] = [join(folder, 'first'), join(folder, 'second')];
+    const first = join(folder, 'first');
+    const second = join(folder, 'second');
     const sizeAfter = (mode: 'create' | 'write' | 'read'): number => {
       const file = disk.open(second, mode);
       const size = file.size();

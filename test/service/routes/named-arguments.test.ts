@@ -98,7 +98,7 @@ test('a name that a later version only drops is still accepted, and a start name
     [listed(1), listed(2), describeChangedArguments(seats, 1)],
     [[['from', 'to', 'fee'], dropped, ['from', 'to']], [dropped, ['from', 'to']], []],
   );
-  const third = defineStateMachine({ ...seats2, version: 3, previous: seats2 });
+  const third = defineStateMachine({ ...seats2, queries: {}, version: 3, previous: seats2 });
   assert.equal(describeChangedArguments(third, 3).length, 2, 'a folder may have skipped version 2');
 });
 

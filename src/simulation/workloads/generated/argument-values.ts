@@ -2,7 +2,6 @@
 import { findProblem, isOptional, keysOf, validateCopy } from '../../../typed/calls/arguments.js';
 import { lenientJsonSchemaOf } from '../../../typed/calls/json-schemas.js';
 import type { StandardSchema } from '../../../typed/definition.js';
-import { rootPath } from '../../../typed/values/values.js';
 import type { Draw } from '../user-options.js';
 import type { Schema } from './schema.js';
 import { ValueBuilder } from './value-builder.js';
@@ -51,7 +50,7 @@ export class ArgumentValues {
   #invalidPaths(value: unknown): unknown[][] {
     if (typeof value !== 'object') return [];
     try {
-      return Array.from(validateCopy(this.#standard, value, rootPath(this.name))?.issues ?? [], keysOf);
+      return Array.from(validateCopy(this.#standard, value, this.name)?.issues ?? [], keysOf);
     } catch {
       // `findProblem` has reported it.
       return [];
