@@ -16,7 +16,7 @@ import { addResult, checksRun, createTotals, type Totals } from './totals.js';
 import type { CommandCounts } from './workloads/call-outcomes.js';
 import { explainCalls, explainFailure, type ExplainedFailure } from './workloads/definition-failures.js';
 import type { DefinitionWorkloadOptions, GeneratedCallsOptions } from './workloads/definition-options.js';
-import { readCalls } from './workloads/given-calls.js';
+import { describeWeakCalls, readCalls } from './workloads/given-calls.js';
 import { runCalls, searchOneReplica } from './workloads/one-replica.js';
 import type { SimulatedCall } from './workloads/user-calls.js';
 import { DefinitionWorkload } from './workloads/user-definition.js';
@@ -158,9 +158,11 @@ export function simulate(given: object): SimulateReport {
 }
 
 function simulateCalls(options: SimulateDefinitionOptions): SimulateReport {
-  const { stateMachine, calls, from: seed = 1, log } = options;
+  const { stateMachine, from: seed = 1, log } = options;
   const workload = new DefinitionWorkload(options);
-  const found = runCalls(workload, readCalls(calls, stateMachine), { log });
+  const calls = readCalls(options.calls, stateMachine);
+  const found = runCalls(workload, calls, { log });
+  if (found === undefined) describeWeakCalls(calls, workload.outcomesOfRun, options).forEach((text) => warn(text));
   return finish(workload, createTotals(), found && (() => onOneReplica(seed, found, explainCalls(workload, found))));
 }
 

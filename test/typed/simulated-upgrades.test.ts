@@ -175,6 +175,25 @@ test('a given call that its args refuse does not run, and gets a warning', async
   assert.match(warnings.join(), /^calls\[0\] does not run.*amount is invalid/);
 });
 
+test('given calls that check nothing, or that throw before their last one, get a warning', async () => {
+  const strict = defineStateMachine({
+    ...euros,
+    queries: {},
+    commands: { ...euros.commands, undeclared: () => assert.unreachable('closed') },
+  });
+  const stateMachine = defineStateMachine({ ...till, queries: {}, previous: strict });
+  const tip = { command: 'tip', args: [1] };
+  const postconditions = { any: () => true };
+  const warningsFor = async (options: object) => String(await warningsOf(() => simulate({ stateMachine, ...options })));
+  for (const options of [{ calls: [tip] }, { calls: [], postconditions }, { calls: [SWITCH], postconditions }])
+    assert.match(await warningsFor(options), /^No invariant or postcondition has checked/);
+  for (const options of [{ calls: [SWITCH] }, { calls: [], invariants }, { calls: [SWITCH, tip], postconditions }])
+    assert.is(await warningsFor(options), '');
+  const calls = [{ command: 'undeclared' }, SWITCH];
+  assert.match(await warningsFor({ calls, invariants }), /^The given call undeclared\(\) throws 'closed'/);
+  assert.not.match(await warningsFor({ stateMachine: strict, calls: calls.slice(0, 1), postconditions }), 'given call');
+});
+
 test('given calls may pass through several versions, but must reach the newest', () => {
   const third = defineStateMachine({ ...till, queries: {}, version: 3, previous: lossyTill, migrate: undefined });
   const payments = [1, 2, 3].map((amount) => ({ command: 'pay', args: [amount] }));

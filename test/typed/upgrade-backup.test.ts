@@ -121,7 +121,9 @@ test('the upgrade is not proposed after an abort, even if the nodes still run', 
   const entry = encodeCall(BuiltInCommand.upgrade, [{ from: 1, to: 2 }]);
   const store = { within: () => ({ prepareUpgrade: () => Promise.resolve({ entry }) }) };
   const proposer = { propose: () => assert.unreachable('it was proposed') };
-  const upgrading = upgradeAtStart(store as never, proposer as never, deadline, () => Promise.resolve().then(() => end.abort()));
+  const upgrading = upgradeAtStart(store as never, proposer as never, deadline, () =>
+    Promise.resolve().then(() => end.abort()),
+  );
   await rejects(upgrading, { code: 'Aborted' }).finally(() => deadline.end());
 });
 
