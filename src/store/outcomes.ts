@@ -33,7 +33,7 @@ export function forgotten(write: Write): ClusterError {
 
 export function otherOperation({ options: { requestId } }: Write): ClusterError {
   const message =
-    'The request id belongs to another operation. That one has had its effect. ' +
+    'The request id belongs to another operation. That one has had its effect, or was rejected, so this one needs a new id. ' +
     'A retry needs the same name and arguments, with their fields in the same order.';
   return invalid(message, { requestId, reason: 'reusedRequestId' });
 }

@@ -41,7 +41,8 @@ withStore('each of the eight writes happens only if its condition holds', async 
   ] as const;
   for (const [read, field, write] of rows) {
     const before = await read();
-    const { code, details, retryable } = await errorOf(write({ expect: { ...before, [field]: -1 } } as never));
+    const { code, details, retryable, message } = await errorOf(write({ expect: { ...before, [field]: -1 } } as never));
+    assert.match(message, 'but was expected to be -1.');
     assert.equal([code, retryable, { ...details }], ['StaleEpoch', false, { field, current: before }], String(write));
     assert.equal(await read(), before);
     assert.equal(await write({ expect: before } as never), await read());
