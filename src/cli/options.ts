@@ -125,12 +125,12 @@ export function parseLinkDelay(text: string): number {
   throw new InvalidArgumentError(`It must be a time of up to ${MAX_LINK_DELAY_MS}ms, with its unit, such as 70ms.`);
 }
 
-/** Accepts "1,2/3,4,5". */
-export function parseRegions(text: string): Regions {
+/** Accepts "1,2/3,4,5". A repeated flag adds its regions. */
+export function parseRegions(text: string, earlier: Regions = []): Regions {
   if (!/^[1-9]\d{0,8}([,/][1-9]\d{0,8})*$/.test(text))
     throw new InvalidArgumentError('It must be node ids, with a slash between regions, such as 1,2/3,4,5.');
   try {
-    return checkRegions(text.split('/').map(parseIds));
+    return checkRegions([...earlier, ...text.split('/').map(parseIds)]);
   } catch (error) {
     throw new InvalidArgumentError(messageOf(error));
   }

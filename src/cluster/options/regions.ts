@@ -25,3 +25,29 @@ export function checkRegions(given: unknown): Regions {
 export function crossesRegions(regions: Regions, [a, b]: readonly [number, number]): boolean {
   return !regions.some((ids) => ids.includes(a) && ids.includes(b));
 }
+
+interface Distances {
+  readonly regions: Regions;
+  readonly linkDelayMs: number;
+  readonly electionTimeoutMs: number;
+}
+
+/** The warnings of a start, for settings that work but are probably a mistake. */
+export function describeDoubtfulRegions(
+  { regions, linkDelayMs, electionTimeoutMs }: Distances,
+  nodeIds: readonly number[],
+): string[] {
+  const missing = regions.flat().filter((id) => !nodeIds.includes(id));
+  if (missing.length > 0)
+    return [
+      `The regions list ${missing.join(', ')}, but the cluster has only the nodes ${nodeIds.join(', ')}. ` +
+        'Start it with more nodes, since a node that is added later is its own region.',
+    ];
+  if (regions.some((ids) => ids.length === nodeIds.length))
+    return ['All nodes are in one region, so no link is delayed. List two regions or more.'];
+  if (2 * linkDelayMs < electionTimeoutMs) return [];
+  return [
+    `A round trip between regions takes ${2 * linkDelayMs} ms, but the election timeout is only ${electionTimeoutMs} ms. ` +
+      'A majority that spans regions cannot keep a leader. Leave out the election timeout, so that it grows to fit.',
+  ];
+}

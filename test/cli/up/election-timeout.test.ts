@@ -48,6 +48,7 @@ test('every form with Raft nodes takes regions, and the default timeouts grow to
     const { regions, linkDelayMs } = optionsOf(`${form} --regions=1,2/3 --link-delay=70ms`);
     assert.equal([regions, linkDelayMs], [[[1, 2], [3]], 70], form);
   }
+  assert.equal(optionsOf('up --regions=1,2 --regions=3 --link-delay=1ms').regions, [[1, 2], [3]]);
   assert.equal(timingOf('up --link-delay=1s'), [10_000, 100, 40_000]);
   assert.equal(timingOf('up --link-delay=1s --election-timeout=3s'), [3_000, 100, 40_000]);
   assert.is(requestOf('up --link-delay=1s').timeoutMs, 160_000);

@@ -4,6 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { listFaults } from '../../../src/cluster/faults/faults-in-force.js';
 import { resolveOptions } from '../../../src/cluster/options/options.js';
+import { describeDoubtfulRegions } from '../../../src/cluster/options/regions.js';
 import type { Cluster, ClusterOptions } from '../../../src/index.js';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
 import { warningsOf } from '../../support/warnings.js';
@@ -73,6 +74,22 @@ test('a node that is added later is its own region, even if it is listed', async
     }),
   );
   assert.match(warnings.join(), 'The regions list 2, but the cluster has only the nodes 1.');
+});
+
+test('one region for all nodes gets a warning, and so does an election timeout below the round trip', () => {
+  const doubtsOf = (options: ClusterOptions) => describeDoubtfulRegions(resolveOptions(options), [1, 2, 3]).join();
+  assert.match(doubtsOf({ regions: [[1, 2, 3]], linkDelayMs: 70 }), 'no link is delayed');
+  assert.match(doubtsOf({ linkDelayMs: 200, electionTimeoutMs: 300 }), 'takes 400 ms');
+  assert.is(doubtsOf({}) + doubtsOf({ regions: [[1, 2]], linkDelayMs: 5_000 }), '');
+});
+
+test('a store that is bound to a node says that it ignores a timeout', async () => {
+  const warnings = await warningsOf(() =>
+    withCluster('bound store', { nodes: 1 }, (cluster) =>
+      cluster.store({ node: 1, timeoutMs: 1 } as never).listBrokers(),
+    ),
+  );
+  assert.match(warnings.join(), 'store() ignores the option timeoutMs');
 });
 
 test('the health names the election timeout if delays prevent an election', () =>

@@ -37,7 +37,7 @@ export function Links({ dashboard, traffic, selection, onSelect }: LinksProps): 
           <caption class="hidden">Messages per second from the node of the row to the node of the column</caption>
           <thead>
             <tr>
-              <td class="note">from ↓ to →</td>
+              <td class="note">from&nbsp;↓ to&nbsp;→</td>
               {ids.map((id) => (
                 <th key={id} scope="col">
                   {id}
