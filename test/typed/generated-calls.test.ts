@@ -1,4 +1,7 @@
-/** `simulate()` without `operations`. */
+/**
+ * `simulate()` without `operations`.
+ * @long Each seed runs 1,200 calls, and a cluster.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as v from 'valibot';
@@ -120,6 +123,26 @@ test('a pass names a list that was always empty, but not the end of a recursion'
   });
   const warnings = await warningsOf(() => simulate({ stateMachine, seeds: 1, nodes: 1 }));
   assert.match(warnings.join('\n'), /^The list "items" .* order\(\).*zod 4.*\nThe list "tags" .* tag\(\).*examples.*$/);
+});
+
+test('a long string is not varied or reused in a way that makes a pattern backtrack without end', () => {
+  const slug = z
+    .string()
+    .max(64)
+    .regex(/^([a-z0-9]+-?)*[a-z0-9]$/);
+  const stateMachine = defineStateMachine({
+    name: 'slugs',
+    state: () => ({ paths: [] as string[] }),
+    args: { add: { slug, hash: z.hex().length(64) }, find: { hash: z.hex().length(64) } },
+    commands: {
+      add: ({ paths }, name: string, hash: string) => paths.push(`${name}/`, hash),
+      find: ({ paths }, hash: string) => paths.includes(hash),
+    },
+  });
+  const seen = new Set<unknown>();
+  const noted = ({ args }: { args: unknown[] }) => seen.add(String(args[0]).length === 64).size > 0;
+  simulate({ stateMachine, postconditions: { noted }, seeds: 1, nodes: 1 });
+  assert.is(seen.size, 2);
 });
 
 test('this.now and generated times reach every hour of the day', () => {

@@ -105,6 +105,9 @@ test('a migrate that throws, or that its trial refuses, fails the check "upgrade
     failure?.message ?? '',
     /migrate\(\) of version 2 .*\nNo fault[^]*simulated-upgrades[^]*before the upgrade is .*euros/,
   );
+  const third = defineStateMachine({ ...till, queries: {}, version: 3, previous: throwing, migrate: undefined });
+  const later = simulate({ stateMachine: third, calls: [SWITCH, { upgrade: { from: 2, to: 3 } }] }).failure;
+  assert.match(later?.message ?? '', /This call breaks it.*\n.*from version 1 to 2\n/);
   const forgetful = tillWith(() => ({ cents: [] }) as never);
   const refused = simulate({ stateMachine: forgetful, ...quick, fromPrevious: true }).failure;
   assert.equal([refused?.check, namesOf(refused?.calls)], ['upgrade', ['upgrade']]);

@@ -15,21 +15,27 @@ export type CreateReplica = (version?: number) => DefinedReplica;
 
 export interface Replay {
   readonly replica: Replica<object>;
-  /** One for each call. Null for a switch. */
+  /** One for each call that has run. Null for a switch. */
   readonly outcomes: readonly (Outcome | null)[];
+  /** If a switch has failed. It is then the last call that has run, and `replica` has the state before it. */
+  readonly violation: Violation | null;
 }
 
-/** The log begins in the version of the first switch. Throws a `Violation` if a switch fails. */
-export function replay(createReplica: CreateReplica, calls: readonly SimulatedCall[], version?: number): Replay {
-  let replica = createReplica(calls.find(({ upgrade }) => upgrade !== undefined)?.upgrade?.from ?? version);
-  const outcomes = withReplaced(globalThis, { Date: createSkewedDate(0) }, () =>
-    calls.map((call) => {
-      if (call.upgrade === undefined) return applyCall(replica, call);
-      replica = upgrade(replica, createReplica(call.upgrade.to), call.index);
-      return null;
-    }),
-  );
-  return { replica, outcomes };
+/** The log begins in the version of the first switch. */
+export function replay(createReplica: CreateReplica, calls: readonly SimulatedCall[]): Replay {
+  let replica = createReplica(calls.find(({ upgrade }) => upgrade !== undefined)?.upgrade?.from);
+  const outcomes: (Outcome | null)[] = [];
+  return withReplaced(globalThis, { Date: createSkewedDate(0) }, () => {
+    for (const call of calls) {
+      outcomes.push(call.upgrade === undefined ? applyCall(replica, call) : null);
+      if (call.upgrade === undefined) continue;
+      const next = createReplica(call.upgrade.to);
+      const violation = upgrade(replica, next, call.index);
+      if (violation !== null) return { replica, outcomes, violation };
+      replica = next;
+    }
+    return { replica, outcomes, violation: null };
+  });
 }
 
 export function applyCall(replica: Replica<object>, call: CommandCall): Outcome {
@@ -42,12 +48,12 @@ export function framesAt(replica: Replica<object>, index: number): string {
 }
 
 /** Does what a start with the new code does: it restores the snapshot, tries `migrate`, and logs the switch. */
-function upgrade(former: DefinedReplica, next: DefinedReplica, index: number): DefinedReplica {
+function upgrade(former: DefinedReplica, next: DefinedReplica, index: number): Violation | null {
   try {
     next.restore(former.snapshot());
     next.apply(must(next[DEFINED].prepareUpgrade(false), 'a later version needs an upgrade'), { index, term: 1 });
-    return next;
+    return null;
   } catch (error) {
-    throw new Violation('upgrade', [messageOf(error), ...userFramesOf(error)].join('\n'));
+    return new Violation('upgrade', [messageOf(error), ...userFramesOf(error)].join('\n'));
   }
 }

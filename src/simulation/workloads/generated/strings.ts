@@ -10,9 +10,12 @@ const MAX_TRIED_LENGTH = 10_000;
 const LONGEST_UNBOUNDED = 12;
 /** The longest part of a string that is repeated to reach a length. */
 const MAX_REPEATED_LENGTH = 8;
+/** A pattern with nested repeats can take exponential time to refuse such a string, so it meets no other pattern. */
+const STRETCHED = /(.)\1{15}|(.{2,8}?)\2{7}/;
 
 export function suitsString({ minLength = 0, maxLength = Infinity, pattern }: ScalarSchema, value: string): boolean {
-  return value.length >= minLength && value.length <= maxLength && matches(pattern, value);
+  if (value.length < minLength || value.length > maxLength) return false;
+  return pattern === undefined || (!STRETCHED.test(value) && matches(pattern, value));
 }
 
 export function drawString(random: Draw, schema: ScalarSchema, variant: number): string {
@@ -29,7 +32,7 @@ export function drawString(random: Draw, schema: ScalarSchema, variant: number):
 }
 
 export function varyString(random: Draw, value: string): string {
-  return random.pick([value.toUpperCase(), `${value}b`]);
+  return STRETCHED.test(value) ? value : random.pick([value.toUpperCase(), `${value}b`]);
 }
 
 export function matches(pattern: string | undefined, text: string): boolean {
