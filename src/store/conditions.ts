@@ -21,7 +21,7 @@ export interface ConditionalOptions<Info> extends CallOptions {
 }
 
 /** Reads compute these fields, or show a later value than the log has. */
-const COMPUTED_FIELDS = ['lastHeartbeat', 'state', 'counts', 'problems'];
+const COMPUTED_FIELDS = ['lastHeartbeat', 'state', 'counts', 'problems', 'settings'];
 
 /** An object with all fields of one list is a whole record. A partition's row from `browse` counts too. */
 const WHOLE_RECORDS = [

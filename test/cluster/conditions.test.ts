@@ -74,7 +74,7 @@ withStore('computed fields are ignored in a whole record, and refused elsewhere'
   await store.updateBroker(1, {}, { expect: { ...broker, ...computed } });
   const { value } = await store.query({ type: 'browse', of: 'partitions' });
   await store.updateIsr('t', 0, [1], { expect: (value as { rows: PartitionInfo[] }).rows[0] });
-  for (const field of [...Object.keys(computed), 'problems']) {
+  for (const field of [...Object.keys(computed), 'problems', 'settings']) {
     const { code, message } = await errorOf(store.updateBroker(1, {}, { expect: { registeredAt: 1, [field]: 1 } }));
     assert.is(code, 'InvalidArgument');
     assert.match(message, `expect cannot compare "${field}"`);

@@ -3,10 +3,12 @@ import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { listFaults } from '../../../src/cluster/faults/faults-in-force.js';
+import { LinkHost } from '../../../src/cluster/hosts/link-host.js';
 import { resolveOptions } from '../../../src/cluster/options/options.js';
 import { describeDoubtfulRegions } from '../../../src/cluster/options/regions.js';
 import type { Cluster, ClusterOptions } from '../../../src/index.js';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
 import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('regions');
@@ -74,6 +76,21 @@ test('a node that is added later is its own region, even if it is listed', async
     }),
   );
   assert.match(warnings.join(), 'The regions list 2, but the cluster has only the nodes 1.');
+});
+
+test('a link that has crashed gets its delay again', async () => {
+  const threads: { delayMs: number; crash: () => void }[] = [];
+  const spawn = () => {
+    const thread = { delayMs: 0, crash: () => undefined as unknown };
+    threads.push(thread);
+    const ended = new Promise((resolve) => (thread.crash = () => resolve({ kind: 'crashed' })));
+    return { ended, setRegionDelay: (delayMs: number) => Promise.resolve((thread.delayMs = delayMs)) };
+  };
+  const link = new LinkHost({ ends: [1, 2], system: { spawn }, onRestart: () => undefined } as never);
+  await link.setRegionDelay(70);
+  threads[0]?.crash();
+  await eventually(() => threads.length === 2, 'the restart');
+  assert.is(threads[1]?.delayMs, 70);
 });
 
 test('one region for all nodes gets a warning, and so does an election timeout below the round trip', () => {

@@ -33,14 +33,12 @@ function open({ sharedQueryMs = 60_000 } = {}) {
     queries,
     watches,
     /** `outcome` becomes the result, or the error's message. */
-    call(known: unknown, waitMs = 60_000) {
+    call(known: unknown, waitMs = 60_000, options = {}) {
       const call: { outcome?: unknown } = {};
-      calls
-        .respond(query, { waitMs, after: withTag(known).tag, options: {}, signal: new AbortController().signal })
-        .then(
-          ({ result }) => (call.outcome = result),
-          (error: unknown) => (call.outcome = (error as Error).message),
-        );
+      calls.respond(query, { waitMs, after: withTag(known).tag, options, signal: new AbortController().signal }).then(
+        ({ result }) => (call.outcome = result),
+        (error: unknown) => (call.outcome = (error as Error).message),
+      );
       return call;
     },
     async answer(result: unknown) {
@@ -122,6 +120,14 @@ test('at the deadline, an ordinary query gives the result', async () => {
   await eventually(() => bench.queries.length === 1, 'the last query', 5_000);
   await bench.answer('expired');
   assert.equal(call, { outcome: 'expired' });
+});
+
+test('calls with different timeouts share no query, since it would end too early or too late for one', async () => {
+  using service = open();
+  service.call('known');
+  service.call('known', 60_000, { timeoutMs: 1 });
+  await nextTurn();
+  assert.is(service.queries.length, 2);
 });
 
 test.run();
