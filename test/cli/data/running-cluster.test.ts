@@ -55,7 +55,8 @@ test('diverged nodes are shown, and recover gives all the state of the chosen on
       assert.match(await printed('status', ...at), /warning +The nodes' snapshots have diverged/);
       assert.match(await printed('health', '--exit-when-healthy', ...at), "! The nodes' snapshots have diverged");
     });
-    await printed('recover', `--data=${dataDir}`, '--from-node=2', '--accept-data-loss');
+    const recovery = await runCommand(['recover', `--data=${dataDir}`, '--from-node=2', '--accept-data-loss']);
+    assert.match(`${recovery.exitCode} ${recovery.stderr}`, /^0 .*this\.index can repeat/);
     assert.is((await runCommand(['verify', `--data=${dataDir}`], { CONCLAVE_URL: '' })).exitCode, 0);
     const stderr = await whileUp(flags, async (...at) => {
       assert.match(await printed('verify', ...at), /^nodes 1, 2 and 3 have equal states/);
