@@ -17,7 +17,7 @@ import { warningsOf } from '../../support/warnings.js';
 const test = suite('state warnings');
 const OPTIONS = { stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 };
 
-/** Resolves with a line for each warning, which the status of the healthy cluster must have too. */
+/** Resolves with a line for each warning, which the status of the healthy cluster must have too, or a backup has. */
 async function run(options: ClusterOptions, body?: (cluster: Cluster) => Promise<unknown>): Promise<string> {
   let kept: { kind: string; message: string }[] = [];
   const warnings = await warningsOf(() =>
@@ -26,11 +26,9 @@ async function run(options: ClusterOptions, body?: (cluster: Cluster) => Promise
       kept = (await cluster.waitForHealthy()).stateWarnings ?? [];
     }),
   );
-  assert.equal(
-    kept.map(({ message }) => message),
-    warnings,
-  );
-  return kept.map(({ kind, message }) => `${kind}: ${message}`).join('\n');
+  const ofBackups = warnings.filter((message) => message.startsWith('The backup '));
+  assert.equal([...kept.map(({ message }) => message), ...ofBackups], warnings);
+  return [...kept.map(({ kind, message }) => `${kind}: ${message}`), ...ofBackups].join('\n');
 }
 
 /** Leaves three acknowledged commands without a snapshot, as a crash does. */
@@ -50,7 +48,7 @@ test('a replay that differs warns once, and can be undone even after a switch of
     const wrong = { dataDir, stateMachine: ledgerAt('refused=2&version=2'), snapshotEntries: 5 };
     assert.match(
       await run(wrong, has([1, 3])),
-      /^replayDiffers: .*"add" at log index \d+ differs.*Stop the cluster.*$/,
+      /^replayDiffers: .*"add" at log index \d+ differs.*Stop the cluster.*\nThe backup .* replayDiffers.*$/,
     );
     assert.is(newestSnapshotIndexIn(dataDir), 0);
     assert.is(await run({ dataDir, stateMachine: ledgerAt('version=2') }, has([1, 2, 3])), '');
