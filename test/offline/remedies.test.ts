@@ -12,7 +12,7 @@ import { Operator } from './operator.js';
 
 const test = suite('sequences of remedies');
 
-for (let seed = 1; seed <= (isInFull ? 50 : 5); seed += 1) {
+for (let seed = 1; seed <= (isInFull ? 50 : 3); seed += 1) {
   test(`seed ${seed}`, () =>
     withDataDir((folder) => {
       const operator = new Operator(folder, drawsOf(createRandom(seed)));

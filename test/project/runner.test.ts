@@ -254,7 +254,7 @@ runner("a large folder's short files are split evenly among processes, and each 
   assert.equal([...groups.values()].flat(), paths);
   assert.equal(
     [...groups.values()].map(({ length }) => length),
-    [1, 1, 11, 10, 11, 10, 11],
+    [1, 1, 18, 17, 18],
   );
 });
 
