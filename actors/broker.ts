@@ -7,7 +7,7 @@ import { lookup } from 'node:dns';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
-import { must } from '../src/errors/assert.js';
+import { must } from '../src/base/errors/assert.js';
 import type { Broker } from '../src/broker/broker.js';
 import { ControlledBroker } from '../src/broker/control/controlled-broker.js';
 import type {
@@ -24,17 +24,17 @@ import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js
 import { flatten, unflatten, type FlatMessage } from '../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
 import { SaslUsers, verifiedUsersOf } from '../src/broker/security/sasl-users.js';
-import type { ClientTls } from '../src/platform/http-client.js';
+import type { ClientTls } from '../src/base/platform/http-client.js';
 import { findScramKeys } from '../src/broker/security/scram-credentials.js';
 import { lockKeeper } from '../src/consensus/storage/lock-file.js';
 import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.js';
 import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
-import { ClusterError } from '../src/errors/errors.js';
+import { ClusterError } from '../src/base/errors/errors.js';
 import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.js';
 import { buffersToMove } from '../src/ports/messages.js';
 import { agedSince } from '../src/metadata/ages.js';
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
-import { createRandom } from '../src/random/random.js';
+import { createRandom } from '../src/base/random/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveExchanges } from '../src/runtime/exchange-ports.js';
 import { freeMemory } from '../src/runtime/free-memory.js';
@@ -156,7 +156,7 @@ class BrokerActor implements BrokerControl {
       agedSince: (unixMs: number) => agedSince(this.#broker.image, unixMs),
       sleep: (ms: number) => sleep(ms),
       readKeys: async (url: URL, client: ClientTls) =>
-        (await import('../src/platform/read-url.js')).readUrl(url, client),
+        (await import('../src/base/platform/read-url.js')).readUrl(url, client),
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),
     };
     const users = sasl === null ? null : new SaslUsers(sasl, sources);

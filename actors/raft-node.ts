@@ -1,6 +1,6 @@
 /** The thread of one Raft node: connects the pure `RaftNode` (`src/node`) to its ports, one timer and the disk. */
 import type { MessagePort } from 'node:worker_threads';
-import { must, unreachable } from '../src/errors/assert.js';
+import { must, unreachable } from '../src/base/errors/assert.js';
 import type { StoreToEngine } from '../src/consensus/engine.js';
 import { copyEntries } from '../src/consensus/raft/copy-entries.js';
 import type { Input, MembershipChange, RefusalReason } from '../src/consensus/raft/messages.js';
@@ -12,18 +12,18 @@ import { createEndpoint, type Endpoint } from '../src/consensus/transport/endpoi
 import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.js';
 import type { LinkToNode, NodeToLink } from '../src/consensus/transport/messages.js';
 import { groupByPeer } from '../src/consensus/transport/packing.js';
-import { ClusterError } from '../src/errors/errors.js';
+import { ClusterError } from '../src/base/errors/errors.js';
 import { flattenCommit, unflattenProposal, type FlatProposal } from '../src/ports/flat-messages.js';
 import type { ClientToNode, HostToNode, LogExcerpt, NodeToStore, RaftNodeControl } from '../src/ports/messages.js';
 import { RaftNodeMeters, type RaftNodeMetrics } from '../src/metrics/raft-node-meters.js';
 import type { ClientId, NodeEffect, NodeTimer } from '../src/node/effects.js';
 import { DEFAULT_POLICIES } from '../src/node/policies.js';
 import { RaftNode } from '../src/node/raft-node.js';
-import { createRandom } from '../src/random/random.js';
+import { createRandom } from '../src/base/random/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { performance } from '../src/time/real-time.js';
+import { performance } from '../src/base/time/real-time.js';
 import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 
 export { countOpenFiles } from '../src/consensus/storage/node-disk.js';

@@ -5,7 +5,7 @@ import { setMaxListeners } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
-import { listen, type Listening } from '../src/platform/listen.js';
+import { listen, type Listening } from '../src/base/platform/listen.js';
 import { RegistryError } from '../src/registry/errors.js';
 import { isSelected, LOOKUPS, takeFault, type RegistryCall, type RegistryDisturbance } from '../src/registry/faults.js';
 import type { RegistryConfig, RegistryControl, RegistryNotice } from '../src/registry/host-messages.js';

@@ -4,7 +4,7 @@
  */
 import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.js';
 import { MachineRecord, withRecord } from '../src/consensus/state-machine/machine-record.js';
-import { must } from '../src/errors/assert.js';
+import { must } from '../src/base/errors/assert.js';
 import { warnOfFullHeap } from '../src/metrics/heap-warning.js';
 import { serveActor } from '../src/runtime/serve.js';
 import { locateSyntaxError } from '../src/runtime/syntax-error.js';

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, ClusterStatus } from '../src/index.js';
-import { must } from '../src/errors/assert.js';
+import { must } from '../src/base/errors/assert.js';
 import { runClosedLoop } from './load/closed-loop.js';
 import { median, quantile, type Figure } from './report/figure.js';
 import { contender, countText, warmUp } from './load/in-turns.js';

@@ -5,7 +5,7 @@
  * the growth of the process's resident memory over that of the empty cluster, for each partition of each node. A quick
  * run uses a tenth of the partitions.
  */
-import { must } from '../src/errors/assert.js';
+import { must } from '../src/base/errors/assert.js';
 import { startCluster, type Cluster, type ClusterOptions } from '../src/index.js';
 import { runClosedLoop } from './load/closed-loop.js';
 import { withDataDir } from './load/data-dir.js';

@@ -8,7 +8,7 @@ import { createMetadataMachine } from '../src/metadata/metadata-state-machine.js
 import type { EntryRun } from '../src/consensus/raft/entries.js';
 import { lastIndexOf, sliceRun } from '../src/consensus/raft/entries.js';
 import { createReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
-import { must } from '../src/errors/assert.js';
+import { must } from '../src/base/errors/assert.js';
 import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.js';
 import { openLogFiles } from '../src/consensus/storage/log-files.js';
 import { nodeFolder, readIdentity, readClusterFile } from '../src/consensus/storage/data-folder.js';

@@ -5,7 +5,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { must } from '../src/errors/assert.js';
+import { must } from '../src/base/errors/assert.js';
 import { startCluster } from '../src/index.js';
 import { median, quantity } from './report/figure.js';
 import type { Figure } from './report/figure.js';

@@ -8,7 +8,7 @@
 import { encodeOperation } from '../src/store/encode-operation.js';
 import { decodeOperation } from '../src/metadata/operation-codec.js';
 import { refuseMalformed } from '../src/metadata/apply.js';
-import { createRandom } from '../src/random/random.js';
+import { createRandom } from '../src/base/random/random.js';
 import { cpuTimeNs } from './load/cpu-time.js';
 import { median, quantity, type Figure } from './report/figure.js';
 import { fillMachine, type FilledMachine } from './load/filled-machine.js';

@@ -3,7 +3,7 @@
  * over 100 to a million partitions. The changes are scattered over all partitions. The time with 100,000 partitions is
  * compared with that of 1,000 in the same run.
  */
-import { must } from '../src/errors/assert.js';
+import { must } from '../src/base/errors/assert.js';
 import { cpuTimeNs } from './load/cpu-time.js';
 import { median, quantity, type Figure } from './report/figure.js';
 import { fillMachine, type FilledMachine } from './load/filled-machine.js';

@@ -2,7 +2,7 @@
  * How long does a read of a view take, which needs no message, and what does an open view cost writers? The reads are
  * scattered over 10,000 partitions.
  */
-import { must } from '../src/errors/assert.js';
+import { must } from '../src/base/errors/assert.js';
 import { startCluster, type MetadataStore, type MetadataView } from '../src/index.js';
 import { cpuTimeNs } from './load/cpu-time.js';
 import { median, type Figure } from './report/figure.js';

@@ -1,6 +1,6 @@
 /** Compares all rows with those of a checkout or of a saved run, and names the rows that cannot be compared. Pure. */
 import type { Colours } from '../../src/cli/output/screen.js';
-import { oneLine } from '../../src/text/printable.js';
+import { oneLine } from '../../src/base/text/printable.js';
 import { compareAnswers, type Answer, type Change } from '../report/compare.js';
 import type { SavedRun } from '../report/files.js';
 import { changeTable } from '../report/tables.js';

@@ -1,7 +1,7 @@
 /** Draws throughput and latency against each dimension that a benchmark has swept. Pure. */
 import { cutText } from '../../src/cli/output/text-width.js';
-import { oneLine } from '../../src/text/printable.js';
-import { counted } from '../../src/text/words.js';
+import { oneLine } from '../../src/base/text/printable.js';
+import { counted } from '../../src/base/text/words.js';
 import { drawLines, type Line, type LineChart } from '../report/svg-lines.js';
 import { colours } from '../report/svg.js';
 import { BUSY_PERCENT } from './other-programs.js';

@@ -6,7 +6,7 @@ import {
   DEFAULT_TIMEOUT_MS,
   fitElectionTimeoutMs,
   fitTimeoutMs,
-} from '../../src/time/default-timeouts.js';
+} from '../../src/base/time/default-timeouts.js';
 import type { BenchmarkOptions, Load, Measurement } from './types.js';
 
 type Delays = Pick<BenchmarkOptions, 'linkDelayMs'>;

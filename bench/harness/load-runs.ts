@@ -1,8 +1,8 @@
 /** The life cycle of one load on one cluster: its set-up, its hooks around each run, and its teardown. */
 import { inspect } from 'node:util';
 import { isPromise } from 'node:util/types';
-import { ClusterError, invalid } from '../../src/errors/errors.js';
-import { warn } from '../../src/errors/warn.js';
+import { ClusterError, invalid } from '../../src/base/errors/errors.js';
+import { warn } from '../../src/base/errors/warn.js';
 import type { Cluster, MetadataStore } from '../../src/index.js';
 import { runArrivals } from '../load/arrivals.js';
 import { realClock } from '../load/clock.js';

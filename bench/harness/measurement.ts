@@ -1,6 +1,6 @@
 /** Measures one row of the table: the warm-up, the runs, and their statistics. */
-import { must } from '../../src/errors/assert.js';
-import { messageOf } from '../../src/errors/errors.js';
+import { must } from '../../src/base/errors/assert.js';
+import { messageOf } from '../../src/base/errors/errors.js';
 import type { Clock } from '../load/clock.js';
 import type { LoopResult } from '../load/closed-loop.js';
 import { GrowthWatch } from '../load/growth.js';

@@ -1,5 +1,5 @@
 /** How busy other programs keep the machine: its CPU time, minus that of this process. */
-import { readUsage, type Usage } from '../../src/platform/core-times.js';
+import { readUsage, type Usage } from '../../src/base/platform/core-times.js';
 import type { Measurement } from './types.js';
 
 /** The system counts CPU time in ticks of up to 16 ms, so a shorter total says little. */

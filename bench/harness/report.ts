@@ -1,6 +1,6 @@
 /** Shows the measurements of a benchmark as tables and as charts. Pure. */
 import { textWidth } from '../../src/cli/output/text-width.js';
-import { oneLine } from '../../src/text/printable.js';
+import { oneLine } from '../../src/base/text/printable.js';
 import { durationText } from '../load/latency.js';
 import type { Answer } from '../report/compare.js';
 import { colourOf, picture, round, text, width } from '../report/svg.js';

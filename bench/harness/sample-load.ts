@@ -1,8 +1,8 @@
 /** The error for a definition that was given in place of a load. It has a load for that definition, ready to copy. */
 import { isAbsolute, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ClusterError } from '../../src/errors/errors.js';
-import { printableJson } from '../../src/text/printable.js';
+import { ClusterError } from '../../src/base/errors/errors.js';
+import { printableJson } from '../../src/base/text/printable.js';
 import type { StateMachineDefinition } from '../../src/typed/definition.js';
 
 /** In parts, since the build replaces this expression even in strings. */

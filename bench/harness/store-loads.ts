@@ -1,5 +1,5 @@
 /** The loads of `conclave bench ops`: each basic operation of the metadata store, reads, offset commits and a mix. */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { CallOptions, MetadataStore, PartitionInfo } from '../../src/index.js';
 import { leaderChanges, registerBrokers, type LeaderChanges } from '../load/leader-changes.js';
 import { mixedWrites } from '../load/mixed-writes.js';

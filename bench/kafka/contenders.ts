@@ -1,7 +1,7 @@
 /** Starts and stops the contenders that are measured in turns, and makes their topics. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { startCluster, type ClusterOptions } from '../../src/index.js';
 import { createTopics, deleteTopics } from '../../src/kafka/protocol/schemas/administration.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';

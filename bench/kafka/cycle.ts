@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ICustomPartitioner, Kafka } from 'kafkajs';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { startCluster } from '../../src/index.js';
 import { importInstalled, notInstalled } from '../peers/availability.js';
 import { median, type Figure } from '../report/figure.js';

@@ -3,7 +3,7 @@
  * clock runs from that call until the new leaders have acknowledged a message with acks=all on each of the partitions.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { produce } from '../../src/kafka/protocol/schemas/records.js';

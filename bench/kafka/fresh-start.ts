@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { withDataDir } from '../load/data-dir.js';
 import { median, type Figure } from '../report/figure.js';
 import { findProgram, notInstalled } from '../peers/availability.js';

@@ -2,7 +2,7 @@
  * How soon do brokers serve? Three nodes start with and without three brokers, in turns, beside a start of Apache
  * Kafka.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { startCluster } from '../../src/index.js';
 import { median, type Figure } from '../report/figure.js';
 

@@ -1,5 +1,5 @@
 /** What the rounds of the warm loads show: whether a side is warm, its rates and ratios, and the goals. Pure. */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { median, quantity, type Figure } from '../report/figure.js';
 import { isReference, type ContenderName } from './contenders.js';
 import type { Method, Round } from './java-client.js';

@@ -2,7 +2,7 @@
  * Contenders measured in turns, each several times, so that a drift of the machine affects all of them alike. Also the
  * figures made of such turns: a rate with its spread and percentiles, and a ratio taken turn by turn.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { runClosedLoop, type LoopResult } from './closed-loop.js';
 import { median, quantity, type Figure } from '../report/figure.js';
 import { percentilesOf } from './latency.js';

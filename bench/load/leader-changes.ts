@@ -1,5 +1,5 @@
 /** The write that most benchmarks measure: a leader change. Each is valid, however many are in flight. */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { MetadataStore } from '../../src/index.js';
 
 const REPLICATION_FACTOR = 3;

@@ -3,7 +3,7 @@
  * a key there and an opaque entry here. Both stay up and warm, and get their load in turns. etcd is driven through its
  * own Go client. Without Go it is driven through the Node client `etcd3`, which then limits its rates.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { startCluster } from '../../src/index.js';
 import { withDataDir } from '../load/data-dir.js';
 import { median, quantity, type Figure } from '../report/figure.js';

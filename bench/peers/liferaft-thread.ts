@@ -8,7 +8,7 @@ import Log from '@markwylde/liferaft/log.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import memdown from 'memdown';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { opaqueEntry } from '../load/opaque-entries.js';
 import { contender } from '../load/in-turns.js';
 import { runLoad, type Load } from './side-by-side.js';

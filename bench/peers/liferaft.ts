@@ -5,7 +5,7 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { Figure } from '../report/figure.js';
 import { contender, countText } from '../load/in-turns.js';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type * as jetstream from '@nats-io/jetstream';
 import type * as transport from '@nats-io/transport-node';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { opaqueEntry } from '../load/opaque-entries.js';
 import { findFreePorts } from './free-ports.js';
 import { ServerProcesses, untilListening } from './server-processes.js';

@@ -1,9 +1,9 @@
 /** The files of `--json`, `--csv`, `--compare` and `--charts`. */
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { messageOf } from '../../src/errors/errors.js';
-import { isObject } from '../../src/input/objects.js';
-import { decodeText } from '../../src/input/text-input.js';
+import { messageOf } from '../../src/base/errors/errors.js';
+import { isObject } from '../../src/base/input/objects.js';
+import { decodeText } from '../../src/base/input/text-input.js';
 import type { Measurement } from '../harness/types.js';
 import { UsageError, type Settings } from '../settings.js';
 import type { Answer } from './compare.js';

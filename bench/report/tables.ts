@@ -1,7 +1,7 @@
 /** The tables that a run prints: all figures, what has changed, and at the end the goals. */
 import type { Colours } from '../../src/cli/output/screen.js';
 import { table } from '../../src/cli/output/tables.js';
-import { oneLine } from '../../src/text/printable.js';
+import { oneLine } from '../../src/base/text/printable.js';
 import type { Answer, Change } from './compare.js';
 import { detailText, goalText, isMeasured, isMet, quantity, reachedText, verdictText } from './figure.js';
 

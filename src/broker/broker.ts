@@ -4,7 +4,7 @@
  * output.
  */
 import type { Disk } from '../consensus/storage/disk.js';
-import type { ErrorValue } from '../errors/errors.js';
+import type { ErrorValue } from '../base/errors/errors.js';
 import { ErrorCode } from '../kafka/protocol/error-codes.js';
 import { changedPartitionsOf, findPartition, listPartitionsOf, type TopicRecord } from '../metadata/image.js';
 import type { TopicInfo } from '../metadata/model.js';

@@ -1,6 +1,6 @@
 /** The logs of one broker on its disk: their names, their checkpoints, the space that they take, and their failures. */
 import type { Disk } from '../consensus/storage/disk.js';
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../kafka/protocol/error-codes.js';
 import { Checkpoints, type Checkpoint } from './log/checkpoints.js';
 import { limitOpenFiles } from './log/open-files.js';

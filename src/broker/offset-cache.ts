@@ -2,7 +2,7 @@
  * Caches the offsets of groups, so that OffsetFetch responds from memory, as in Kafka. A result is used only while the
  * group has the version that it had before the store was asked. So reading the cache is linearizable too.
  */
-import { setNewest } from '../collections/recent-map.js';
+import { setNewest } from '../base/collections/recent-map.js';
 import type { TransactionPartition } from '../metadata/transactions/transaction.js';
 import type { GroupValue, StoreResult } from '../store/broker-calls.js';
 import type { BrokerShell } from './shell.js';

@@ -11,7 +11,7 @@ import { clusterCommands } from './remote/cluster-commands.js';
 import { completionCommand, type CompletionRequest } from './completion.js';
 import { detachableUpCommand, downCommand, type DetachRequest, type DownRequest } from './up/detach-command.js';
 import { drillCommand, type DrillRequest } from './run/drill-command.js';
-import { oneLine } from '../text/printable.js';
+import { oneLine } from '../base/text/printable.js';
 import { usageError } from './errors.js';
 import { fileCommands } from './data/file-commands.js';
 import { folderCommands } from './data/folder-commands.js';
@@ -35,7 +35,7 @@ import type { AnyUpRequest } from './up/up-command.js';
 import { upgradeCommand } from './data/upgrade-command.js';
 import { remoteRequest, type AskRemote, type RemoteRequest } from './remote/verbs.js';
 import { packageVersion } from './version.js';
-import { asSentence, capitalized } from '../text/words.js';
+import { asSentence, capitalized } from '../base/text/words.js';
 
 export type Request =
   | AnyUpRequest

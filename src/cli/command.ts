@@ -1,13 +1,13 @@
 /** The `conclave` command. Turns words and signals into an exit code. Every error ends here as one line on stderr. */
 
-import { endWithReader } from '../platform/closed-output.js';
+import { endWithReader } from '../base/platform/closed-output.js';
 import { parseCommandLine, type Request } from './command-line.js';
 import { describeError, ExitCode, exitCodeOf, remark } from './errors.js';
 import { createInterrupts, endBy, type Interrupts } from './interrupts.js';
 import { screenOf } from './output/screen.js';
 import type { Terminal } from './output/terminal.js';
 import { warningInCommandTerms } from './rewording.js';
-import { rewordWarningsWith } from '../errors/warn.js';
+import { rewordWarningsWith } from '../base/errors/warn.js';
 
 const LAST_WORK_MS = 500;
 

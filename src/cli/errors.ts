@@ -3,9 +3,9 @@
  * never see a stack trace. Errors of the public API (`ClusterError`) are shown with code and message.
  */
 
-import { ClusterError, messageOf } from '../errors/errors.js';
-import { oneLine } from '../text/printable.js';
-import { causeOf } from '../errors/system-errors.js';
+import { ClusterError, messageOf } from '../base/errors/errors.js';
+import { oneLine } from '../base/text/printable.js';
+import { causeOf } from '../base/errors/system-errors.js';
 import type { Screen } from './output/screen.js';
 import { inCommandTerms } from './rewording.js';
 

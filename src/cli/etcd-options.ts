@@ -3,14 +3,14 @@
  * which is read only when needed, since other users can see the command line.
  */
 
-import { originOf, secretIn } from '../input/text-input.js';
+import { originOf, secretIn } from '../base/input/text-input.js';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { EtcdPlace } from '../index.js';
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 import { CommandError, ExitCode, usageError } from './errors.js';
 import { readBytes, readTextFile } from './input/text-file.js';
 import { withScheme } from './options.js';
-import { asSentence } from '../text/words.js';
+import { asSentence } from '../base/text/words.js';
 import { inCommandTerms } from './rewording.js';
 
 /** The options as Commander returns them. An option that was not given is undefined. */

@@ -8,7 +8,7 @@ import { homedir } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import { InvalidArgumentError, Option } from 'commander';
 import { checkRegions, MAX_LINK_DELAY_MS, type Regions } from '../cluster/options/regions.js';
-import { messageOf } from '../errors/errors.js';
+import { messageOf } from '../base/errors/errors.js';
 import { MAX_AGE_MS } from '../metadata/ages.js';
 
 export type OutputFormat = 'table' | 'json';

@@ -1,10 +1,10 @@
 /** The `--timeout` of a command that starts a cluster. Time in which the process could not run does not count. */
-import { Allowance } from '../time/allowance.js';
+import { Allowance } from '../base/time/allowance.js';
 import { CommandError, ExitCode, isTimeout } from './errors.js';
 import { MAX_TIMEOUT_MS } from './options.js';
 import { formatDuration } from './output/tables.js';
 import { inCommandTerms } from './rewording.js';
-import { asSentence } from '../text/words.js';
+import { asSentence } from '../base/text/words.js';
 
 export class TimeLimit {
   /** The wait options for each call of the command. The signal ends the call, so it needs no limit of its own. */

@@ -1,5 +1,5 @@
 /** What `startCluster`, `connectStore` and `connectStateMachine` all return. Types only. */
-import type { ClusterError } from '../errors/errors.js';
+import type { ClusterError } from '../base/errors/errors.js';
 import type { HealthProblem } from '../metadata/queries/health.js';
 import type { ClusterEvent } from './events.js';
 import type { ClusterMetrics } from './metrics/metrics.js';

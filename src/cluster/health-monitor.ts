@@ -5,7 +5,7 @@
  */
 import type { EventFeed } from './events.js';
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
-import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
+import { clearTimeout, performance, setTimeout } from '../base/time/real-time.js';
 
 /** The shortest time between two polls, so that a burst of changes causes only one. */
 const MIN_INTERVAL_MS = 100;

@@ -1,6 +1,6 @@
 /** The name that ties stored data to a user's state machine, so that one never reads another's data. */
-import { ClusterError, invalid } from '../errors/errors.js';
-import { exportsOf } from '../input/module-exports.js';
+import { ClusterError, invalid } from '../base/errors/errors.js';
+import { exportsOf } from '../base/input/module-exports.js';
 import { importNatively } from '../runtime/native-import.js';
 import { locateSyntaxError } from '../runtime/syntax-error.js';
 import type { StateMachineDefinition } from '../typed/definition.js';

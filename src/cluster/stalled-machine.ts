@@ -1,6 +1,6 @@
 /** Names the method of a user's state machine that does not return, so that a timeout is not blamed on the engine. */
 import type { Stall } from '../consensus/state-machine/stall-detector.js';
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 
 /** The `details` of a start that a stall has ended. */
 export interface NamedStall extends Stall {

@@ -1,5 +1,5 @@
 /** Explains a start that has timed out while it waited for its last links. */
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 import type { LinkHost } from './hosts/link-host.js';
 
 /** Returns the error, with a sentence for each link that is not connected. Call it while the links still run. */

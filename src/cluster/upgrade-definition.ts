@@ -1,5 +1,5 @@
 /** Puts the version of a user's definition in force: at the start of a cluster, and for `upgrade()` on etcd. */
-import { toClusterError } from '../errors/errors.js';
+import { toClusterError } from '../base/errors/errors.js';
 import type { Actor } from '../runtime/actor-system.js';
 import type { CallOptions } from '../store/options.js';
 import type { Proposer } from '../store/proposer.js';

@@ -21,7 +21,7 @@
  * outcome of an append was unknown, its entry may be in the log twice. The envelope around each entry makes that
  * harmless.
  */
-import type { ErrorValue } from '../errors/errors.js';
+import type { ErrorValue } from '../base/errors/errors.js';
 import type { EntryRun, PackedPayloads } from './raft/entries.js';
 import type { Input, Leadership, SnapshotRead, SnapshotWrite } from './raft/messages.js';
 

@@ -1,9 +1,9 @@
 /** Checks the options of a drill, and fills in the defaults. */
-import { invalid } from '../errors/errors.js';
+import { invalid } from '../base/errors/errors.js';
 import { readFlag } from '../store/options.js';
 import { integer, MAX_DELAY_MS, signalOption } from '../store/start-options.js';
 import { FAULTS } from './faults/list.js';
-import { fits } from '../text/wildcards.js';
+import { fits } from '../base/text/wildcards.js';
 import { readChoice } from './places/places.js';
 import type { Selection } from './plan/plan.js';
 import type { CommonDrillOptions, DrillProgress } from './report.js';

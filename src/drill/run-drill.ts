@@ -1,7 +1,7 @@
 /** Runs a drill: two quiet runs, one run for each fault and place, and repetitions of the failures. */
 import { hostname } from 'node:os';
 import type { Finding } from '../broker/findings/findings.js';
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 import { WakingClock } from './runs/clock.js';
 import { Account } from './evidence/account.js';
 import { earlyCommits } from './evidence/early-commits.js';

@@ -1,6 +1,6 @@
 /** A pause in real time, also while the user's test has installed fake timers. */
-import { ClusterError } from '../errors/errors.js';
-import { clearTimeout, setTimeout } from '../time/real-time.js';
+import { ClusterError } from '../base/errors/errors.js';
+import { clearTimeout, setTimeout } from '../base/time/real-time.js';
 
 /** Rejects with `Aborted`. */
 export function sleep(ms: number, signal: AbortSignal): Promise<void> {

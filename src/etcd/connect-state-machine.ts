@@ -1,7 +1,7 @@
 /** `connectStateMachine`: a user's state machine over a log in etcd. Each process with the same prefix is a replica. */
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
-import type { ClusterError } from '../errors/errors.js';
-import { throwAtCaller } from '../errors/user-frames.js';
+import type { ClusterError } from '../base/errors/errors.js';
+import { throwAtCaller } from '../base/errors/user-frames.js';
 import { MachineClients, type MachineClientOptions, type MachineWatchOptions } from '../store/machine-clients.js';
 import type { CallOptions, ReadOptions } from '../store/options.js';
 import { createProposer } from '../store/proposer.js';

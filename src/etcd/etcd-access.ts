@@ -2,11 +2,11 @@
 import { readFileSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
-import { must } from '../errors/assert.js';
-import { invalid } from '../errors/errors.js';
-import { keptFiles } from '../input/kept-files.js';
-import { causeOf } from '../errors/system-errors.js';
-import { decodeText } from '../input/text-input.js';
+import { must } from '../base/errors/assert.js';
+import { invalid } from '../base/errors/errors.js';
+import { keptFiles } from '../base/input/kept-files.js';
+import { causeOf } from '../base/errors/system-errors.js';
+import { decodeText } from '../base/input/text-input.js';
 import type { GrpcTls } from './grpc-connection.js';
 
 /** The files are in PEM format. */

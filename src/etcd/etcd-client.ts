@@ -2,7 +2,7 @@
  * Performs the transactions and the watch of `log/kv.ts`. It uses one endpoint at a time, and moves to the next one if
  * that does not respond. A request that may have been performed is never retried.
  */
-import { must } from '../errors/assert.js';
+import { must } from '../base/errors/assert.js';
 import { readCredentials, rereadCredentials, type EtcdAccess } from './etcd-access.js';
 import {
   decodeAlarms,

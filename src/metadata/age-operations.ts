@@ -2,7 +2,7 @@
  * The two operations of `cluster.age()`. Messages are aged after the metadata, so that the markers of aborted
  * transactions age too.
  */
-import { has } from '../versions/rules.js';
+import { has } from '../base/versions/rules.js';
 import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgedMetadata, type AgeMark } from './ages.js';
 import { malformed, type OperationResult } from './operation-result.js';
 import { listGroups } from './groups/group-image.js';

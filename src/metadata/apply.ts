@@ -3,8 +3,8 @@
  * changes nothing. The time comes from the operation's timestamp, or else is the latest time in the image. The
  * placement seed also comes from the operation, and defaults to 0. The index comes from the log.
  */
-import { assert } from '../errors/assert.js';
-import type { ErrorValue } from '../errors/errors.js';
+import { assert } from '../base/errors/assert.js';
+import type { ErrorValue } from '../base/errors/errors.js';
 import { addPartitions } from './partitions/add-partitions.js';
 import { malformed, rejected, type OperationResult } from './operation-result.js';
 import {
@@ -46,7 +46,7 @@ import { alterSettings, clearSettings } from './settings/settings-operations.js'
 import { alterTopicConfigs, updateTopic } from './settings/topic-config-operations.js';
 import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
-import { has, NEWEST_RULES, RULES } from '../versions/rules.js';
+import { has, NEWEST_RULES, RULES } from '../base/versions/rules.js';
 import { noteGroups, reserveRecords } from './offsets-topic/state-operations.js';
 import { ageMessages, ageMetadata, bindingOlderAges } from './age-operations.js';
 import { WIDEST_SETTINGS } from './settings/cluster-settings.js';

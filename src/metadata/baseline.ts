@@ -2,8 +2,8 @@
  * The topics and settings that `reset_metadata` and `clear_metadata` put back: how they are taken from an image, read
  * and restored.
  */
-import { must } from '../errors/assert.js';
-import { has } from '../versions/rules.js';
+import { must } from '../base/errors/assert.js';
+import { has } from '../base/versions/rules.js';
 import { beginOn } from './broker-states.js';
 import { addTopic, changeTopic, putPartitions } from './image-draft.js';
 import { collisionKey, findCollision, findPartition, findTopic, listBrokers, listTopicRecords } from './image.js';

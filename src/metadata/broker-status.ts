@@ -4,7 +4,7 @@
  * a leader. Replicas on a fenced broker are offline. The cost depends only on the number of the broker's own
  * partitions.
  */
-import { must } from '../errors/assert.js';
+import { must } from '../base/errors/assert.js';
 import { brokerStates, isActive, isFenced } from './broker-states.js';
 import type { ImageDraft } from './image.js';
 import { findBroker, findTopic } from './image.js';

@@ -1,5 +1,5 @@
 /** The two operations of `cluster.clear()`. They do what a reset does, but keep what connected clients depend on. */
-import { has } from '../versions/rules.js';
+import { has } from '../base/versions/rules.js';
 import { malformed, type OperationResult } from './operation-result.js';
 import { readBaseline } from './baseline.js';
 import { refusePartition } from './groups/commit.js';

@@ -2,7 +2,7 @@
  * The changes of an operation, record by record, for watchers. Only the records themselves are kept, so that events
  * cost nothing until someone reads them. `image-draft.ts` collects them.
  */
-import { must, unreachable } from '../errors/assert.js';
+import { must, unreachable } from '../base/errors/assert.js';
 import type { GroupSide, PlainGroup } from './groups/group-record.js';
 import { plainGroup } from './groups/group-record.js';
 import type { CommittedOffset } from './groups/offsets.js';

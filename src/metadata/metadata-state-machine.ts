@@ -5,8 +5,8 @@
  * sessions or Raft.
  */
 import { Immer } from 'immer';
-import { assert, must } from '../errors/assert.js';
-import { demandKnownRules } from '../versions/rules.js';
+import { assert, must } from '../base/errors/assert.js';
+import { demandKnownRules } from '../base/versions/rules.js';
 import { joinBytes } from '../consensus/state-machine/canonical-json.js';
 import { NotYet } from '../consensus/state-machine/state-machine.js';
 import type {
@@ -186,7 +186,7 @@ function noteRecord(record: RecordChange, keys: Set<string>, regrouped: Map<stri
 
 /**
  * The metadata state machine without a cluster. Its entries are `Operation`s as JSON. `rules`: the version of the rules
- * that it applies (`src/versions/rules.ts`). Default: the first one, so that stored logs keep their state.
+ * that it applies (`src/base/versions/rules.ts`). Default: the first one, so that stored logs keep their state.
  */
 export function createMetadataStateMachine({ rules = 0 }: { rules?: number } = {}): StateMachine {
   const machine = createMetadataMachine();

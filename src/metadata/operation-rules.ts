@@ -3,7 +3,7 @@
  * release refuses a log with newer rules, but under rules that it knows it would skip the operation, and so lose an
  * acknowledged write.
  */
-import type { RuleName } from '../versions/rules.js';
+import type { RuleName } from '../base/versions/rules.js';
 import type { OperationType } from './operations.js';
 
 export const OPERATION_RULES: Readonly<Record<OperationType, RuleName>> = {

@@ -2,7 +2,7 @@
  * `reset_metadata`: removes all topics, groups, transactions and settings. It is one operation, so that no client can
  * join or commit in the middle. Members and producers from before are unknown afterwards, which fences them.
  */
-import { has } from '../versions/rules.js';
+import { has } from '../base/versions/rules.js';
 import { malformed, type OperationResult } from './operation-result.js';
 import { readBaseline, type MetadataBaseline } from './baseline.js';
 import { compareCodeUnits } from './code-units.js';

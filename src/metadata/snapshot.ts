@@ -3,9 +3,9 @@
  * neither side ever holds more than one record as one string. Derived data is left out. Records are read as
  * carefully as operations: one that no operation could have created throws, so that it never breaks a later one.
  */
-import { assert, must } from '../errors/assert.js';
+import { assert, must } from '../base/errors/assert.js';
 import { canonicalJson, encodeInSlices, readLines } from '../consensus/state-machine/canonical-json.js';
-import { demandKnownRules } from '../versions/rules.js';
+import { demandKnownRules } from '../base/versions/rules.js';
 import { readBrokerInfo } from './broker-operations.js';
 import { isFenced } from './broker-states.js';
 import { compareCodeUnits } from './code-units.js';

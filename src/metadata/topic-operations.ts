@@ -2,10 +2,10 @@
  * Creates topics, with partitions that the cluster places, that are given, or that are created later, and deletes
  * topics with all their partitions.
  */
-import type { ErrorValue } from '../errors/errors.js';
-import { counted } from '../text/words.js';
-import { isObject } from '../input/objects.js';
-import { has } from '../versions/rules.js';
+import type { ErrorValue } from '../base/errors/errors.js';
+import { counted } from '../base/text/words.js';
+import { isObject } from '../base/input/objects.js';
+import { has } from '../base/versions/rules.js';
 import { malformed, rejected, type OperationResult } from './operation-result.js';
 import { checkCount } from './partitions/assignment.js';
 import { beginOn } from './broker-states.js';

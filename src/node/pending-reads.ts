@@ -5,7 +5,7 @@
 import type { ReadBatch } from '../consensus/engine.js';
 import type { ReadResponse } from '../consensus/raft/messages.js';
 import type { RaftState } from '../consensus/raft/state.js';
-import { assert, must } from '../errors/assert.js';
+import { assert, must } from '../base/errors/assert.js';
 import type { ClientId } from './effects.js';
 
 /**

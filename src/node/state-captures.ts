@@ -8,7 +8,7 @@ import { AgreedIndex } from '../consensus/state-machine/agreed-index.js';
 import { digestInSlices } from '../consensus/state-machine/digest.js';
 import type { ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import type { CapturedState, HostedStateMachine } from '../consensus/state-machine/state-machine.js';
-import { must } from '../errors/assert.js';
+import { must } from '../base/errors/assert.js';
 import type { CaptureControl, CaptureForm, CaptureProgress } from '../ports/messages.js';
 
 export class StateCaptures implements CaptureControl {

@@ -3,7 +3,7 @@
  * the caller can show progress, and can end even a command that never returns.
  */
 import { MessageChannel } from 'node:worker_threads';
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 import { createActorSystem } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
 import { restrictToReadersOf } from './backup-mode.js';

@@ -1,7 +1,7 @@
 /** Keeps the backup of a data folder as private as that folder, since a state can hold credentials. */
 import fs from 'node:fs';
-import { causeOf } from '../errors/system-errors.js';
-import { warn } from '../errors/warn.js';
+import { causeOf } from '../base/errors/system-errors.js';
+import { warn } from '../base/errors/warn.js';
 import { restrictMode } from './replace-file.js';
 
 /** To read a folder's files, a user needs its permissions to read and to search. */

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import type { Disk } from '../consensus/storage/disk.js';
 import { leavesReserve, RESERVED_BYTES } from '../consensus/storage/log-reserve.js';
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 
 /** Far below the reserve, since backups that run side by side each see the same free space. */
 const PART_BYTES = 256 * 1024;

@@ -5,8 +5,8 @@
 import { payloadAt } from '../consensus/raft/entries.js';
 import { segmentNumbers } from '../consensus/storage/log-segment.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
-import { invalid } from '../errors/errors.js';
-import { refuseUnknown } from '../input/known-names.js';
+import { invalid } from '../base/errors/errors.js';
+import { refuseUnknown } from '../base/input/known-names.js';
 import { absolutePath } from './absolute-path.js';
 import { contentOf, type EntryContent } from './entry-content.js';
 import { entriesOf, readSurvivingLog, type SurvivingLog } from './surviving-log.js';

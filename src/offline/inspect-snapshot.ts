@@ -2,7 +2,7 @@
  * Shows what a snapshot file contains. It is read as a node would read it: every block is verified, and every record
  * parsed.
  */
-import { ClusterError, messageOf } from '../errors/errors.js';
+import { ClusterError, messageOf } from '../base/errors/errors.js';
 import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
 import type { ClusterMetadata } from '../metadata/model.js';
 import { isMetadataSnapshot } from '../metadata/snapshot.js';

@@ -21,8 +21,8 @@ import { lockFolder } from '../consensus/storage/folder-lock.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import type { SnapshotHeader } from '../consensus/storage/snapshot-files.js';
-import { invalid } from '../errors/errors.js';
-import { warn } from '../errors/warn.js';
+import { invalid } from '../base/errors/errors.js';
+import { warn } from '../base/errors/warn.js';
 import { absolutePath } from './absolute-path.js';
 
 export const DEFAULT_NODES = 3;

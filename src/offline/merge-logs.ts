@@ -3,7 +3,7 @@
  * (log matching, paper 5.3). So the log is followed backwards from the end of the best one, and each entry is taken
  * from any node that has it intact.
  */
-import { must } from '../errors/assert.js';
+import { must } from '../base/errors/assert.js';
 import { sliceRun, type EntryRun } from '../consensus/raft/entries.js';
 import type { LogPosition } from '../consensus/raft/log.js';
 import { endOf, entriesOf, type Stretch, type SurvivingLog } from './surviving-log.js';

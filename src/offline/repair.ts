@@ -7,8 +7,8 @@
 import { configurationsIn } from '../consensus/raft/configuration.js';
 import type { LogPosition } from '../consensus/raft/log.js';
 import type { Configuration } from '../consensus/raft/messages.js';
-import { assert } from '../errors/assert.js';
-import { ClusterError } from '../errors/errors.js';
+import { assert } from '../base/errors/assert.js';
+import { ClusterError } from '../base/errors/errors.js';
 import { makeNewFolder, nodeFolder, takeNewFolders } from '../consensus/storage/data-folder.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
 import { numberOldFolders } from '../consensus/storage/old-folders.js';

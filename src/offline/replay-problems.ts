@@ -1,8 +1,8 @@
 /** The error and the warning for a user's state machine that a tool has run to replay a log. */
 import { describeDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
 import { isStateMachineError, isUnsupportedVersion } from '../consensus/state-machine/state-machine.js';
-import { ClusterError } from '../errors/errors.js';
-import { throwAtCaller } from '../errors/user-frames.js';
+import { ClusterError } from '../base/errors/errors.js';
+import { throwAtCaller } from '../base/errors/user-frames.js';
 
 /** Turns the failure of a user's method into an error with a code. */
 export function blameMachine(error: unknown): never {

@@ -3,9 +3,9 @@
  * keeps the state, the exactly-once tables and the log position.
  */
 import { isDefinitionName } from '../consensus/storage/data-folder.js';
-import { invalid } from '../errors/errors.js';
-import { warn } from '../errors/warn.js';
-import { refuseUnknown } from '../input/known-names.js';
+import { invalid } from '../base/errors/errors.js';
+import { warn } from '../base/errors/warn.js';
+import { refuseUnknown } from '../base/input/known-names.js';
 import type { StateMachineDefinition } from '../typed/definition.js';
 import { isDefinition, storedNameOf } from '../typed/calls/methods.js';
 import { copySnapshot } from './copy-snapshot.js';

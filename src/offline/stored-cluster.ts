@@ -18,7 +18,7 @@ import { recoverLog, type RecoveredLog } from '../consensus/storage/log-recovery
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import type { StorageIdentity } from '../consensus/storage/storage.js';
-import { invalid } from '../errors/errors.js';
+import { invalid } from '../base/errors/errors.js';
 import { absolutePath } from './absolute-path.js';
 import { entriesFrom } from './surviving-log.js';
 import { assertWholeLog } from './invariants.js';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { refuseOrphans } from '../consensus/storage/data-folder.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 import { absolutePath } from './absolute-path.js';
 import { compareStoredSnapshots, type SnapshotDifference } from './compare-snapshots.js';
 import { contentOf, readStoredCluster, readStoredNode, type StoredCluster, type StoredNode } from './stored-cluster.js';

@@ -1,6 +1,6 @@
 /** Sends requests to the service that delivered this page, and shows its errors. */
 import type { ErrorBody } from '../service/requests/error-response.js';
-import { asSentence } from '../text/words.js';
+import { asSentence } from '../base/text/words.js';
 import { encode } from './state/route.js';
 import { authorization } from './token.js';
 

@@ -30,7 +30,7 @@ import type { ResultDifference } from '../consensus/state-machine/result-differe
 import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import type { NodeFiles } from '../consensus/storage/storage.js';
 import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from '../consensus/transport/messages.js';
-import type { ErrorValue } from '../errors/errors.js';
+import type { ErrorValue } from '../base/errors/errors.js';
 import type { StoreToSubscriber, SubscriberToStore } from '../metadata/watching/messages.js';
 import type { PackedRecords } from '../metadata/watching/packed-records.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';

@@ -3,7 +3,7 @@
  * key's fields is fixed, since compaction compares their bytes.
  */
 import { createHash } from 'node:crypto';
-import { isObject } from '../input/objects.js';
+import { isObject } from '../base/input/objects.js';
 import { identityOf, type Contract, type Fields } from './contracts.js';
 import type { Reference, SchemaText } from './formats/parse-schema.js';
 

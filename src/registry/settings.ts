@@ -1,5 +1,5 @@
 /** The configurations and modes: of subjects, of contexts, and of the whole registry. */
-import { isObject } from '../input/objects.js';
+import { isObject } from '../base/input/objects.js';
 import { checkSubject, isSet, refusesLikeConfluent, respond, type Call, type Outcome } from './call.js';
 import { contextOf, fullSubject, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.js';
 import { findInvalidRule, mergeMetadata } from './contracts.js';

@@ -4,17 +4,17 @@
  */
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
 import { transfer, wrap, type Remote as ComlinkProxy } from 'comlink';
-import { ClusterError, toClusterError } from '../errors/errors.js';
-import { warn } from '../errors/warn.js';
-import { capitalized } from '../text/words.js';
-import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
+import { ClusterError, toClusterError } from '../base/errors/errors.js';
+import { warn } from '../base/errors/warn.js';
+import { capitalized } from '../base/text/words.js';
+import { clearTimeout, setImmediate, setTimeout } from '../base/time/real-time.js';
 import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
 import { forwardRecords, isTracing, type HostLogger } from './logger.js';
 import { createRemote, type Remote } from './remote.js';
 import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorType, ActorWarning } from './task.js';
 import { runInThread, type ActorRun } from './thread-host.js';
-import type { StateWarning } from '../errors/state-warning.js';
+import type { StateWarning } from '../base/errors/state-warning.js';
 
 /** A thread that takes longer to stop its actor is not worth keeping. */
 const RELEASE_TIMEOUT_MS = 3_000;

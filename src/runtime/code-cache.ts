@@ -21,7 +21,7 @@ import { createRequire } from 'node:module';
 import { basename, dirname, sep } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
-import { setTimeout } from '../time/real-time.js';
+import { setTimeout } from '../base/time/real-time.js';
 import { freeMemory } from './free-memory.js';
 
 /**

@@ -4,8 +4,8 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { expose } from 'comlink';
-import { ClusterError, toErrorValue, toThrownError } from '../errors/errors.js';
-import { setImmediate } from '../time/real-time.js';
+import { ClusterError, toErrorValue, toThrownError } from '../base/errors/errors.js';
+import { setImmediate } from '../base/time/real-time.js';
 import { endpointOf } from './control-endpoint.js';
 import { createActorLog, type ActorLog } from './logger.js';
 import type { ActorControl, ActorOutcome, ActorTask, ActorType, ActorWarning } from './task.js';

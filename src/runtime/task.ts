@@ -2,9 +2,9 @@
  * What the host passes to a thread when it starts an actor. Types only. One task is one run of an actor.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { ErrorValue, ThrownError } from '../errors/errors.js';
+import type { ErrorValue, ThrownError } from '../base/errors/errors.js';
 import type { OutputChannel } from './thread-output.js';
-import type { StateWarning } from '../errors/state-warning.js';
+import type { StateWarning } from '../base/errors/state-warning.js';
 
 /** A row in a table of actors. Each host has its own table, by the actors' file names. */
 export interface ActorType {

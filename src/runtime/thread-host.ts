@@ -7,7 +7,7 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { Piscina } from 'piscina';
-import { fromThrownError, isError } from '../errors/errors.js';
+import { fromThrownError, isError } from '../base/errors/errors.js';
 import { watchForBreakpoints } from './breakpoints.js';
 import { findCodeCacheFolder, findCodeCacheRoot } from './code-cache-folder.js';
 import { IdleThreads } from './idle-threads.js';

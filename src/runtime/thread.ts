@@ -1,8 +1,8 @@
 /** The entry point of every thread: runs one actor at a time, and posts that actor's end to the host. */
 import { parentPort } from 'node:worker_threads';
-import { must } from '../errors/assert.js';
-import { toThrownError } from '../errors/errors.js';
-import { setImmediate } from '../time/real-time.js';
+import { must } from '../base/errors/assert.js';
+import { toThrownError } from '../base/errors/errors.js';
+import { setImmediate } from '../base/time/real-time.js';
 import { createBundleLoader } from './code-cache.js';
 import type { ActorOutcome, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
 import { sendOutput } from './thread-output.js';

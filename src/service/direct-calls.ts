@@ -2,8 +2,8 @@
  * Serves the routes to a launcher in the same process, without HTTP. Requests and responses are JSON here too, so a
  * test gets the same results from its own cluster as from a borrowed one.
  */
-import { ClusterError } from '../errors/errors.js';
-import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
+import { ClusterError } from '../base/errors/errors.js';
+import { clearTimeout, setImmediate, setTimeout } from '../base/time/real-time.js';
 import { checkLength, parseBody } from './requests/body.js';
 import { errorBody, errorStatus, noRoute } from './requests/error-response.js';
 import type { ServiceLimits } from './limits.js';

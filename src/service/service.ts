@@ -3,9 +3,9 @@
  * makes direct calls never loads the code for HTTP. `routes.ts` contains the routes.
  */
 import { createServer, type Server } from 'node:http';
-import { warn } from '../errors/warn.js';
-import { listen, type Listening } from '../platform/listen.js';
-import { clearTimeout, performance, setTimeout, withRealTicks } from '../time/real-time.js';
+import { warn } from '../base/errors/warn.js';
+import { listen, type Listening } from '../base/platform/listen.js';
+import { clearTimeout, performance, setTimeout, withRealTicks } from '../base/time/real-time.js';
 import { bracketed } from './http/bracketed.js';
 import { directCalls, type SendToService } from './direct-calls.js';
 import { errorBody } from './requests/error-response.js';

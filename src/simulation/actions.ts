@@ -3,8 +3,8 @@
  * its own random sequence, independent of everything else. So a run can be repeated without some of them (`only`) while
  * the others stay the same. This is how a failing seed is shrunk.
  */
-import { must } from '../errors/assert.js';
-import { createRandom, drawFraction, type Random } from '../random/random.js';
+import { must } from '../base/errors/assert.js';
+import { createRandom, drawFraction, type Random } from '../base/random/random.js';
 import { extendDigest } from './digest.js';
 import { schedule } from './event-queue.js';
 import type { Stage } from './world.js';

@@ -2,7 +2,7 @@
  * The simulated operator: adds learners, promotes and removes members, transfers leadership, and replaces a member
  * whose disk was wiped. A reported success must mean that the change is committed, or that another node leads.
  */
-import { drawChance, drawInteger } from '../random/random.js';
+import { drawChance, drawInteger } from '../base/random/random.js';
 import { includesMember, sameMember } from '../consensus/raft/configuration.js';
 import type { Configuration, Member, MembershipChange, RequestResponse } from '../consensus/raft/messages.js';
 import { noteAction, repeat, type Action } from './actions.js';

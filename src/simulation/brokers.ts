@@ -3,8 +3,8 @@
  * `checks/session-checks.ts` checks the leaders' decisions. Here the broker's view is checked: after an accepted
  * heartbeat, no leader may fence it for silence before its session is over on the slowest possible clock.
  */
-import { must } from '../errors/assert.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../random/random.js';
+import { must } from '../base/errors/assert.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.js';
 import type { StoreToHost } from '../ports/messages.js';
 import type { OperationResult } from '../metadata/operation-result.js';
 import { isFenced } from '../metadata/broker-states.js';

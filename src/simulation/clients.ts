@@ -2,8 +2,8 @@
  * The simulated users: they propose operations to any node that accepts them, repeat some, read through any node, and
  * check the results. A read must include every entry that was committed before it was issued. Its index proves that.
  */
-import { must } from '../errors/assert.js';
-import { drawChance, drawInteger, type Random } from '../random/random.js';
+import { must } from '../base/errors/assert.js';
+import { drawChance, drawInteger, type Random } from '../base/random/random.js';
 import type { ReadResults } from '../consensus/engine.js';
 import { packPayloads } from '../consensus/raft/entries.js';
 import type { ReadResponse } from '../consensus/raft/messages.js';

@@ -1,6 +1,6 @@
 /** Performs the effects of a turn one by one. A crash may strike before, during and after each. */
-import { must, unreachable } from '../errors/assert.js';
-import { drawFraction } from '../random/random.js';
+import { must, unreachable } from '../base/errors/assert.js';
+import { drawFraction } from '../base/random/random.js';
 import type { RaftMessage, Persist } from '../consensus/raft/messages.js';
 import { sameMember } from '../consensus/raft/configuration.js';
 import { lastIndexOf } from '../consensus/raft/entries.js';

@@ -1,6 +1,6 @@
 /** Delivers inputs to a simulated node's threads, now or later, as long as its current incarnation lasts. */
 import type { ReadBatch } from '../consensus/engine.js';
-import { drawFraction } from '../random/random.js';
+import { drawFraction } from '../base/random/random.js';
 import { schedule, wholeTicks } from './event-queue.js';
 import { clientOf, type Delivery, type SimulatedNode } from './simulated-node.js';
 import type { World } from './world.js';

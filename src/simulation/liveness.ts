@@ -4,7 +4,7 @@
  * healed, and all nodes must reach equal states. Healing everything at once would hide what a single broken node can do
  * to the others.
  */
-import { drawChance, drawInteger, type Random } from '../random/random.js';
+import { drawChance, drawInteger, type Random } from '../base/random/random.js';
 import { includesMember } from '../consensus/raft/configuration.js';
 import { lastLogIndex } from '../consensus/raft/log.js';
 import type { Member } from '../consensus/raft/messages.js';

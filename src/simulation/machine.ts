@@ -2,8 +2,8 @@
  * A simulated node's state machine: the workload's own one inside the production exactly-once layer, with a running
  * digest of the applied entries. Calls of the inner machine are observed, to detect any operation that runs twice.
  */
-import { must } from '../errors/assert.js';
-import { userFramesOf } from '../errors/user-frames.js';
+import { must } from '../base/errors/assert.js';
+import { userFramesOf } from '../base/errors/user-frames.js';
 import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../consensus/raft/entries.js';
 import type { Configuration } from '../consensus/raft/messages.js';
 import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-json.js';

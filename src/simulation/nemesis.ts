@@ -3,8 +3,8 @@
  * It wipes a node's disk only if the remaining voters can continue without it. Every other fault may happen anywhere
  * and at any time.
  */
-import { must, unreachable } from '../errors/assert.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../random/random.js';
+import { must, unreachable } from '../base/errors/assert.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.js';
 import type { Configuration } from '../consensus/raft/messages.js';
 import { includesMember } from '../consensus/raft/configuration.js';
 import { goneMember } from './administrator.js';

@@ -2,9 +2,9 @@
  * How a simulated node starts, from whatever its files contain, and how it ends: by a crash, by a failing disk, or for
  * good.
  */
-import { must } from '../errors/assert.js';
-import { ClusterError } from '../errors/errors.js';
-import { drawChance, drawInteger } from '../random/random.js';
+import { must } from '../base/errors/assert.js';
+import { ClusterError } from '../base/errors/errors.js';
+import { drawChance, drawInteger } from '../base/random/random.js';
 import type { StoredState } from '../consensus/raft/state.js';
 import { RaftNode } from '../node/raft-node.js';
 import { forgetTerm } from './checks/history.js';

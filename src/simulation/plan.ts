@@ -2,7 +2,7 @@
  * All parameters of one seed, each chosen at random (swarm testing): which faults can occur and how often, the speed of
  * the network and the disks, and the limits of the core. When some faults are absent from a seed, others get further.
  */
-import { drawChance, drawFraction, drawInteger, type Random } from '../random/random.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.js';
 import type { RaftLimits } from '../consensus/raft/limits.js';
 import type { FileDurability } from '../consensus/storage/storage.js';
 import { DEFAULT_POLICIES, type NodePolicies } from '../node/policies.js';

@@ -2,7 +2,7 @@
  * The entries that simulated clients and controllers propose: the production envelope around a command that begins with
  * two numbers (uint32), the attempt and the operation. A repeated operation is another attempt.
  */
-import { must } from '../errors/assert.js';
+import { must } from '../base/errors/assert.js';
 import { EntryKind } from '../consensus/raft/entries.js';
 import {
   openEnvelope,

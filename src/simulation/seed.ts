@@ -1,7 +1,7 @@
 /**
  * One seed of a run with many. The seed also decides what the cluster replicates, and whether brokers run beside it.
  */
-import { drawFraction } from '../random/random.js';
+import { drawFraction } from '../base/random/random.js';
 import { randomOf } from './actions.js';
 import { INVARIANTS, type CheckCounts } from './checks/violation.js';
 import { digestWorkload } from './workloads/digest-workload.js';

@@ -2,7 +2,7 @@
  * The state of one simulated node, whether it runs or not: the production core, its disk and state machine, and the
  * faults prepared for it.
  */
-import { must } from '../errors/assert.js';
+import { must } from '../base/errors/assert.js';
 import type { PlacedConfiguration } from '../consensus/raft/configuration.js';
 import type { Configuration, Input, Member, Leadership } from '../consensus/raft/messages.js';
 import type { Progress } from '../consensus/raft/progress.js';

@@ -2,7 +2,7 @@
  * Runs one seed: a cluster under faults until enough has happened, then a healed majority that must commit, and finally
  * no faults at all, when all nodes must reach equal states. Pure: the same seed always gives the same trace.
  */
-import { drawFraction, createRandom } from '../random/random.js';
+import { drawFraction, createRandom } from '../base/random/random.js';
 import type { Configuration, Member } from '../consensus/raft/messages.js';
 import { randomOf } from './actions.js';
 import { createAdministrator, noteRequestResult, startAdministrator, type Administrator } from './administrator.js';

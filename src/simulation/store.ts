@@ -2,8 +2,8 @@
  * The store's thread of a simulated node: the production `NodeStore` on the node's own clock and faulty disk. Its state
  * and its messages are checked on their way.
  */
-import { must } from '../errors/assert.js';
-import { drawFraction } from '../random/random.js';
+import { must } from '../base/errors/assert.js';
+import { drawFraction } from '../base/random/random.js';
 import type { StoreToEngine } from '../consensus/engine.js';
 import { packPayloads, payloadAt, type EntryRun, type PackedPayloads } from '../consensus/raft/entries.js';
 import type { Leadership } from '../consensus/raft/messages.js';

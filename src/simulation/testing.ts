@@ -4,9 +4,9 @@
  * seed that fails will fail again.
  */
 /// <reference types="node" preserve="true" />
-import { ClusterError, invalid } from '../errors/errors.js';
-import { warn } from '../errors/warn.js';
-import { refuseUnknown } from '../input/known-names.js';
+import { ClusterError, invalid } from '../base/errors/errors.js';
+import { warn } from '../base/errors/warn.js';
+import { refuseUnknown } from '../base/input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { isDefinition } from '../typed/calls/methods.js';
 import type { SimulationFailure } from './checks/violation.js';

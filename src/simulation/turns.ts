@@ -2,7 +2,7 @@
  * The event loops of a simulated node's two threads. A turn of the production `RaftNode` takes virtual time while its
  * write is being synced, and inputs queue in the meantime. A crash may happen at each effect.
  */
-import { must } from '../errors/assert.js';
+import { must } from '../base/errors/assert.js';
 import type { RaftNode } from '../node/raft-node.js';
 import { takeDueTimer } from './alarms.js';
 import { checkAwake, watchDelays } from './checks/delay-checks.js';

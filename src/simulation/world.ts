@@ -1,5 +1,5 @@
 /** The complete state of one simulation, and the trace of its events. */
-import type { Random } from '../random/random.js';
+import type { Random } from '../base/random/random.js';
 import type { Log } from '../node/effects.js';
 import type { StoreToHost } from '../ports/messages.js';
 import type { ReadResponse, RequestResponse } from '../consensus/raft/messages.js';

@@ -2,9 +2,9 @@
  * Copies the arguments of a call: their known fields, as plain JSON data. Each field is read only once, so that the
  * checked values are the ones sent.
  */
-import { ClusterError, invalid } from '../errors/errors.js';
-import { warnOnce } from '../errors/warn.js';
-import { unknownName } from '../input/known-names.js';
+import { ClusterError, invalid } from '../base/errors/errors.js';
+import { warnOnce } from '../base/errors/warn.js';
+import { unknownName } from '../base/input/known-names.js';
 import type { Shape } from './known-arguments.js';
 import { clientLimits } from './limits.js';
 import { isReturnedField } from './returned-records.js';

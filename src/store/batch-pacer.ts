@@ -6,7 +6,7 @@
  * A node that has let a call expire is more likely overloaded than distant. Further batches would only queue there, and
  * run after their callers have given up, so they wait here until that call is answered.
  */
-import type { Clock } from '../time/clock.js';
+import type { Clock } from '../base/time/clock.js';
 import { clientLimits } from './limits.js';
 
 export interface PacerHost {

@@ -13,10 +13,10 @@ import type {
   StoreMethod,
   StoreValue,
 } from './broker-calls.js';
-import { ClusterError, toErrorValue } from '../errors/errors.js';
+import { ClusterError, toErrorValue } from '../base/errors/errors.js';
 import type { NodeToHost } from '../ports/messages.js';
 import type { Member } from '../consensus/raft/messages.js';
-import { Date } from '../time/real-time.js';
+import { Date } from '../base/time/real-time.js';
 import type { GroupApi } from './group-calls.js';
 import type { MetadataStore } from './metadata-store.js';
 import { createMetadataStore } from './routed-store.js';

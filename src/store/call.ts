@@ -4,7 +4,7 @@
  */
 import { clientLimits } from './limits.js';
 import type { Caller } from './call-sites.js';
-import { clearImmediate, clearTimeout, performance, setImmediate, setTimeout } from '../time/real-time.js';
+import { clearImmediate, clearTimeout, performance, setImmediate, setTimeout } from '../base/time/real-time.js';
 
 /** The reasons for ending a call without its response. */
 export type Interruption = 'Timeout' | 'Aborted' | 'Stopped';

@@ -3,7 +3,7 @@
  * watches, and ends those that read too slowly. A feed for a single watch that is catching up receives no more than
  * that watch reads.
  */
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 import { ChangeRing } from '../metadata/watching/change-ring.js';
 import { watchLimits } from '../metadata/watching/limits.js';
 import type { StoreToSubscriber } from '../metadata/watching/messages.js';

@@ -1,7 +1,7 @@
 /** The counters of a host's calls: pending ones, and writes that ended without a response. */
-import type { ClusterError, ErrorCode } from '../errors/errors.js';
+import type { ClusterError, ErrorCode } from '../base/errors/errors.js';
 import { Histogram, type HistogramCounts } from '../metrics/histogram.js';
-import { performance } from '../time/real-time.js';
+import { performance } from '../base/time/real-time.js';
 
 /** Counts the calls of all stores in this process. */
 export interface ClientMetrics {

@@ -1,6 +1,6 @@
 /** The option `expect` of a write: its type, and its form in the operation. The state machine checks its names. */
-import { invalid } from '../errors/errors.js';
-import { isPlainObject } from '../input/objects.js';
+import { invalid } from '../base/errors/errors.js';
+import { isPlainObject } from '../base/input/objects.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from '../metadata/model.js';
 import type { PlainOperation } from '../metadata/operation-codec.js';
 import type { ExpectedField, OperationType } from '../metadata/operations.js';

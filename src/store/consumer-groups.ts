@@ -1,5 +1,5 @@
 /** Consumer groups with their lag: the committed offsets, compared with the ends of the partitions. */
-import { invalid } from '../errors/errors.js';
+import { invalid } from '../base/errors/errors.js';
 import { compareCodeUnits } from '../metadata/code-units.js';
 import type { CommittedOffset } from '../metadata/groups/offsets.js';
 import type { GroupDescription, GroupListing, GroupQueryValue } from '../metadata/groups/queries.js';

@@ -3,13 +3,13 @@
  * refuse is refused here, so that it never reaches the log.
  */
 import { crc32 } from 'node:zlib';
-import { invalid, toClusterError, type ErrorValue } from '../errors/errors.js';
-import { isObject } from '../input/objects.js';
+import { invalid, toClusterError, type ErrorValue } from '../base/errors/errors.js';
+import { isObject } from '../base/input/objects.js';
 import { MAX_PLACEMENT_SEED } from '../metadata/limits.js';
 import { operationToText, type PlainOperation } from '../metadata/operation-codec.js';
 import type { OperationType } from '../metadata/operations.js';
-import { drawInteger, type Random } from '../random/random.js';
-import { Date } from '../time/real-time.js';
+import { drawInteger, type Random } from '../base/random/random.js';
+import { Date } from '../base/time/real-time.js';
 import { tooLarge } from './arguments.js';
 import { clientLimits } from './limits.js';
 import { misplaced } from './misplaced-argument.js';

@@ -3,7 +3,7 @@
  * waits for other members consists of a write and a read, which completes once they have joined. Both have the caller's
  * deadline.
  */
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 import type {
   GroupDescription,
   GroupHeartbeat,

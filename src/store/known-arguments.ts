@@ -2,8 +2,8 @@
  * The fields that each operation and query accepts. A misspelt one is refused before the operation is encoded. Log
  * entries are applied as they are. The types ensure that these lists are complete.
  */
-import { invalid } from '../errors/errors.js';
-import { unknownName } from '../input/known-names.js';
+import { invalid } from '../base/errors/errors.js';
+import { unknownName } from '../base/input/known-names.js';
 import type { Claims, TopicPartitions } from '../metadata/groups/operations.js';
 import { topicConfigOf } from '../metadata/settings/kafka-settings.js';
 import type {

@@ -3,16 +3,16 @@
  * settles, whatever its arguments are, and nothing malformed reaches the log. `metadata-store.ts` has the named
  * methods.
  */
-import { AssertionError } from '../errors/assert.js';
-import type { ErrorValue } from '../errors/errors.js';
-import { ClusterError, invalid, toClusterError } from '../errors/errors.js';
-import { isObject } from '../input/objects.js';
+import { AssertionError } from '../base/errors/assert.js';
+import type { ErrorValue } from '../base/errors/errors.js';
+import { ClusterError, invalid, toClusterError } from '../base/errors/errors.js';
+import { isObject } from '../base/input/objects.js';
 import type { OperationResult } from '../metadata/operation-result.js';
 import type { TopicInfo } from '../metadata/model.js';
 import type { PlainOperation } from '../metadata/operation-codec.js';
 import type { ConditionalType, OperationType } from '../metadata/operations.js';
 import type { ControllerRequestType, QueryType } from '../metadata/queries/queries.js';
-import { Date } from '../time/real-time.js';
+import { Date } from '../base/time/real-time.js';
 import type { ResultForm, Call } from './call.js';
 import { withCondition } from './conditions.js';
 import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';

@@ -2,8 +2,8 @@
  * `store.view()`: a copy of the metadata in the caller's own thread, kept up to date. `view-feed.ts` creates the image,
  * which all views of a host share. The results of a store's calls wait here until its views have caught up.
  */
-import { ClusterError } from '../errors/errors.js';
-import { warnOnce } from '../errors/warn.js';
+import { ClusterError } from '../base/errors/errors.js';
+import { warnOnce } from '../base/errors/warn.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from '../metadata/model.js';
 import type { CallLimits, Interruption } from './call.js';
 import { readCallArguments, readLogIndex, unreadable } from './options.js';

@@ -1,7 +1,7 @@
 /** Reads and checks the options of one call. Invalid ones reject with `InvalidArgument`. */
-import { ClusterError, invalid } from '../errors/errors.js';
-import { refuseUnknown } from '../input/known-names.js';
-import { performance } from '../time/real-time.js';
+import { ClusterError, invalid } from '../base/errors/errors.js';
+import { refuseUnknown } from '../base/input/known-names.js';
+import { performance } from '../base/time/real-time.js';
 import type { TimedCall } from './call.js';
 import { clientLimits } from './limits.js';
 import { misplaced } from './misplaced-argument.js';

@@ -1,10 +1,10 @@
 /** The errors that end a call without a response, with the same wording for writes and reads. */
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
-import { ClusterError, invalid, toClusterError, type ErrorValue } from '../errors/errors.js';
-import { asSentence } from '../text/words.js';
+import { ClusterError, invalid, toClusterError, type ErrorValue } from '../base/errors/errors.js';
+import { asSentence } from '../base/text/words.js';
 import type { Interruption, TimedCall } from './call.js';
 import type { Write } from './write.js';
-import { ADVICE, type MajorityFault } from '../errors/advice.js';
+import { ADVICE, type MajorityFault } from '../base/errors/advice.js';
 import { parseGeneratedRequestId } from '../consensus/state-machine/request-id.js';
 
 /** The write was sent, and may take effect now or later. Only a retry with the same request id reveals which. */

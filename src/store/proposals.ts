@@ -6,8 +6,8 @@
  * A write that was never sent ends with `Timeout`, `NoLeader`, `NotLeader`, `Aborted` or `Stopped`, all of which
  * promise that it had no effect. A write that was sent ends with its answer or with `OutcomeUnknown`.
  */
-import { assert, must } from '../errors/assert.js';
-import type { ClusterError } from '../errors/errors.js';
+import { assert, must } from '../base/errors/assert.js';
+import type { ClusterError } from '../base/errors/errors.js';
 import { packPayloads, payloadAt, type PackedPayloads } from '../consensus/raft/entries.js';
 import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import { openEnvelope, sealEnvelope, sealOpening } from '../consensus/state-machine/envelope.js';

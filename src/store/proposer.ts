@@ -4,8 +4,8 @@
  */
 import { isUint8Array } from 'node:util/types';
 import { crc32 } from 'node:zlib';
-import { AssertionError } from '../errors/assert.js';
-import { invalid } from '../errors/errors.js';
+import { AssertionError } from '../base/errors/assert.js';
+import { invalid } from '../base/errors/errors.js';
 import { tooLarge } from './arguments.js';
 import type { ResultForm } from './call.js';
 import { clientLimits } from './limits.js';

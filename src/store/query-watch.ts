@@ -3,8 +3,8 @@
  * slow reader skips to the newest result. Each read is linearizable, so no result is older than the last.
  */
 import type { WatchRequest, WatchResponse } from '../consensus/state-machine/watched-queries.js';
-import { throwAtCaller } from '../errors/user-frames.js';
-import { performance } from '../time/real-time.js';
+import { throwAtCaller } from '../base/errors/user-frames.js';
+import { performance } from '../base/time/real-time.js';
 import type { ResultForm } from './call.js';
 import { REPEAT_READ } from './reads.js';
 import type { Router } from './router.js';

@@ -6,15 +6,15 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ParkedRead } from '../consensus/engine.js';
 import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
-import { assert } from '../errors/assert.js';
-import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../errors/errors.js';
+import { assert } from '../base/errors/assert.js';
+import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../base/errors/errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
 import { unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
 import { unpackResults } from './packed-results.js';
 import type { Encoding } from './encode-operation.js';
-import { REAL_CLOCK, type Clock } from '../time/clock.js';
-import { nextTick, performance, setImmediate } from '../time/real-time.js';
+import { REAL_CLOCK, type Clock } from '../base/time/clock.js';
+import { nextTick, performance, setImmediate } from '../base/time/real-time.js';
 import {
   AbortWatch,
   type ResultForm,

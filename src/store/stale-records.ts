@@ -2,7 +2,7 @@
  * Warns if a caller writes back a whole record that has changed since it was read. An update ignores the record's
  * epoch, so the old fields replace the newer ones. The epoch in the result shows that without a further read.
  */
-import { warnOnce } from '../errors/warn.js';
+import { warnOnce } from '../base/errors/warn.js';
 import type { BrokerInfo, PartitionInfo } from '../metadata/model.js';
 import type { OperationResult } from '../metadata/operation-result.js';
 import type { ResultForm } from './call.js';

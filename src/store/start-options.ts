@@ -1,5 +1,5 @@
 /** Reads the options for starting anything. All functions throw `InvalidArgument`. */
-import { invalid } from '../errors/errors.js';
+import { invalid } from '../base/errors/errors.js';
 import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
 
 /** The longest delay that `setTimeout` accepts. */

@@ -2,7 +2,7 @@
  * The views of one store. A call settles only once they have reached the index of its result, so that a view never
  * shows older data than an earlier call.
  */
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../base/errors/errors.js';
 import type { Call, Interruption } from './call.js';
 import { OpenView } from './metadata-view.js';
 import type { MetadataView } from './metadata-view.js';

@@ -1,5 +1,5 @@
 /** The image of one subscription, which several views share, and the callers that wait for it to reach an index. */
-import type { ClusterError } from '../errors/errors.js';
+import type { ClusterError } from '../base/errors/errors.js';
 import { watchLimits } from '../metadata/watching/limits.js';
 import type { StoreToSubscriber } from '../metadata/watching/messages.js';
 import { readSteps } from '../metadata/watching/posted-image.js';

@@ -4,13 +4,13 @@
  */
 import { readCallArguments, unreadable, type Wait } from './options.js';
 import { MAX_DELAY_MS } from './start-options.js';
-import { Allowance } from '../time/allowance.js';
-import { ADVICE } from '../errors/advice.js';
-import { ClusterError, type ErrorCode } from '../errors/errors.js';
-import { throwAtCaller } from '../errors/user-frames.js';
-import { REAL_CLOCK, type Clock } from '../time/clock.js';
-import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
-import { asSentence } from '../text/words.js';
+import { Allowance } from '../base/time/allowance.js';
+import { ADVICE } from '../base/errors/advice.js';
+import { ClusterError, type ErrorCode } from '../base/errors/errors.js';
+import { throwAtCaller } from '../base/errors/user-frames.js';
+import { REAL_CLOCK, type Clock } from '../base/time/clock.js';
+import { clearTimeout, performance, setTimeout } from '../base/time/real-time.js';
+import { asSentence } from '../base/text/words.js';
 
 const POLL_INTERVAL_MS = 10;
 

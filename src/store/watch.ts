@@ -2,7 +2,7 @@
  * One consumer of changes, which reads its feed at its own pace. It is not an async generator, since ten consumers of
  * all writes call `next` a million times a second.
  */
-import type { ClusterError } from '../errors/errors.js';
+import type { ClusterError } from '../base/errors/errors.js';
 import type { WatchedChange } from '../metadata/watching/posted-changes.js';
 import type { ChangeFeed, FeedReader } from './change-feed.js';
 

@@ -2,7 +2,7 @@
  * All watches of a host. Those that are up to date share one feed for each node asked. A watch that begins further back
  * first catches up in a feed of its own, and then joins them.
  */
-import type { ClusterError } from '../errors/errors.js';
+import type { ClusterError } from '../base/errors/errors.js';
 import type { AbortWatch } from './call.js';
 import { ChangeFeed } from './change-feed.js';
 import { stopped } from './outcomes.js';

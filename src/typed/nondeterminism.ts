@@ -4,7 +4,7 @@
  */
 import { syncBuiltinESMExports } from 'node:module';
 import type { HostedStateMachine, Warn } from '../consensus/state-machine/state-machine.js';
-import { captureSite, userFramesOf } from '../errors/user-frames.js';
+import { captureSite, userFramesOf } from '../base/errors/user-frames.js';
 
 // An import would give a copy of the exports in a bundle.
 const crypto = process.getBuiltinModule('node:crypto');

@@ -1,8 +1,8 @@
 /** `conclave/state-machine`: what the module of a user's state machine imports. Every replica's thread loads it. */
 import { isAsyncFunction } from 'node:util/types';
-import { invalid } from '../errors/errors.js';
-import { refuseUnknown } from '../input/known-names.js';
-import { isObject } from '../input/objects.js';
+import { invalid } from '../base/errors/errors.js';
+import { refuseUnknown } from '../base/input/known-names.js';
+import { isObject } from '../base/input/objects.js';
 import { checkDeclaredArguments } from './calls/arguments.js';
 import type {
   AnyDefinition,

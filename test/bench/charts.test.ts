@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { drawCharts } from '../../bench/report/charts.js';
 import { drawLines } from '../../bench/report/svg-lines.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { answer } from './samples.js';
 
 const test = suite('charts');

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { runArrivals } from '../../bench/load/arrivals.js';
 import { runClosedLoop } from '../../bench/load/closed-loop.js';
 import { percentilesOf } from '../../bench/load/latency.js';
-import { ClusterError } from '../../src/errors/errors.js';
+import { ClusterError } from '../../src/base/errors/errors.js';
 
 const test = suite('loops');
 

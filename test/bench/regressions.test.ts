@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { compareWithCheckout, compareWithSaved, formatComparison } from '../../bench/harness/comparison-report.js';
 import { figureOf } from '../../bench/harness/report.js';
 import { coloursFor } from '../../src/cli/output/screen.js';
-import { createRandom, drawInteger } from '../../src/random/random.js';
+import { createRandom, drawInteger } from '../../src/base/random/random.js';
 import { measureServices, type Scenario, type Service } from './simulated-load.js';
 
 const test = suite('calibration of comparisons');

@@ -5,7 +5,7 @@ import { drawCharts } from '../../bench/report/charts.js';
 import { isMet, type Figure } from '../../bench/report/figure.js';
 import { figuresOfLoad, isWarm, warmingFigures, type Measured } from '../../bench/kafka/warm-figures.js';
 import { questionsFor } from '../../bench/questions.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 
 const test = suite('warm brokers');
 const series = (...loads: number[][]) => loads.map((rates) => rates.map((rate) => ({ rate, cpuUs: 1, wakeUps: 2 })));

@@ -2,7 +2,7 @@
  * Brokers without threads, over one metadata machine. The test decides when messages arrive. Logs are in memory, which
  * outlives a killed broker.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { AuthorizationConfig, Client } from '../../src/broker/security/access-rules.js';
 import type { Broker } from '../../src/broker/broker.js';
 import { flatten, unflatten } from '../../src/broker/replication/flat-messages.js';

@@ -1,7 +1,7 @@
 /** A broker's counts of its clients' messages: totals, and a rate that needs no timer. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { findLogEnd } from '../../src/broker/apis/list-offsets.js';
 import { Flow } from '../../src/broker/traffic.js';
 import { makeBatch } from '../../src/kafka/protocol/records.js';

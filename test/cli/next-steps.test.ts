@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { inRepository } from '../launchers/programs.js';
 import { mainFile, runCommand } from '../support/cli/command.js';
 import { withDataDir } from '../support/storage/data-dirs.js';

@@ -6,7 +6,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { withCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
 import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { Cluster } from '../../src/index.js';
 import { casesOf } from '../support/in-full.js';
 import { withCluster } from './clusters.js';

@@ -1,6 +1,6 @@
 /** What every tested client does. The leading broker is killed while it writes and reads. */
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { Cluster } from '../../src/index.js';
 import { eventually } from '../support/deadline.js';
 import type { KafkaClient } from './clients.js';

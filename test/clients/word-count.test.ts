@@ -11,7 +11,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { SHORT_RUN } from '../../bench/kafka/jars.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { withCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
 import { findStreamsJars } from '../support/kafka/kafka-jars.js';

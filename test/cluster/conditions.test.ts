@@ -1,7 +1,7 @@
 /** The option `expect` of the store's writes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { ClusterError, MetadataStore, PartitionInfo } from '../../src/index.js';
 import { codeOf, registerBrokers, withSharedCluster } from '../support/clusters.js';
 

@@ -1,7 +1,7 @@
 /** The example from the report behind this project, call by call, on three nodes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { defaultTopicConfig } from '../../src/index.js';
 import { equalState, registerBrokers, withCluster } from '../support/clusters.js';
 

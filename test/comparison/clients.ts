@@ -1,5 +1,5 @@
 /** The connections of one run to one cluster. Operations send all their requests through it. */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { authenticate } from '../../src/kafka/client/authentication.js';
 import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
 import type { Api, RequestOf } from '../../src/kafka/protocol/api.js';

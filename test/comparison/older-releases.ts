@@ -1,5 +1,5 @@
 /** The older releases of Apache Kafka with which brokers of the same `kafkaVersion` are compared. */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { findBrokerJars, findKafkaJars } from '../support/kafka/kafka-jars.js';
 import type { Scenario } from './scenario.js';
 

@@ -1,6 +1,6 @@
 /** A scenario describes the sequences of one area: which operations exist, and how fast-check draws them. */
 import fc from 'fast-check';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { Clients } from './clients.js';
 import { importAll } from './departure.js';
 

@@ -1,5 +1,5 @@
 /** Runs sequences on a cluster, several at once, and prints a run as a script. */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { ErrorCode } from '../../src/kafka/protocol/error-codes.js';
 import { deleteTopics } from '../../src/kafka/protocol/schemas/administration.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';

@@ -1,7 +1,7 @@
 /** What a drill makes of the tests that launchers mark: their places, their names, and those that did not begin. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { junitXml } from '../../src/drill/output/junit.js';
 import { KnownFailures } from '../../src/drill/verdicts/known.js';
 import { notTried } from '../../src/drill/plan/not-tried.js';

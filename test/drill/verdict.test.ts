@@ -1,7 +1,7 @@
 /** How a drill judges a run, and what it says that the brokers saw. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { Account } from '../../src/drill/evidence/account.js';
 import { earlyCommits } from '../../src/drill/evidence/early-commits.js';
 import { runOf } from '../../src/drill/evidence/groups.js';

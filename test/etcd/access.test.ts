@@ -6,7 +6,7 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { ClusterError, connectStore, type ConnectedStore, type ConnectOptions } from '../../src/index.js';
 import { makeCertificates, opensslProgram, type Certificates } from '../support/kafka/certificates.js';
 import { codeOf } from '../support/clusters.js';

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStore } from '../../src/index.js';
 import { codeOf } from '../support/clusters.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { withFakeTimers } from '../support/runtime/fake-timers.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 

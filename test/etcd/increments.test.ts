@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { ClusterError, connectStore, type BrokerInfo, type MetadataStore } from '../../src/index.js';
 import { equalState, registerBrokers, rethrowPrintable, withCluster } from '../support/clusters.js';
 import { eventually, withDeadline } from '../support/deadline.js';

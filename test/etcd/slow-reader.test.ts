@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { eventually } from '../support/deadline.js';
 import { compactEtcd } from '../support/etcd/etcd-gateway.js';
 import { StoreProcess } from '../support/etcd/store-process.js';

@@ -7,8 +7,8 @@ import type { PlantedDefect } from './planted-defects.js';
 import type { search } from './search.js';
 
 const COPIED = [
-  'src/errors',
-  'src/random/random.js',
+  'src/base/errors',
+  'src/base/random/random.js',
   'src/consensus/raft',
   'src/simulation',
   'test/consensus/raft/support/state-copy.js',

@@ -1,7 +1,7 @@
 /** The texts that distinguish messages and nodes leave nothing out: a change of any leaf changes the text. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { EntryRun } from '../../src/consensus/raft/entries.js';
 import type { RaftMessage } from '../../src/consensus/raft/messages.js';
 import { createDisk, sync, write } from '../../src/simulation/disk/disk.js';

@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
-import { createRandom, drawInteger, type Random } from '../../src/random/random.js';
+import { must } from '../../src/base/errors/assert.js';
+import { createRandom, drawInteger, type Random } from '../../src/base/random/random.js';
 import { packAction } from './actions.js';
 import { CanonicalHash } from './canonical-hash.js';
 import { describeMessage } from './describe.js';

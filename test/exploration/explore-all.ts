@@ -1,6 +1,6 @@
 /** Searches all scenarios with two threads. Each thread has its own table of visited states. */
 import { Worker } from 'node:worker_threads';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { SearchReport, SearchRequest } from './explore-worker.js';
 import { SCENARIOS } from './scenarios.js';
 import type { SearchResult } from './search.js';

@@ -1,6 +1,6 @@
 /** One thread of an exploration: it searches the scenario that it receives, and reports its progress. */
 import { parentPort } from 'node:worker_threads';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { SCENARIOS } from './scenarios.js';
 import { search, type SearchResult } from './search.js';
 

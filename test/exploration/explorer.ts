@@ -2,7 +2,7 @@
  * The states of an explored cluster and the successors of each. A state consists of a few numbers: each node, the
  * history, the rest of the allowance (two words of 4 bits each), and the messages in flight in ascending order.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { checkLogsMatch, EMPTY_HISTORY, extendHistory, historyText, type ClusterHistory } from './cluster-history.js';
 import { countedBy, packAction, unpackAction, type Action } from './actions.js';
 import { Interner } from './interner.js';

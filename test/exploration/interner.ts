@@ -3,7 +3,7 @@
  * equal if they have the same text under the nodes' own names, compared by a 64-bit hash. The hash under every other
  * naming is kept too, for the canonical form.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { hashText } from './hash-text.js';
 import type { Names } from './names.js';
 

@@ -14,7 +14,7 @@ import { canonicalState, copyState } from '../consensus/raft/support/state-copy.
 import type { RaftState } from '../../src/consensus/raft/state.js';
 import { configurationAt } from '../../src/consensus/raft/configuration.js';
 import { termAt } from '../../src/consensus/raft/log.js';
-import { must, unreachable } from '../../src/errors/assert.js';
+import { must, unreachable } from '../../src/base/errors/assert.js';
 import { createDisk, type Disk } from '../../src/simulation/disk/disk.js';
 import { describeDisk, describeSnapshot } from './describe.js';
 import type { Names } from './names.js';

@@ -2,7 +2,7 @@
  * The turns of single nodes. The core performs each of them once: a node's state and its inputs determine the outcome,
  * so it is known when both occur again, in any cluster. Nodes and messages are represented by their numbers.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { Input, RaftMessage } from '../../src/consensus/raft/messages.js';
 import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
 import type { Violation } from '../../src/simulation/checks/violation.js';

@@ -2,7 +2,7 @@
  * One turn of the shipped core (`performTurn`) on a copy of a node, once to its end and once up to each effect before
  * which a crash makes a difference: unsynced writes are then lost, and sent messages are in flight.
  */
-import { unreachable } from '../../src/errors/assert.js';
+import { unreachable } from '../../src/base/errors/assert.js';
 import type { Configuration, Input, RaftMessage, TimerName } from '../../src/consensus/raft/messages.js';
 import { termAt } from '../../src/consensus/raft/log.js';
 import { currentConfiguration } from '../../src/consensus/raft/peers.js';

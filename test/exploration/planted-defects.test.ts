@@ -7,7 +7,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { occurrences, withDefect } from './defective-explorer.js';
 import { PLANTED_DEFECTS } from './planted-defects.js';
 import { SCENARIOS } from './scenarios.js';

@@ -2,7 +2,7 @@
  * Brings an explorer to the start of its scenario. It performs turns of the same core in the order that the scenario
  * specifies, with all checks and without the scenario's bound.
  */
-import { assert, must } from '../../src/errors/assert.js';
+import { assert, must } from '../../src/base/errors/assert.js';
 import { Violation } from '../../src/simulation/checks/violation.js';
 import { TIMERS, type Action } from './actions.js';
 import { Explorer, type State, type Step } from './explorer.js';

@@ -12,7 +12,7 @@ import { unzipSync, zipSync } from 'fflate';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { mainFile } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
 import { isInFull } from '../support/in-full.js';

@@ -6,7 +6,7 @@
  * indexes, distinguishes the two cases.
  * A refusal names no index. It is placed where the model refuses too, as early as the operations around it allow.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import {
   describeOperation,
   type Answer,

@@ -6,8 +6,8 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
-import { createRandom, drawFraction, drawInteger } from '../../src/random/random.js';
+import { must } from '../../src/base/errors/assert.js';
+import { createRandom, drawFraction, drawInteger } from '../../src/base/random/random.js';
 import { runsOf } from '../support/in-full.js';
 import { executed, isLinearizable, registerModel, type RegisterCall } from './brute-force.js';
 import { checkCertificate } from './certificate.js';

@@ -6,7 +6,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { CallOptions } from '../../src/index.js';
-import { drawChance, drawInteger } from '../../src/random/random.js';
+import { drawChance, drawInteger } from '../../src/base/random/random.js';
 import { eventually } from '../support/deadline.js';
 import { attempt, type AskedStore, type Attempt } from './attempt.js';
 import { describeOperation, type HistoryOperation } from './history.js';

@@ -2,7 +2,7 @@
  * Stores on one prefix of a real etcd, each set up like one in a separate process. Clients use them in place of a
  * cluster's nodes. A closed store refuses calls until it is opened again.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { ClusterError, connectStore, type ConnectedStore } from '../../src/index.js';
 import { eventually } from '../support/deadline.js';
 import { startRelay, type Relay } from '../support/etcd/relay.js';

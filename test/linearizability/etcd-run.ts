@@ -2,8 +2,8 @@
  * One run on a real etcd: clients of several processes, and a nemesis that kills members of etcd, holds back its
  * responses and closes stores. At the end it makes every available check, as in a run on a cluster's threads.
  */
-import { must } from '../../src/errors/assert.js';
-import { createRandom, drawInteger, type Random } from '../../src/random/random.js';
+import { must } from '../../src/base/errors/assert.js';
+import { createRandom, drawInteger, type Random } from '../../src/base/random/random.js';
 import { withDeadline } from '../support/deadline.js';
 import type { EtcdCluster, EtcdMember } from '../support/etcd/etcd-cluster.js';
 import { Clients } from './clients.js';

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { rethrowPrintable } from '../support/clusters.js';
 import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { recordEtcdRun } from './etcd-run.js';

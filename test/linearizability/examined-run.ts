@@ -1,5 +1,5 @@
 /** One seed with all its checks. The gate runs many of them, and a test runs a few. */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { examine, type Examination } from './examine.js';
 import { metadataModel } from './metadata-model.js';

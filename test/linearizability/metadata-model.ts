@@ -4,7 +4,7 @@
  * start and never change, so that keys are independent.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { ClusterMetadata } from '../../src/index.js';
 import { NaiveGroups, type GroupOperation } from '../metadata/groups/naive-groups.js';
 import { idOfTopic, NaiveMetadata, type AnyOperation } from '../metadata/naive-model.js';

@@ -4,8 +4,8 @@
  * good, so without files nodes are killed only in a healthy cluster.
  */
 import type { Cluster, LinkFaults, LinkHandle, LinkStatus } from '../../src/index.js';
-import { must } from '../../src/errors/assert.js';
-import { drawChance, drawInteger, type Random } from '../../src/random/random.js';
+import { must } from '../../src/base/errors/assert.js';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
 
 export interface Scenario {
   readonly cluster: Cluster;

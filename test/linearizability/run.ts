@@ -4,8 +4,8 @@
  * calls and the faults, while threads and time decide how they meet.
  */
 import { ClusterError, startCluster, type Cluster } from '../../src/index.js';
-import { createRandom, drawChance, drawInteger } from '../../src/random/random.js';
-import { must } from '../../src/errors/assert.js';
+import { createRandom, drawChance, drawInteger } from '../../src/base/random/random.js';
+import { must } from '../../src/base/errors/assert.js';
 import { equalState } from '../support/clusters.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 import { Clients } from './clients.js';

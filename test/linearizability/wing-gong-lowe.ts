@@ -4,7 +4,7 @@
  * hide a violation from it. It is exponential in the concurrency, so it searches one key at a time, with a budget of
  * steps.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import {
   describeOperation,
   type History,

@@ -4,7 +4,7 @@
  * record.
  */
 import type { PartitionInfo } from '../../src/index.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../src/random/random.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../src/base/random/random.js';
 import type { AnyOperation } from '../metadata/naive-model.js';
 import { OFFSETS_TOPIC, PARTITIONS, REPLICAS, type MetadataCall, type MetadataQuery } from './metadata-model.js';
 

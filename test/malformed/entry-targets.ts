@@ -8,7 +8,7 @@ import { createRaft, type RaftState } from '../../src/consensus/raft/state.js';
 import { defaultRaftLimits } from '../../src/consensus/raft/limits.js';
 import { canonicalState, copyState } from '../consensus/raft/support/state-copy.js';
 import { performTurn, type TurnEffect } from '../../src/consensus/raft/turn.js';
-import { drawChance, drawInteger, type Random } from '../../src/random/random.js';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
 import {
   openUnaddressed,
   sealEnvelope,

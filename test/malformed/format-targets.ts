@@ -1,7 +1,7 @@
 /** Files of other tools: YAML written by people, JSON printed by programs, and invalid files. */
 import { ClusterError, readKcatMetadata, readReassignment } from '../../src/index.js';
 import { parseKafkaTopics } from '../../src/metadata/formats/parse-kafka-topics.js';
-import { drawChance, drawInteger, type Random } from '../../src/random/random.js';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
 import { mutateBytes, pick } from './mutate-bytes.js';
 import { mutateJson } from './mutate-json.js';
 import { outcomeOf, require, type Target } from './target.js';

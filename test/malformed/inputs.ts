@@ -4,8 +4,8 @@
  */
 import { setFlagsFromString, getHeapStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { must } from '../../src/errors/assert.js';
-import { createRandom } from '../../src/random/random.js';
+import { must } from '../../src/base/errors/assert.js';
+import { createRandom } from '../../src/base/random/random.js';
 import { batches, envelopes, proposals, requestIds } from './entry-targets.js';
 import { kcatFiles, reassignmentFiles, topicFiles } from './format-targets.js';
 import { operations, queries } from './metadata-targets.js';

@@ -7,7 +7,7 @@
  * must not log an error. With an even seed it has access control lists.
  */
 import { inspect } from 'node:util';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { APIS } from '../../src/broker/apis/handlers.js';
 import { startCluster } from '../../src/index.js';
 import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
@@ -16,7 +16,7 @@ import { MalformedMessage } from '../../src/kafka/protocol/bytes.js';
 import { readRequest, readResponse, type Request } from '../../src/kafka/protocol/frames.js';
 import { apiVersions } from '../../src/kafka/protocol/schemas/cluster.js';
 import { topicIdOf } from '../../src/metadata/topic-id.js';
-import { createRandom, drawFraction } from '../../src/random/random.js';
+import { createRandom, drawFraction } from '../../src/base/random/random.js';
 import type { FuzzReport } from './kafka-campaign.js';
 import { RequestGenerator } from './kafka-requests.js';
 import { pick } from './mutate-bytes.js';

@@ -8,7 +8,7 @@ import { writeRequest } from '../../src/kafka/protocol/frames.js';
 import { HEADER_BYTES, rewriteBatch } from '../../src/kafka/protocol/record-batch.js';
 import { batchOf } from '../../src/kafka/protocol/records.js';
 import { MAX_REQUEST_ENTRIES, MAX_REQUEST_ITEMS } from '../../src/kafka/protocol/request-limits.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../src/random/random.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
 import { mutateBytes, pick } from './mutate-bytes.js';
 
 const EXTREMES: Readonly<Record<ScalarType, readonly unknown[]>> = {

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom } from '../../src/random/random.js';
+import { createRandom } from '../../src/base/random/random.js';
 import { GROUP, InputWatch, TARGETS, targetOf, tryGroup } from './inputs.js';
 import { mutateJson } from './mutate-json.js';
 import { BrokenRule, type Target } from './target.js';

@@ -1,8 +1,8 @@
 /** Snapshots: as files with a checksum for each block, and as content, which a node may also receive in chunks. */
-import { ClusterError } from '../../src/errors/errors.js';
+import { ClusterError } from '../../src/base/errors/errors.js';
 import type { SnapshotDescription } from '../../src/consensus/raft/messages.js';
 import { packPayloads } from '../../src/consensus/raft/entries.js';
-import { drawChance, drawInteger, type Random } from '../../src/random/random.js';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
 import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { checksum } from '../../src/consensus/storage/checksum.js';

@@ -2,12 +2,12 @@
  * Files of a node: log records, segments, the synced mark, `cluster.json`, `identity.json`. A share of each gets new
  * checksums after the mutation, since otherwise no mutation would reach the code after the checksum test.
  */
-import { ClusterError } from '../../src/errors/errors.js';
+import { ClusterError } from '../../src/base/errors/errors.js';
 import { readSurvivingLog } from '../../src/offline/surviving-log.js';
 import { createRaft } from '../../src/consensus/raft/state.js';
 import { defaultRaftLimits } from '../../src/consensus/raft/limits.js';
 import { payloadAt } from '../../src/consensus/raft/entries.js';
-import { drawChance, drawInteger, type Random } from '../../src/random/random.js';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
 import { checksum, identitySeed } from '../../src/consensus/storage/checksum.js';
 import {
   readClusterFile,

@@ -1,7 +1,7 @@
 /** Registering, updating and unregistering brokers: which requests are accepted, and their effect. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { OperationResult } from '../../src/metadata/operation-result.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { BrokerInfo } from '../../src/metadata/model.js';

@@ -1,7 +1,7 @@
 /** Several topics in one operation: a result or an error for each, errors of the whole request, and limits. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ErrorValue } from '../../src/errors/errors.js';
+import type { ErrorValue } from '../../src/base/errors/errors.js';
 import type { NewTopic, TopicInfo } from '../../src/metadata/model.js';
 import type { CreateTopics } from '../../src/metadata/operations.js';
 import type { MetadataTester } from './metadata-tester.js';

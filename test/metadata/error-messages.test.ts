@@ -7,7 +7,7 @@ import { sealRules } from '../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { refuseMalformed } from '../../src/metadata/apply.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { NEWEST_RULES } from '../../src/versions/rules.js';
+import { NEWEST_RULES } from '../../src/base/versions/rules.js';
 import { BOOTSTRAP, opening, seal } from '../consensus/state-machine/replicated-tester.js';
 import { anyHistory } from './arbitrary-operations.js';
 import { createTester } from './metadata-tester.js';

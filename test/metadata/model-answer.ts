@@ -1,5 +1,5 @@
 /** Answers of the state machine in the form of the naive model, which has only the codes of errors. */
-import type { ErrorValue } from '../../src/errors/errors.js';
+import type { ErrorValue } from '../../src/base/errors/errors.js';
 import type { OperationResult } from '../../src/metadata/operation-result.js';
 import type { NaiveAnswer } from './naive-model.js';
 

@@ -1,12 +1,12 @@
 /** An operation has two encodings with the same meaning: a short list, or an object where a list cannot hold it. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Date } from '../../src/time/real-time.js';
+import { Date } from '../../src/base/time/real-time.js';
 import { encodeOperation } from '../../src/store/encode-operation.js';
 import type { EncodedCommand } from '../../src/store/write.js';
 import { decodeOperation, operationToText, type PlainOperation } from '../../src/metadata/operation-codec.js';
 import { refuseMalformed } from '../../src/metadata/apply.js';
-import { createRandom } from '../../src/random/random.js';
+import { createRandom } from '../../src/base/random/random.js';
 import { createTester, encodeJson, TIME } from './metadata-tester.js';
 
 const encoder = new TextEncoder();

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { OPERATION_TYPES } from '../../src/metadata/apply.js';
-import { NEWEST_RULES } from '../../src/versions/rules.js';
+import { NEWEST_RULES } from '../../src/base/versions/rules.js';
 import { createTester, TIME } from './metadata-tester.js';
 
 const test = suite('metadata: operations and rules');
@@ -20,7 +20,7 @@ function knownOperations(rules: number) {
 
 test('no operation is added to a released version of the rules', () => {
   const counts = RELEASED_COUNTS.map((_, rules) => knownOperations(rules).length);
-  assert.equal(counts, RELEASED_COUNTS, 'A new operation needs a new version in src/versions/rules.ts.');
+  assert.equal(counts, RELEASED_COUNTS, 'A new operation needs a new version in src/base/versions/rules.ts.');
   assert.equal(knownOperations(NEWEST_RULES), OPERATION_TYPES);
 });
 

@@ -14,7 +14,7 @@ import {
 import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { OperationType } from '../../src/metadata/operations.js';
 import { makeTopicId } from '../../src/metadata/topic-id.js';
-import { RULES } from '../../src/versions/rules.js';
+import { RULES } from '../../src/base/versions/rules.js';
 import { encodeJson, TIME } from './metadata-tester.js';
 import { createNewestMachine } from './newest-machine.js';
 

@@ -3,7 +3,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NEWEST_RULES } from '../../src/versions/rules.js';
+import { NEWEST_RULES } from '../../src/base/versions/rules.js';
 import { createMetadataMachine, createMetadataStateMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { OperationData, OperationType } from '../../src/metadata/operations.js';
 import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';

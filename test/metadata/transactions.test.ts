@@ -5,7 +5,7 @@ import type { EndingTransaction } from '../../src/metadata/transactions/ending.j
 import type { ProducerEpoch } from '../../src/metadata/transactions/transaction.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { NEWEST_RULES } from '../../src/versions/rules.js';
+import { NEWEST_RULES } from '../../src/base/versions/rules.js';
 import { createTester, TIME, type MetadataTester } from './metadata-tester.js';
 
 const ID = 'payments-1';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { findGroup } from '../../src/metadata/groups/group-image.js';
 import { findBroker, findTopic } from '../../src/metadata/image.js';
 import { findTransaction } from '../../src/metadata/transactions/transaction-image.js';

@@ -4,7 +4,7 @@
  */
 import { parentPort } from 'node:worker_threads';
 import { configureGlobal } from 'fast-check';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { collectedTests } from './collected-tests.js';
 
 export interface Trial {

@@ -4,7 +4,7 @@
  * whole process, so only one trial may run at a time.
  */
 import { Worker } from 'node:worker_threads';
-import { clearTimeout, setTimeout } from '../../src/time/real-time.js';
+import { clearTimeout, setTimeout } from '../../src/base/time/real-time.js';
 import type { Trial, TrialResult } from './mutant-thread.js';
 
 const POLL_INTERVAL_MS = 250;

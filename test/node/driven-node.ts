@@ -4,7 +4,7 @@ import type { Input, Member, RaftMessage } from '../../src/consensus/raft/messag
 import type { NodeEffect, NodeTimer } from '../../src/node/effects.js';
 import { DEFAULT_POLICIES } from '../../src/node/policies.js';
 import { RaftNode, type RaftNodeOptions } from '../../src/node/raft-node.js';
-import { createRandom } from '../../src/random/random.js';
+import { createRandom } from '../../src/base/random/random.js';
 
 type Unaddressed<Message> = Message extends RaftMessage ? Omit<Message, 'from' | 'to'> : never;
 

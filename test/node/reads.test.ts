@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { NodeEffect } from '../../src/node/effects.js';
 import { PendingReads } from '../../src/node/pending-reads.js';
 import { DrivenNode } from './driven-node.js';

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { inRepository } from '../launchers/programs.js';
 import { eventually } from '../support/deadline.js';
 import { installNode, NEWEST_NODE, NODE_VERSIONS } from '../support/project/downloads.js';

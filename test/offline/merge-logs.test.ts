@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { mergeLogs, type MergedLog } from '../../src/offline/merge-logs.js';
 import type { Stretch, SurvivingLog } from '../../src/offline/surviving-log.js';
 import { lastIndexOf, payloadAt } from '../../src/consensus/raft/entries.js';

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
 import { recover, repair, restoreSnapshot, startCluster, type Cluster } from '../../src/index.js';
 import { backUp } from '../../src/offline/back-up.js';
-import { onWindows } from '../../src/platform/system.js';
+import { onWindows } from '../../src/base/platform/system.js';
 import type { Draw } from '../../src/simulation/testing.js';
 import { storedNameOf } from '../../src/typed/calls/methods.js';
 import { codeOf } from '../support/clusters.js';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readMetadata, startCluster, type ClusterMetadata, type ClusterOptions } from '../../src/index.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { codeOf, registerBrokers, withCluster } from '../support/clusters.js';
 import { nodeFolders, withDataDir } from '../support/storage/data-dirs.js';
 

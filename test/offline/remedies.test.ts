@@ -3,8 +3,8 @@
  * @long Each seed starts several clusters.
  */
 import { suite } from 'uvu';
-import { messageOf } from '../../src/errors/errors.js';
-import { createRandom } from '../../src/random/random.js';
+import { messageOf } from '../../src/base/errors/errors.js';
+import { createRandom } from '../../src/base/random/random.js';
 import { drawsOf } from '../../src/simulation/workloads/user-options.js';
 import { isInFull } from '../support/in-full.js';
 import { withDataDir } from '../support/storage/data-dirs.js';

@@ -18,7 +18,7 @@ import {
   type ClusterMetadata,
   type DumpedEntry,
 } from '../../src/index.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../support/clusters.js';
 import { damageEntries, recordsOf } from '../support/storage/damaged-files.js';
 import { damageLog, incarnationOf, withDataDir } from '../support/storage/data-dirs.js';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { recover, repair } from '../../src/index.js';
-import { onWindows } from '../../src/platform/system.js';
+import { onWindows } from '../../src/base/platform/system.js';
 import { withCluster } from '../support/clusters.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { readCodeBlocks } from '../support/project/pages.js';

@@ -6,7 +6,7 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import type { Locator, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { changedSettingsOf, startCluster, type Cluster } from '../../src/index.js';
 import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
 import { eventually } from '../support/deadline.js';

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { faultText } from '../../src/cluster/faults/link-fault-text.js';
 import { brokerState } from '../../src/page/state/broker-text.js';
 import { assign, cutsOf, groupLists, isSplit, nextGroup, oneGroup } from '../../src/page/state/groups.js';

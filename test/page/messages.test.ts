@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Locator, Page } from 'playwright-core';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
 import { eventually } from '../support/deadline.js';

@@ -1,7 +1,7 @@
 /** How the live page changes its state with each event, without a browser. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { ClusterEvent, DirectionReport } from '../../src/index.js';
 import { eventLine, MAX_LINES } from '../../src/page/state/event-line.js';
 import { STEPS } from '../../src/page/state/history.js';

@@ -1,5 +1,5 @@
 /** The writes and faults from which `store.test.ts` draws its tests. A write without a row is a type error. */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { CallOptions, Cluster, MetadataStore } from '../../src/index.js';
 
 export type Draw = (lowest: number, highest: number) => number;

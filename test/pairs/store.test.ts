@@ -6,7 +6,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
-import { createRandom, drawInteger, type Random } from '../../src/random/random.js';
+import { createRandom, drawInteger, type Random } from '../../src/base/random/random.js';
 import { runAsTest, withTestStore, type StoreFixture } from '../support/fixtures.js';
 import { isInFull } from '../support/in-full.js';
 import { FAULTS, setUp, WRITES, type Draw } from './store-steps.js';

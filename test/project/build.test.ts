@@ -145,11 +145,11 @@ test("a change of the compiler's options is a change of the program", async () =
 });
 
 test('a change reaches the page from a file outside its folder', async () => {
-  write('src/text/title.ts', "export const title = 'before';\n");
+  write('src/base/text/title.ts', "export const title = 'before';\n");
   write('src/page/trace/main.tsx', "import { title } from '../../text/title.js';\ndocument.title = title;\n");
   write('src/page/tsconfig.json', '{}');
   await build();
-  write('src/text/title.ts', "export const title = 'after';\n");
+  write('src/base/text/title.ts', "export const title = 'after';\n");
   await build();
   assert.match(read('dist/page/trace.js'), 'after');
   write('src/page/trace/main.tsx', "document.title = 'small';\n");
@@ -157,13 +157,13 @@ test('a change reaches the page from a file outside its folder', async () => {
 
 test('a source of the page that is saved during a build reaches the next build', async () => {
   const config = read('src/page/vite.config.ts');
-  const save = `writeFileSync('src/text/heading.ts', "export const heading = 'saved later';")`;
+  const save = `writeFileSync('src/base/text/heading.ts', "export const heading = 'saved later';")`;
   const plugins = `plugins: mode === 'trace' ? [{ name: 'editor', closeBundle: () => ${save} }] : [],`;
   write(
     'src/page/vite.config.ts',
     `import { writeFileSync } from 'node:fs';\n${config.replace('base:', `${plugins} base:`)}`,
   );
-  write('src/text/heading.ts', "export const heading = 'saved first';");
+  write('src/base/text/heading.ts', "export const heading = 'saved first';");
   write('src/page/trace/main.tsx', "import { heading } from '../../text/heading.js';\ndocument.title = heading;\n");
   await build();
   assert.match(read('dist/page/trace.js'), 'saved first');

@@ -1,7 +1,7 @@
 /** The dependencies of the package: no script runs on install, and every user gets the tested versions. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { readProjectFile } from '../support/project/repository.js';
 
 interface LockedPackage {

@@ -1,7 +1,7 @@
 /** The tables on compatibility agree with the source. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
 import { readProjectFile } from '../support/project/repository.js';
 import { PAGES_WITH_TABLES, withCurrentTables } from './generated-tables.js';

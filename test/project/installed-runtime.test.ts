@@ -15,7 +15,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { oldestLinux, oldestMacOs } from '../../src/build/package/carried-node.js';
 import { listFiles, packages, packed, runProgram, type Output } from '../support/project/installed-package.js';
 import { readProjectFile, repositoryRoot } from '../support/project/repository.js';

@@ -9,7 +9,7 @@ import { unzipSync } from 'fflate';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { packed, runProgram, type Output } from '../support/project/installed-package.js';
 
 const PRODUCER = `

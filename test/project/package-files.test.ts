@@ -46,7 +46,7 @@ test('the few modules outside the bundles come with all that they import', () =>
       posix.join(posix.dirname(path), target),
     ),
   );
-  const entries = ['cli/main', 'platform/descendants', 'platform/windows-descendants'].map(
+  const entries = ['cli/main', 'base/platform/descendants', 'base/platform/windows-descendants'].map(
     (name) => `dist/src/${name}.js`,
   );
   assert.equal(shipped, [...new Set([...entries, ...imported])].sort());

@@ -13,7 +13,7 @@ import { unzipSync } from 'fflate';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { download, installWithPip } from '../support/project/downloads.js';
 import { buildTypes, listFiles, runProgram } from '../support/project/installed-package.js';
 import { MockRegistries } from '../support/registry/mock-registries.js';

@@ -14,7 +14,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { readBank, readCodeBlocks, readPages } from '../support/project/pages.js';
 import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
 import { withMarkedResults, wrongResults } from '../support/project/stated-results.js';

@@ -8,7 +8,7 @@ import { unzipSync } from 'fflate';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { goModule, mavenGroup, parseAddress } from '../../src/build/package/address.js';
 import { archive } from '../../src/build/package/formats.js';
 import { readProjectFile, repositoryRoot } from '../support/project/repository.js';

@@ -84,7 +84,7 @@ runner('the summary of a failure names each failing test with its error, and not
 
 runner('the stack trace of a failure names the line of the TypeScript', async () => {
   const { output } = await runSample(
-    `import { must } from '${import.meta.resolve('../../src/errors/assert.js')}';
+    `import { must } from '${import.meta.resolve('../../src/base/errors/assert.js')}';
      sample('a', () => must(undefined, 'nothing')); sample.run();`,
   );
   const [, path = '', line] = /(\/\S+\/src\/errors\/assert\.ts):(\d+):\d+/.exec(output) ?? [];

@@ -7,7 +7,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { IN_FULL } from '../support/in-full.js';
 import { runProgram } from '../support/project/installed-package.js';
 import { listTrackedFiles, repositoryRoot } from '../support/project/repository.js';

@@ -16,7 +16,7 @@ import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { findProgram } from '../../bench/peers/availability.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { download, installWithPip } from '../support/project/downloads.js';
 import { isInFull } from '../support/in-full.js';
 import {

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { javaArguments, SHORT_RUN } from '../../bench/kafka/jars.js';
-import { createRandom, drawInteger } from '../../src/random/random.js';
+import { createRandom, drawInteger } from '../../src/base/random/random.js';
 import { parseAvro } from '../../src/registry/formats/avro/parse.js';
 import { InvalidSchema } from '../../src/registry/formats/format.js';
 import { withDataDir } from '../support/storage/data-dirs.js';

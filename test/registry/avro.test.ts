@@ -2,7 +2,7 @@
 import avsc from 'avsc';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodedJson, parseJson } from '../../src/text/exact-json.js';
+import { decodedJson, parseJson } from '../../src/base/text/exact-json.js';
 import { parseAvro } from '../../src/registry/formats/avro/parse.js';
 import { InvalidData, type ParsedSchema } from '../../src/registry/formats/format.js';
 import { validationErrorOf } from './format-checks.js';

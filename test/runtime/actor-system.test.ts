@@ -6,7 +6,7 @@ import { Session } from 'node:inspector/promises';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../src/errors/errors.js';
+import { ClusterError } from '../../src/base/errors/errors.js';
 import { createActorSystem, linkLifetimes, type Actor, type ActorSystem } from '../../src/runtime/actor-system.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 import { countOpenHandles, countWorkerThreads } from '../support/runtime/threads.js';

@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { assert } from '../../src/errors/assert.js';
+import { assert } from '../../src/base/errors/assert.js';
 import type { Found, search, Search } from './detectors/search.js';
 import type { SeededDefect } from './seeded-defect.js';
 

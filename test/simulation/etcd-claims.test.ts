@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { put, unconditional, type KvOperation } from '../../src/etcd/log/kv.js';
 import { decodeUploadClaim, encodeHashes, encodeUploadClaim, hashesKey, keys } from '../../src/etcd/log/layout.js';
-import { createRandom } from '../../src/random/random.js';
+import { createRandom } from '../../src/base/random/random.js';
 import { EtcdModel } from './detectors/etcd/etcd-model.js';
 import { writerOf } from './detectors/etcd/log-process.js';
 import { ReplicaProcess } from './detectors/etcd/replica-process.js';

@@ -5,7 +5,7 @@ import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
 import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
 import { put, unconditional, type KvOperation, type TxnResult } from '../../src/etcd/log/kv.js';
 import { chunkKey, encodeBatch, encodeHead, encodeSnapshotRecord, keys, logKey } from '../../src/etcd/log/layout.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { EtcdModel } from './detectors/etcd/etcd-model.js';
 import { packTexts } from './detectors/etcd/store-double.js';
 

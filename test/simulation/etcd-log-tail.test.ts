@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
 import { headAfter, type LogBatch, UnreadableLog } from '../../src/etcd/log/layout.js';
 import { LogTail } from '../../src/etcd/log/log-tail.js';
-import { createRandom, drawInteger, type Random } from '../../src/random/random.js';
+import { createRandom, drawInteger, type Random } from '../../src/base/random/random.js';
 
 const test = suite('tail of the log in etcd');
 const SEEDS = 200;

@@ -5,7 +5,7 @@ import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
 import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
 import type { KeyChange, TxnResult } from '../../src/etcd/log/kv.js';
 import type { EtcdLogEffect } from '../../src/etcd/log/outbox.js';
-import { createRandom, drawFraction } from '../../src/random/random.js';
+import { createRandom, drawFraction } from '../../src/base/random/random.js';
 import { EtcdModel } from './detectors/etcd/etcd-model.js';
 import { writerOf } from './detectors/etcd/log-process.js';
 import { packTexts } from './detectors/etcd/store-double.js';

@@ -1,7 +1,7 @@
 /** The parts of the simulator: the order of events, the disk after a crash, overlapping cuts. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom, drawInteger } from '../../src/random/random.js';
+import { createRandom, drawInteger } from '../../src/base/random/random.js';
 import { packPayloads } from '../../src/consensus/raft/entries.js';
 import type { Persist } from '../../src/consensus/raft/messages.js';
 import {

@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { StateMachine } from '../../src/consensus/state-machine/state-machine.js';
-import { ClusterError } from '../../src/errors/errors.js';
+import { ClusterError } from '../../src/base/errors/errors.js';
 import { simulate, type SimulateOptions } from '../../src/simulation/testing.js';
 
 const test = suite('conclave/testing');

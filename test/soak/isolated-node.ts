@@ -1,6 +1,6 @@
 /** The test of `leader-stability.ts` with real threads and real time, while a client writes. */
 import { startCluster } from '../../src/index.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { eventually } from '../support/deadline.js';
 import type { Isolation, Stability } from './leader-stability.js';
 

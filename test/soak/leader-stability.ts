@@ -3,7 +3,7 @@
  * run, and each timer fires as often as it would in real time. PreVote and CheckQuorum must keep the leader and its
  * term, even when the node is reconnected (thesis 4.2.3, 9.6).
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import {
   createNetwork,
   elect,

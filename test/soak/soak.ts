@@ -2,9 +2,9 @@
  * One cluster under faults for a long time. Each round of recorded calls is checked and then discarded. Memory is
  * compared between two quiet moments: once everything has reached its limits, and at the end.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
-import { createRandom } from '../../src/random/random.js';
+import { createRandom } from '../../src/base/random/random.js';
 import { checkCertificate, type Position } from '../linearizability/certificate.js';
 import { Clients } from '../linearizability/clients.js';
 import { metadataModel } from '../linearizability/metadata-model.js';

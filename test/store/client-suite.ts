@@ -5,13 +5,13 @@ import type { MetadataStore } from '../../src/store/metadata-store.js';
 import type { CallOptions, ReadOptions } from '../../src/store/options.js';
 import { createProposer } from '../../src/store/proposer.js';
 import { Router } from '../../src/store/router.js';
-import type { ErrorCode } from '../../src/errors/errors.js';
-import { ClusterError } from '../../src/errors/errors.js';
+import type { ErrorCode } from '../../src/base/errors/errors.js';
+import { ClusterError } from '../../src/base/errors/errors.js';
 import { refuseMalformed } from '../../src/metadata/apply.js';
-import { createRandom } from '../../src/random/random.js';
+import { createRandom } from '../../src/base/random/random.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
-import type { Clock } from '../../src/time/clock.js';
+import type { Clock } from '../../src/base/time/clock.js';
 import { withDeadline } from '../support/deadline.js';
 import { FakeNode } from './fake-node.js';
 

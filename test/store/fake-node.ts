@@ -4,7 +4,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { MessageChannel } from 'node:worker_threads';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { HostToEngine, ParkedResult, ParkedRead, ReadResults, ReadBatch } from '../../src/consensus/engine.js';
 import { packPayloads, payloadAt } from '../../src/consensus/raft/entries.js';
 import { toResultRuns } from '../../src/consensus/state-machine/result-runs.js';
@@ -12,7 +12,7 @@ import { openEnvelope, type Result, type OpenedEnvelope } from '../../src/consen
 import type { ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
 import { flattenAnswers, unflattenProposal, type FlatProposal } from '../../src/ports/flat-messages.js';
-import type { ErrorValue } from '../../src/errors/errors.js';
+import type { ErrorValue } from '../../src/base/errors/errors.js';
 import type { HostToStore, NodeToHost, StoreToHost } from '../../src/ports/messages.js';
 import type { ResultPiece } from '../../src/metadata/queries/result-pieces.js';
 import type { SubscriberToStore } from '../../src/metadata/watching/messages.js';

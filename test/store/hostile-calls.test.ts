@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { MetadataStore } from '../../src/store/metadata-store.js';
-import type { ErrorCode } from '../../src/errors/errors.js';
+import type { ErrorCode } from '../../src/base/errors/errors.js';
 import { ledNode, rejection, withBench } from './client-suite.js';
 
 const test = suite('metadata store: hostile calls');

@@ -1,7 +1,7 @@
 /** Reads that have no answer yet. They wait at the node that was asked, and are sent again if the wait ends there. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { ParkedRead } from '../../src/consensus/engine.js';
 import { answerInPieces, type ResultPiece } from '../../src/metadata/queries/result-pieces.js';
 import { createTester, type MetadataTester } from '../metadata/metadata-tester.js';

@@ -1,7 +1,7 @@
 /** The fields of returned records are valid in arguments. One that the caller wrote without effect gets a warning. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { readKafkaTopics, writeKafkaTopics } from '../../src/metadata/formats/kafka-topics.js';
 import type { BrowsedBroker, BrowsePage } from '../../src/metadata/queries/browse.js';
 import { pickForTopic, plainCopy } from '../../src/store/arguments.js';

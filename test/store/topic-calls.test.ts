@@ -1,7 +1,7 @@
 /** Several topics in one call, incremental settings, and calls that only validate, over a node that commits at once. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../src/errors/errors.js';
+import { ClusterError } from '../../src/base/errors/errors.js';
 import { ledNode, rejection, storeWithBrokers, withBench } from './client-suite.js';
 
 const test = suite('topic calls');

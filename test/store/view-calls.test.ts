@@ -1,7 +1,7 @@
 /** A view is never older than the answers that its store has returned: calls wait for the view. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { leaderChange } from '../metadata/watching/replica.js';
 import { eventually } from '../support/deadline.js';
 import { rejection, withBench } from './client-suite.js';

@@ -2,7 +2,7 @@
  * Setup for tests of views, in addition to that for watches: views of fake nodes, and calls that the test answers
  * itself.
  */
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { MetadataStore } from '../../src/store/metadata-store.js';
 import type { MetadataView } from '../../src/store/metadata-view.js';
 import { withDeadline } from '../support/deadline.js';

@@ -1,7 +1,7 @@
 /** Helpers for tests with real threads: clusters that are always stopped, and small metadata to write to. */
 import { inspect } from 'node:util';
 import { startCluster, ClusterError, type Cluster, type ClusterOptions, type MetadataStore } from '../../src/index.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { eventually, withDeadline } from './deadline.js';
 
 const DEADLINE_MS = 240_000;

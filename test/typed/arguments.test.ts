@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import * as v from 'valibot';
 import { z } from 'zod';
 import { describeArguments } from '../../src/service/results/declared-arguments.js';
-import { findBrokenJson, labelOf, readArguments } from '../../src/text/call-arguments.js';
+import { findBrokenJson, labelOf, readArguments } from '../../src/base/text/call-arguments.js';
 import { findRefusal } from '../../src/typed/calls/arguments.js';
 import type { StandardSchema } from '../../src/typed/definition.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';

@@ -8,7 +8,7 @@ import { MachineCalls } from '../../src/service/routes/machine-calls.js';
 import { MachineClients } from '../../src/store/machine-clients.js';
 import type { StateMachine } from '../../src/consensus/state-machine/state-machine.js';
 import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.js';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';
 
 const test = suite('calls across versions');

@@ -5,7 +5,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as v from 'valibot';
 import { z } from 'zod';
-import { createRandom } from '../../src/random/random.js';
+import { createRandom } from '../../src/base/random/random.js';
 import { ArgumentValues } from '../../src/simulation/workloads/generated/argument-values.js';
 import { ValuePool } from '../../src/simulation/workloads/generated/value-pool.js';
 import { drawsOf } from '../../src/simulation/workloads/user-options.js';

@@ -14,7 +14,7 @@ import { startObservedCluster } from '../../src/cluster/start-cluster.js';
 import { upgradeAtStart } from '../../src/cluster/upgrade-definition.js';
 import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
 import { inspectSnapshot, restoreSnapshot, startCluster } from '../../src/index.js';
-import { onWindows } from '../../src/platform/system.js';
+import { onWindows } from '../../src/base/platform/system.js';
 import { StartDeadline } from '../../src/store/waiting.js';
 import { BuiltInCommand, encodeCall } from '../../src/typed/format.js';
 import { defineStateMachine } from '../../src/typed/state-machine.js';

@@ -5,10 +5,10 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterError } from '../../src/errors/errors.js';
+import type { ClusterError } from '../../src/base/errors/errors.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { packPayloads } from '../../src/consensus/raft/entries.js';
-import { NEWEST_RULES } from '../../src/versions/rules.js';
+import { NEWEST_RULES } from '../../src/base/versions/rules.js';
 import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import {
   sealEnvelope,

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { codeOf, equalState, withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { writeConditionally } from './conditional-writes.js';

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { resolveAccess } from '../../src/etcd/connect-options.js';
 import { get, put, unconditional } from '../../src/etcd/log/kv.js';
 import { afterAll, keys } from '../../src/etcd/log/layout.js';
@@ -20,7 +20,7 @@ import {
 } from '../../src/index.js';
 import { withEtcdKeys, type EtcdKeys } from '../../src/etcd/migration/etcd-keys.js';
 import { METADATA, readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.js';
-import { NEWEST_RULES } from '../../src/versions/rules.js';
+import { NEWEST_RULES } from '../../src/base/versions/rules.js';
 import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
 import { codeOf, withCluster } from '../support/clusters.js';
 import { runCommand } from '../support/cli/command.js';

@@ -12,7 +12,7 @@ import { decodeBatch, keys, noMembers } from '../../src/etcd/log/layout.js';
 import { dumpLog, readMetadata, type Cluster } from '../../src/index.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { contentOf, readStoredNode, readStoredCluster } from '../../src/offline/stored-cluster.js';
-import { NEWEST_RULES } from '../../src/versions/rules.js';
+import { NEWEST_RULES } from '../../src/base/versions/rules.js';
 import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
 import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { readSnapshotContent } from '../../src/consensus/storage/snapshot-files.js';

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { runProgram } from '../support/project/installed-package.js';
 import { listTrackedFiles, repositoryRoot } from '../support/project/repository.js';
 import { succeeded } from '../support/windows/commands.js';

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { unzipSync } from 'fflate';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { download } from '../support/project/downloads.js';
 import { packed, runProgram } from '../support/project/installed-package.js';
 import { repositoryRoot } from '../support/project/repository.js';

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
+import { must } from '../../src/base/errors/assert.js';
 import { installWithPip } from '../support/project/downloads.js';
 import { packed, runProgram } from '../support/project/installed-package.js';
 import { readCodeBlocks } from '../support/project/pages.js';

@@ -8,7 +8,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import type { DrillReport } from '../../src/index.js';
-import { commandLine } from '../../src/platform/shell.js';
+import { commandLine } from '../../src/base/platform/shell.js';
 import {
   CONCLAVE,
   runInWine,

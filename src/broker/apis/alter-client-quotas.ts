@@ -1,5 +1,5 @@
 /** AlterClientQuotas: sets the quotas of users, client ids and addresses. Only the byte rates have an effect. */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { alterClientQuotas } from '../../kafka/protocol/schemas/quotas.js';

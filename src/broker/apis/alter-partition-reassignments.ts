@@ -1,7 +1,7 @@
 /**
  * AlterPartitionReassignments: starts or cancels reassignments. Responds once every running broker has applied them.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { alterPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';
 import type { PartitionInfo } from '../../metadata/model.js';

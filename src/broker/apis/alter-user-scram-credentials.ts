@@ -1,6 +1,6 @@
 /** AlterUserScramCredentials: sets and deletes the SCRAM credentials of users. */
-import { must } from '../../errors/assert.js';
-import { groupBy } from '../../collections/group-by.js';
+import { must } from '../../base/errors/assert.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { alterUserScramCredentials } from '../../kafka/protocol/schemas/security.js';

@@ -16,7 +16,7 @@ import { isWrongCoordinator } from './shared/brokers.js';
 import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
 import { defineHandler, topLevelError, type Exchange, type RequestContext } from './shared/handler.js';
 import { makeMemberId, senderOf } from './shared/member-ids.js';
-import type { ErrorValue } from '../../errors/errors.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 
 type Request = RequestOf<typeof consumerGroupHeartbeat>;
 type Problem = readonly [error: ErrorNumber, message: string];

@@ -1,7 +1,7 @@
 /** CreateTopics: responds once every running broker knows the new topics. */
-import { must } from '../../errors/assert.js';
-import { groupBy } from '../../collections/group-by.js';
-import type { ErrorValue } from '../../errors/errors.js';
+import { must } from '../../base/errors/assert.js';
+import { groupBy } from '../../base/collections/group-by.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';

@@ -1,5 +1,5 @@
 /** DeleteRecords: responds once every running replica has deleted the messages, so that no leader brings them back. */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';

@@ -1,5 +1,5 @@
 /** DescribeAcls: lists the ACLs that match a filter. */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeAcls } from '../../kafka/protocol/schemas/security.js';
 import { accessRulesIn, Operation, passesFilter } from '../security/access-rules.js';

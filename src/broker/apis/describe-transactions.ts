@@ -1,5 +1,5 @@
 /** DescribeTransactions: the state, the producer and the partitions of transactions. */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeTransactions } from '../../kafka/protocol/schemas/transactions.js';

@@ -1,5 +1,5 @@
 /** DescribeUserScramCredentials: the users that Kafka's tools have created, with their mechanisms. */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeUserScramCredentials } from '../../kafka/protocol/schemas/security.js';

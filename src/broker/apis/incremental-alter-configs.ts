@@ -1,5 +1,5 @@
 /** IncrementalAlterConfigs: changes the listed settings, and keeps the others. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { incrementalAlterConfigs } from '../../kafka/protocol/schemas/administration.js';
 import { Operation } from '../security/access-rules.js';

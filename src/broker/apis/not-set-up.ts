@@ -3,7 +3,7 @@
  * release by its API list. They respond like a Kafka without a delegation token secret, with one log directory per
  * broker and with static voters. A request succeeds only if it changes nothing.
  */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { Api, RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';

@@ -1,5 +1,5 @@
 /** OffsetCommit: stores the offsets of a consumer group. */
-import type { ErrorValue } from '../../errors/errors.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { offsetCommit } from '../../kafka/protocol/schemas/groups.js';

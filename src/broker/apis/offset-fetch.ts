@@ -1,5 +1,5 @@
 /** OffsetFetch: returns the committed offsets of consumer groups. */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';

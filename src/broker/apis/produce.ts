@@ -1,5 +1,5 @@
 /** Produce: appends a batch to each partition, and responds once as many replicas have it as the client requested. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { CODECS, ZSTD } from '../../kafka/protocol/compression.js';
 import { ErrorCode, errorName, type ErrorNumber } from '../../kafka/protocol/error-codes.js';

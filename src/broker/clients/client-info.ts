@@ -3,7 +3,7 @@
  * count as one client if they have the same client id, host, listener, principal and software.
  */
 import { compareCodeUnits } from '../../metadata/code-units.js';
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 
 export interface ClientError {
   /** When the error last occurred, in milliseconds since the Unix epoch. */

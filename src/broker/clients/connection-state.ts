@@ -2,7 +2,7 @@
  * The state of one connection: its client, group memberships, transaction, traffic and errors. It is updated on every
  * request, so updates only set fields. `connections.ts` builds the views.
  */
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, errorName } from '../../kafka/protocol/error-codes.js';
 import { EPOCH_HEARTBEATS, JOINING_APIS, MEMBER_APIS } from '../../kafka/protocol/member-apis.js';

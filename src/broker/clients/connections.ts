@@ -1,5 +1,5 @@
 /** Keeps a `ConnectionState` for each connection of a broker, and builds views of them. It never changes a response. */
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { listOffsets } from '../../kafka/protocol/schemas/records.js';
 import { compareCodeUnits } from '../../metadata/code-units.js';
@@ -14,7 +14,7 @@ import { ConsumerStarts } from './consumer-starts.js';
 import { describeFetch } from './fetch-positions.js';
 import type { PartitionKey } from '../log/partition-state.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
-import { BACK_OFF_MS } from '../../time/wait-durations.js';
+import { BACK_OFF_MS } from '../../base/time/wait-durations.js';
 import type { RefusalCause } from '../connection/connection.js';
 
 /**

@@ -6,7 +6,7 @@ import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import type { listOffsets } from '../../kafka/protocol/schemas/records.js';
 import { partitionId } from '../../metadata/model.js';
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 import type { LateStart } from './activity.js';
 import type { NamedPartition } from '../log/partition-state.js';
 

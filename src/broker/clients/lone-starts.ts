@@ -5,7 +5,7 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { joinGroup, leaveGroup } from '../../kafka/protocol/schemas/groups.js';
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 import type { Broker } from '../broker.js';
 import type { Connection, ConnectionObserver } from '../connection/observer.js';
 import { nameClient } from '../findings/findings.js';

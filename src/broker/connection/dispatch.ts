@@ -1,5 +1,5 @@
 /** Authorizes a request, and passes what is allowed of it to the handler of its API. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { Api } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import type { Request } from '../../kafka/protocol/frames.js';

@@ -3,7 +3,7 @@
  * from which entries Kafka refuses before it handles the rest. Lists that Kafka takes from a hash table stay as they
  * are.
  */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { CLUSTER_METADATA_TOPIC } from '../../metadata/model.js';
 

@@ -10,7 +10,7 @@ import type { Broker } from '../broker.js';
 import type { CaughtPartition, Disturbance, FaultNotice, FaultReply } from './fault-messages.js';
 import type { ClientRequest } from './recorded-requests.js';
 import { handlerOf, withRefusals, type ReceivedRequest, type Respond, type Values } from '../connection/dispatch.js';
-import { leftOf, takeHit } from '../../collections/fault-counts.js';
+import { leftOf, takeHit } from '../../base/collections/fault-counts.js';
 import { isMeantFor, selectPartitions, selectsPartitions } from './fault-selection.js';
 import { endFetch, hasRecords } from './fetch-ends.js';
 import { changeEntries, entriesIn, findErrorIn, requestPath, responsePath } from './partition-entries.js';

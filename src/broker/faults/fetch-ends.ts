@@ -1,5 +1,5 @@
 /** Ends the response to a Fetch at an offset, as if the later messages had been written in later batches. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { batchesIn, readHeader, setLastOffset } from '../../kafka/protocol/record-batch.js';
 import { keepRecords, openValidRecords } from '../../kafka/protocol/stored-records.js';

@@ -1,7 +1,7 @@
 /** Finds the APIs and errors that a test names. Throws `InvalidArgument` with the nearest known name. */
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { unknownName } from '../../input/known-names.js';
+import { unknownName } from '../../base/input/known-names.js';
 import { COORDINATOR_KINDS } from '../../metadata/settings/resource-settings.js';
 import { HANDLERS } from '../apis/handlers.js';
 import type { Disturbance } from './fault-messages.js';

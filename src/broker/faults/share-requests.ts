@@ -2,7 +2,7 @@
  * ShareFetch and ShareAcknowledge as faults and records see them. Their sessions name partitions that requests leave
  * out.
  */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { RequestOf } from '../../kafka/protocol/api.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { shareAcknowledge, shareFetch } from '../../kafka/protocol/schemas/share-records.js';

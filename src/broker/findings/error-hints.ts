@@ -2,7 +2,7 @@
  * Hints that explain Kafka's error messages. Programs compare those messages, so a response never has the hint. It goes
  * to the log, and to the client's errors in `clients()` and in reports.
  */
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 import type { BrokerShell } from '../shell.js';
 import { truncateString } from './truncate-string.js';
 

@@ -3,7 +3,7 @@
  * reports a finding, once for each rule and client. The option `advice` adds findings about what Kafka allows.
  */
 import type { RequestHeader } from '../../kafka/protocol/frames.js';
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 
 export interface Finding {
   /** Names the check, such as `short-session-timeout`. */

@@ -3,7 +3,7 @@
  * them to the host, which keeps them across broker restarts and adds them to the rebalance causes.
  */
 import type { RebalanceCause, RecordedRebalance } from '../../metadata/groups/recorded-rebalance.js';
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 import { truncateString } from './truncate-string.js';
 
 export type Rebalance = RecordedRebalance<

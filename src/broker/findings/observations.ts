@@ -2,7 +2,7 @@
  * Observations about producers and groups for the `advice` option. One broker sees only part of what a client does, so
  * the host evaluates the observations of all brokers.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { crc32c } from '../../kafka/protocol/crc32c.js';
 import { readHeader, type BatchHeader } from '../../kafka/protocol/record-batch.js';
 import { openValidRecords } from '../../kafka/protocol/stored-records.js';

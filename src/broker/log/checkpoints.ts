@@ -5,7 +5,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { closingOnFailure, type Disk, type DiskFile } from '../../consensus/storage/disk.js';
-import { splitPath } from '../../platform/paths.js';
+import { splitPath } from '../../base/platform/paths.js';
 import type { LogBounds } from './log-recovery.js';
 import type { PartitionKey } from './partition-state.js';
 

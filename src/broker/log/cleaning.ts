@@ -2,7 +2,7 @@
  * Compacts one log in small steps, between which the broker serves its clients. Closed segments are copied into new
  * files without what is no longer needed. Each complete copy then takes the place of the old files in one step.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { batchesIn, countRecords, emptyBatch, endOfBatches, readHeader } from '../../kafka/protocol/record-batch.js';
 import { Compaction, type CompactionOptions } from './compaction.js';
 import type { PartitionLog } from './partition-log.js';

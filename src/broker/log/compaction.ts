@@ -2,7 +2,7 @@
  * Decides what compaction removes from a log: messages with a later one of the same key, old tombstones, messages of
  * aborted transactions, and markers of transactions without messages. The rules are those of Kafka's log cleaner.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import {
   emptyBatch,
   HEADER_BYTES,

@@ -3,7 +3,7 @@
  * kafkajs fetches it forever. Other clients need its offsets to reach the log end, so the preceding batch is extended
  * over them, as if compaction had removed its last messages.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { batchesIn, endOfBatches, placeBatch, readHeader, setLastOffset } from '../../kafka/protocol/record-batch.js';
 import type { PartitionLog } from './partition-log.js';
 

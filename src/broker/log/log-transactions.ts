@@ -2,7 +2,7 @@
  * The transactions of one partition's log: which are open, where the stable messages end, and which were aborted. It is
  * derived from the log, like the indexes.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { BatchHeader, Marker } from '../../kafka/protocol/record-batch.js';
 import { countBefore } from './binary-search.js';
 

@@ -3,7 +3,7 @@
  * record, as Kafka does. Other brokers derive findings only from the header, the start of a compressed frame, and small
  * batches.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { ByteReader, MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { CODECS, compressGzip, decompress, GZIP, UNCOMPRESSED } from '../../kafka/protocol/compression.js';
 import { ContentTooLarge } from '../../kafka/protocol/decompressed-bytes.js';

@@ -2,7 +2,7 @@
  * The log of one partition on one broker: its segments, its leader epochs and its producers. Each segment begins
  * where the one before ends, so that a missing file is noticed.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { readHeader, readMarker, type BatchHeader } from '../../kafka/protocol/record-batch.js';
 import { findTimeIn, type TimedOffset } from '../../kafka/protocol/stored-records.js';
 import { closingOnFailure, type Disk } from '../../consensus/storage/disk.js';

@@ -4,7 +4,7 @@
  * file, where most reads happen: there it contains every batch. The checksums of a file that an earlier run has
  * written are verified once, before its messages are first read. Reads throw `CorruptLog` if it is damaged.
  */
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { HEADER_BYTES, hasRightChecksum, readHeader, type BatchHeader } from '../../kafka/protocol/record-batch.js';
 import type { Disk, DiskFile } from '../../consensus/storage/disk.js';
 import { countBefore } from './binary-search.js';

@@ -2,8 +2,8 @@
  * The leader role for one partition: appends produced batches, tracks the followers' progress, and derives the high
  * watermark and the ISR from it.
  */
-import { must } from '../../errors/assert.js';
-import type { ErrorValue } from '../../errors/errors.js';
+import { must } from '../../base/errors/assert.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import {
   markerBatch,

@@ -3,7 +3,7 @@
  * partition has no leader. A replica whose log is not known to be intact leads only after comparing it with the other
  * replicas.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { readHeader } from '../../kafka/protocol/record-batch.js';
 import type { Checkpoint } from '../log/checkpoints.js';
 import { Leadership, type LeadershipOptions } from './leadership.js';

@@ -3,7 +3,7 @@
  * mechanism AWS_MSK_IAM, and as a URL under OAUTHBEARER. The user is the access key, and the password its secret.
  */
 import { createHash, createHmac } from 'node:crypto';
-import { isObject } from '../../input/objects.js';
+import { isObject } from '../../base/input/objects.js';
 import { isSameSecret } from '../../kafka/protocol/scram-proof.js';
 import type { SaslUsers } from './sasl-users.js';
 import type { TokenOwner } from './unsigned-token.js';

@@ -2,7 +2,7 @@
  * The users that may connect, and what each SASL mechanism needs to check their passwords. They come from the cluster's
  * options and from the Admin API, which takes precedence.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { isSameSecret, scramKeys, type ScramKeys, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
 import type { TokenRules } from './signed-token.js';
 import type { KeySources } from './signing-keys.js';

@@ -1,8 +1,8 @@
 /** The public keys of an identity provider, which a broker caches as Kafka's `RefreshingHttpsJwks` does. */
 import { createLocalJWKSet, type JWK, type JWTVerifyGetKey } from 'jose';
-import { messageOf } from '../../errors/errors.js';
-import { isObject } from '../../input/objects.js';
-import type { ClientTls } from '../../platform/http-client.js';
+import { messageOf } from '../../base/errors/errors.js';
+import { isObject } from '../../base/input/objects.js';
+import type { ClientTls } from '../../base/platform/http-client.js';
 import { WrongCredentials } from './wrong-credentials.js';
 
 export interface KeyLocation {

@@ -3,7 +3,7 @@
  * a row have no effect: `ignored-settings.ts` says what follows from that. `other-settings.ts` has what a row leaves
  * out.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { MAX_OFFSETS_PARTITIONS } from '../../metadata/limits.js';
 import { CLUSTER_DEFAULTS, CLUSTER_SETTINGS } from '../../metadata/settings/cluster-settings.js';
 import { MAX_LONG, MIN_LONG, type ValueRule } from '../../metadata/settings/setting-values.js';

@@ -13,7 +13,7 @@ import { readAssignment } from '../../metadata/groups/consumer-data.js';
 import type { TopicRecord } from '../../metadata/image.js';
 import { partitionId } from '../../metadata/model.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 import type { PeerAssigned } from '../replication/peer-messages.js';
 import { groupSetting } from '../settings/group-settings.js';
 import type { EffectiveSettings } from '../settings/effective-settings.js';

@@ -1,7 +1,7 @@
 /** The layout of the tarball, the wheels and the archive. */
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { onWindows } from '../../platform/system.js';
+import { onWindows } from '../../base/platform/system.js';
 import { platform } from './carried-node.js';
 import { listContents } from './contents.js';
 import {

@@ -1,6 +1,6 @@
 /** The arguments and options of `import` and `export`, which read and write the files of other tools. */
 import { Command, Option } from 'commander';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { FileFormat, KafkaTopicOptions } from '../../index.js';
 import { usageError } from '../errors.js';
 import { offsetOption, outputOption, timeoutOption, type OutputFormat } from '../options.js';

@@ -11,8 +11,8 @@ import {
   type Reassignment,
   type Wait,
 } from '../../index.js';
-import { printableJson } from '../../text/printable.js';
-import { asSentence, counted } from '../../text/words.js';
+import { printableJson } from '../../base/text/printable.js';
+import { asSentence, counted } from '../../base/text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { ImportRequest } from './file-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';

@@ -2,8 +2,8 @@
 
 import { migrateFromEtcd, migrateToEtcd } from '../../index.js';
 import type { EtcdPlace, MigratedState, MigrateReport } from '../../index.js';
-import { printable, printableJson } from '../../text/printable.js';
-import { counted } from '../../text/words.js';
+import { printable, printableJson } from '../../base/text/printable.js';
+import { counted } from '../../base/text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { readLocation, withAdvice } from '../etcd-options.js';
 import type { MigrateRequest } from './migrate-command.js';

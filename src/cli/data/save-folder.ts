@@ -1,7 +1,7 @@
 /** `conclave snapshot save --data`: backs up the folder of a stopped cluster. */
 import { readMachine } from '../../cluster/machine-name.js';
 import { backUp } from '../../offline/back-up.js';
-import { printable, printableJson } from '../../text/printable.js';
+import { printable, printableJson } from '../../base/text/printable.js';
 import { ExitCode } from '../errors.js';
 import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';

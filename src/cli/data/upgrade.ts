@@ -1,14 +1,14 @@
 /** `conclave upgrade`: activates the newest metadata rules or a definition's version on an etcd prefix. */
 
 import { describeDifference, type ResultDifference } from '../../consensus/state-machine/result-difference.js';
-import { invalid, messageOf } from '../../errors/errors.js';
+import { invalid, messageOf } from '../../base/errors/errors.js';
 import { resolveAccess, resolveMachineOptions } from '../../etcd/connect-options.js';
 import { startEtcdHost, type EtcdHost } from '../../etcd/etcd-host.js';
 import { get, unconditional } from '../../etcd/log/kv.js';
 import { keys } from '../../etcd/log/layout.js';
 import { withEtcdKeys } from '../../etcd/migration/etcd-keys.js';
 import { upgradeRules, type EtcdPlace, type UpgradeReport } from '../../index.js';
-import { printable, printableJson } from '../../text/printable.js';
+import { printable, printableJson } from '../../base/text/printable.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { readLocation, withAdvice } from '../etcd-options.js';
 import { MAX_TIMEOUT_MS } from '../options.js';

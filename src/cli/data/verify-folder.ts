@@ -1,7 +1,7 @@
 /** `conclave verify --data`: prints the state of each node's files, and the remedy for any damage. */
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { verifyFolder, type FolderReport, type VerifiedNode } from '../../offline/verify-folder.js';
-import { printable, printableJson } from '../../text/printable.js';
+import { printable, printableJson } from '../../base/text/printable.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';

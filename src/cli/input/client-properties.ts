@@ -14,7 +14,7 @@ import { describeError, usageError } from '../errors.js';
 import { expandHome } from '../options.js';
 import { readProperties, type Properties } from './properties-file.js';
 import { readBytes } from './text-file.js';
-import { asSentence } from '../../text/words.js';
+import { asSentence } from '../../base/text/words.js';
 
 const PROTOCOLS: Readonly<Record<string, { readonly tls: boolean; readonly sasl: boolean }>> = {
   PLAINTEXT: { tls: false, sasl: false },

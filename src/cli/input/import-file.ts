@@ -6,8 +6,8 @@
 
 import { ClusterError, detectFormat, readKcatMetadata, readReassignment } from '../../index.js';
 import type { KcatMetadata, KcatTopic, NewBroker, NewPartition, Reassignment, TopicConfig } from '../../index.js';
-import { warn as warnOfProcess } from '../../errors/warn.js';
-import { decodeText } from '../../input/text-input.js';
+import { warn as warnOfProcess } from '../../base/errors/warn.js';
+import { decodeText } from '../../base/input/text-input.js';
 import { usageError } from '../errors.js';
 import { readBytes } from './text-file.js';
 

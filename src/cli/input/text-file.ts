@@ -1,10 +1,10 @@
 /** Reads the files and pipes that options and settings name, each of them only once. `-` is stdin. */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { keptFiles } from '../../input/kept-files.js';
-import { standsForStdin } from '../../platform/stdin.js';
-import { causeOf } from '../../errors/system-errors.js';
-import { decodeText } from '../../input/text-input.js';
+import { keptFiles } from '../../base/input/kept-files.js';
+import { standsForStdin } from '../../base/platform/stdin.js';
+import { causeOf } from '../../base/errors/system-errors.js';
+import { decodeText } from '../../base/input/text-input.js';
 import { usageError } from '../errors.js';
 
 /** The file size limit, since Node cannot hold longer strings. */

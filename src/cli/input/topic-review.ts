@@ -1,6 +1,6 @@
 /** Warns where the topics of a file will differ from those that Kafka would make of it. */
 import { INTERNAL_TOPICS } from '../../kafka/protocol/internal-topics.js';
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import type { WantedTopic } from './import-file.js';
 
 /** The brokers that run in the cluster. */

@@ -2,14 +2,14 @@
 
 import type { Cluster } from '../../index.js';
 import type { ErrorBody } from '../../service/requests/error-response.js';
-import { messageOf } from '../../errors/errors.js';
+import { messageOf } from '../../base/errors/errors.js';
 import type { SendToService, ServiceResponse } from '../../service/direct-calls.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
 import { explainRefusal } from './older-command.js';
 import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
 import type { Launched } from './cluster-pool.js';
-import { asSentence } from '../../text/words.js';
+import { asSentence } from '../../base/text/words.js';
 
 export interface Acquired {
   readonly launched: Launched;

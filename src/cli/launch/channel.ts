@@ -8,8 +8,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { isObject } from '../../input/objects.js';
-import { causeOf } from '../../errors/system-errors.js';
+import { isObject } from '../../base/input/objects.js';
+import { causeOf } from '../../base/errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Launched } from './cluster-pool.js';
 

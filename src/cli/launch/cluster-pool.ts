@@ -7,9 +7,9 @@ import { EventEmitter, once } from 'node:events';
 import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { TestMarks } from '../../drill/runs/test-marks.js';
-import { invalid, messageOf } from '../../errors/errors.js';
+import { invalid, messageOf } from '../../base/errors/errors.js';
 import type { Baseline, Cluster, TestOptions, TopicInfo } from '../../index.js';
-import { isObject } from '../../input/objects.js';
+import { isObject } from '../../base/input/objects.js';
 import { baselinesOf, topicsIn } from '../../service/isolation/baselines.js';
 import type { AroundReset, Lending } from '../../service/parts.js';
 import { useTestOptions } from '../../service/isolation/test-options.js';
@@ -22,7 +22,7 @@ import type { ClusterRequest } from '../up/up-command.js';
 import { wantedTopic } from '../up/up-filling.js';
 import { startServed, type ServedCluster } from '../up/up.js';
 import { GIVEN_VARIABLE, type ClusterRequirements } from './launch-command.js';
-import { asSentence } from '../../text/words.js';
+import { asSentence } from '../../base/text/words.js';
 
 /** What a launcher learns about its cluster. */
 export interface Launched {

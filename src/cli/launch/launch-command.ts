@@ -2,10 +2,10 @@
 
 import { resolve } from 'node:path';
 import { Command, CommanderError } from 'commander';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { TestOptions } from '../../index.js';
-import { unknownName } from '../../input/known-names.js';
-import { isObject } from '../../input/objects.js';
+import { unknownName } from '../../base/input/known-names.js';
+import { isObject } from '../../base/input/objects.js';
 import { usageError } from '../errors.js';
 import { countUpTo } from '../options.js';
 import {
@@ -26,7 +26,7 @@ import {
   type ParsedClusterOptions,
 } from '../up/up-command.js';
 import { defaultsOfImage } from './image-defaults.js';
-import { capitalized } from '../../text/words.js';
+import { capitalized } from '../../base/text/words.js';
 
 export interface LaunchRequest {
   command: 'launch';

@@ -4,7 +4,7 @@
  */
 
 import { once } from 'node:events';
-import { printableJson } from '../../text/printable.js';
+import { printableJson } from '../../base/text/printable.js';
 import { parseCommandLine } from '../command-line.js';
 import { ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';

@@ -1,7 +1,7 @@
 /** The worker thread of `Requester`: it sends each request that is posted to it, and posts the response. */
 import { Agent, request, type IncomingMessage } from 'node:http';
 import { parentPort, type MessagePort } from 'node:worker_threads';
-import { causeOf } from '../../errors/system-errors.js';
+import { causeOf } from '../../base/errors/system-errors.js';
 import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
 
 export interface Posted extends Omit<ServiceRequest, 'callbacks'> {

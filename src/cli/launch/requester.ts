@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { messageOf } from '../../errors/errors.js';
+import { messageOf } from '../../base/errors/errors.js';
 import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
 import type { Outcome, Posted } from './request-thread.js';
 

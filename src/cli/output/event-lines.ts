@@ -4,7 +4,7 @@ import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo 
 import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
 import { faultsEventText } from '../../cluster/faults/link-fault-text.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
-import { printable } from '../../text/printable.js';
+import { printable } from '../../base/text/printable.js';
 import { processText } from './engine-text.js';
 
 /** A change of the metadata as received in JSON. Newer services may send unknown kinds. */

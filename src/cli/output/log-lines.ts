@@ -2,7 +2,7 @@
  * The log lines of a cluster on stderr: unchanged JSON, or readable text on a terminal. pino-pretty would need thirteen
  * packages for these few lines.
  */
-import { printable, printableJson } from '../../text/printable.js';
+import { printable, printableJson } from '../../base/text/printable.js';
 import type { Colours, Screen } from './screen.js';
 
 /** Pino's levels by number. A number in between belongs to the level below it. */

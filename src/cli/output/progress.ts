@@ -1,6 +1,6 @@
 /** The progress of the command: a spinner on a terminal, and nothing elsewhere. */
 
-import { printable } from '../../text/printable.js';
+import { printable } from '../../base/text/printable.js';
 import { canRedraw, type Colours, type Screen } from './screen.js';
 
 export interface Progress {

@@ -3,8 +3,8 @@
  * lines at spaces, as with kubectl. Nothing here reads from a cluster.
  */
 
-import { printable } from '../../text/printable.js';
-import { counted } from '../../text/words.js';
+import { printable } from '../../base/text/printable.js';
+import { counted } from '../../base/text/words.js';
 import type { Colours } from './screen.js';
 import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
 import { textWidth } from './text-width.js';

@@ -12,7 +12,7 @@ import type {
   NewBroker,
 } from '../../index.js';
 import { NO_RESOURCES } from '../../metadata/model.js';
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import { usageError } from '../errors.js';
 import { parseDuration, parseId } from '../options.js';
 import { rateText, STATE_COLUMN, TRAFFIC_COLUMNS, type RunningState } from '../output/broker-table.js';

@@ -12,9 +12,9 @@ import {
   readArgument,
   readArguments,
   type DeclaredArgument,
-} from '../../text/call-arguments.js';
-import { printableJson } from '../../text/printable.js';
-import { asSentence } from '../../text/words.js';
+} from '../../base/text/call-arguments.js';
+import { printableJson } from '../../base/text/printable.js';
+import { asSentence } from '../../base/text/words.js';
 import { CommandError, remark, usageError } from '../errors.js';
 import { listing, type Column } from '../output/tables.js';
 import { segment, ServiceError, type Remote } from './remote.js';

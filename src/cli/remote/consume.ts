@@ -1,13 +1,13 @@
 /** `conclave topic consume`: prints the messages of a topic, partition by partition and page by page. */
 import type { PartitionOffsets } from '../../index.js';
-import { printableJson } from '../../text/printable.js';
+import { printableJson } from '../../base/text/printable.js';
 import type { ServedMessage } from '../../service/results/served-messages.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { formatMessage, type OutputFormat } from './message-formats.js';
 import type { Position } from './positions.js';
 import { segment, ServiceError, type Remote } from './remote.js';
 import type { Terminal } from '../output/terminal.js';
-import { asSentence } from '../../text/words.js';
+import { asSentence } from '../../base/text/words.js';
 
 export interface Consumption {
   readonly topic: string;

@@ -11,7 +11,7 @@ import type {
   Rebalance,
 } from '../../index.js';
 import { isBytes, textToBytes } from '../../metadata/groups/bytes-as-text.js';
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
 import { groupHelperVerbs } from './group-helper-commands.js';
 import { GROUP_COLUMNS, lagText, type ListedGroup } from '../output/group-table.js';

@@ -1,7 +1,7 @@
 /** Turns the lines that `topic produce` reads into messages. JSON is read as text, and plain lines keep their bytes. */
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
-import { parseMessages } from '../../text/exact-json.js';
+import { parseMessages } from '../../base/text/exact-json.js';
 import { usageError } from '../errors.js';
 import type { Delimiters } from './message-formats.js';
 

@@ -1,6 +1,6 @@
 /** `conclave topic produce`: writes the lines of stdin to a topic, as soon as they arrive. */
 import { addAbortSignal } from 'node:stream';
-import { asSentence, counted } from '../../text/words.js';
+import { asSentence, counted } from '../../base/text/words.js';
 import { done, type VerbResult } from './verb-result.js';
 import { CommandError, remark } from '../errors.js';
 import { messagesIn, type LineForm, type Posted } from './message-lines.js';

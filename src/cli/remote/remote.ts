@@ -7,13 +7,13 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { sendRequest } from '../../platform/http-client.js';
-import { causeOf, codeOf } from '../../errors/system-errors.js';
+import { sendRequest } from '../../base/platform/http-client.js';
+import { causeOf, codeOf } from '../../base/errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import { formatDuration } from '../output/tables.js';
-import { asSentence } from '../../text/words.js';
+import { asSentence } from '../../base/text/words.js';
 import { inCommandTerms } from '../rewording.js';
-import { NO_ROUTE } from '../../errors/errors.js';
+import { NO_ROUTE } from '../../base/errors/errors.js';
 
 export interface Remote {
   readonly url: string;

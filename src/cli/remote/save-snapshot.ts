@@ -1,5 +1,5 @@
 /** `conclave snapshot save` without `--data`: downloads a snapshot of the running cluster. */
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { done } from './verb-result.js';
 import type { Work } from './verbs.js';

@@ -2,8 +2,8 @@
 
 import { extname } from 'node:path';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { indentJson } from '../../text/indented-json.js';
-import { escapeJson, printable } from '../../text/printable.js';
+import { indentJson } from '../../base/text/indented-json.js';
+import { escapeJson, printable } from '../../base/text/printable.js';
 import type {
   CheckedSchema,
   RegisteredSchema,
@@ -11,9 +11,9 @@ import type {
   SubjectPage,
   SubjectRow,
 } from '../../service/routes/schema-routes.js';
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import { ExitCode } from '../errors.js';
-import { withLineFeeds } from '../../input/text-input.js';
+import { withLineFeeds } from '../../base/input/text-input.js';
 import { registryDisturbanceVerbs } from './disturb-commands.js';
 import { readTextFile } from '../input/text-file.js';
 import { expandHome } from '../options.js';

@@ -1,10 +1,10 @@
 /** `conclave topic`: shows and changes the topics of a running cluster. */
 
 import { Option, type Command } from 'commander';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from '../../index.js';
 import { topicConfigOf } from '../../metadata/settings/kafka-settings.js';
-import { asSentence, counted } from '../../text/words.js';
+import { asSentence, counted } from '../../base/text/words.js';
 import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
 import { CommandError, usageError } from '../errors.js';
 import { messageVerbs } from './message-commands.js';

@@ -3,7 +3,7 @@
  * nothing to a cluster.
  */
 
-import { printable, printableJson } from '../../text/printable.js';
+import { printable, printableJson } from '../../base/text/printable.js';
 import { listing, type Column, type Style } from '../output/tables.js';
 
 export type RemoteFormat = 'table' | 'wide' | 'json';

@@ -6,7 +6,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { VerbResult, RemoteFormat } from './verb-result.js';
 import { usageError } from '../errors.js';
-import { secretIn } from '../../input/text-input.js';
+import { secretIn } from '../../base/input/text-input.js';
 import { parseDuration, withScheme } from '../options.js';
 import type { Remote } from './remote.js';
 import type { Terminal } from '../output/terminal.js';

@@ -1,7 +1,7 @@
 /** `conclave verify` without `--data`: compares the states of the running cluster's nodes. */
 import { describeStateDifference, RECOVER_FROM_NODE } from '../../consensus/state-machine/state-difference.js';
 import type { SkippedNode, VerifyReport } from '../../index.js';
-import { printable } from '../../text/printable.js';
+import { printable } from '../../base/text/printable.js';
 import { ExitCode } from '../errors.js';
 import type { Remote } from './remote.js';
 import type { VerbResult } from './verb-result.js';

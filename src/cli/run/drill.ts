@@ -6,8 +6,8 @@ import { estimateLine, planText, reportText, resultLine } from '../../drill/outp
 import type { DrillProgress, DrillReport } from '../../drill/report.js';
 import { runDrill, type TestRunner } from '../../drill/run-drill.js';
 import { traceOfFailure } from '../../drill/trace/trace.js';
-import { ClusterError } from '../../errors/errors.js';
-import { printable, printableJson } from '../../text/printable.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { printable, printableJson } from '../../base/text/printable.js';
 import { CommandError, describeError, ExitCode, exitCodeOf, remark } from '../errors.js';
 import { createProgress, type Progress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { InvalidArgumentError } from 'commander';
 import type { ReadyCheck } from '../../drill/service/service.js';
-import { sendRequest } from '../../platform/http-client.js';
-import { causeOf } from '../../errors/system-errors.js';
+import { sendRequest } from '../../base/platform/http-client.js';
+import { causeOf } from '../../base/errors/system-errors.js';
 import { NUMBER_AS_HOST } from '../options.js';
 
 export const JOB_PLACEHOLDER = '{job}';

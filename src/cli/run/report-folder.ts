@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { causeOf } from '../../errors/system-errors.js';
+import { causeOf } from '../../base/errors/system-errors.js';
 import { usageError } from '../errors.js';
 
 /** The files that a drill writes. Only these are deleted when the folder is reused. */

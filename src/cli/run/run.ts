@@ -2,11 +2,11 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { Service } from '../../drill/service/service.js';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { Cluster, Finding } from '../../index.js';
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { endBy, type Interrupts } from '../interrupts.js';

@@ -2,7 +2,7 @@
 
 import { SERVICE_LISTENER, Service, type Owns, type ServiceProcess } from '../../drill/service/service.js';
 import { excerptOf } from '../../drill/output/excerpt.js';
-import { messageOf } from '../../errors/errors.js';
+import { messageOf } from '../../base/errors/errors.js';
 import type { GivenCluster } from '../launch/cluster-pool.js';
 import { fillVariables } from './address-templates.js';
 import { followOutput, startChild, type TextSink } from './child.js';

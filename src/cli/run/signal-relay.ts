@@ -5,7 +5,7 @@
 
 import { spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { hasSignals } from '../../platform/system.js';
+import { hasSignals } from '../../base/platform/system.js';
 import type { Child, ChildEnd } from './child.js';
 import { SAME_PRESS_MS } from '../interrupts.js';
 

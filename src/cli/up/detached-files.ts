@@ -8,8 +8,8 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { removeFile } from '../../platform/files.js';
-import { removeSocket, socketAt, userFolder } from '../../platform/user-folder.js';
+import { removeFile } from '../../base/platform/files.js';
+import { removeSocket, socketAt, userFolder } from '../../base/platform/user-folder.js';
 import { CommandError, ExitCode } from '../errors.js';
 
 export interface DetachedFiles {

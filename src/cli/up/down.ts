@@ -2,8 +2,8 @@
 
 import { readFile } from 'node:fs/promises';
 import { isAbsolute, relative, sep } from 'node:path';
-import { killCommand } from '../../platform/own-signals.js';
-import { printable } from '../../text/printable.js';
+import { killCommand } from '../../base/platform/own-signals.js';
+import { printable } from '../../base/text/printable.js';
 import type { DownRequest } from './detach-command.js';
 import { listDetached, onlyRunning, reach, removeFiles, type Detached } from './detached-files.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';

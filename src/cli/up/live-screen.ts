@@ -4,8 +4,8 @@
  */
 
 import type { BrokerMetrics, ClusterStatus, ConsumerGroup, MetadataReason, NodeStatus } from '../../index.js';
-import { printable } from '../../text/printable.js';
-import { counted } from '../../text/words.js';
+import { printable } from '../../base/text/printable.js';
+import { counted } from '../../base/text/words.js';
 import { rateText, RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
 import { GROUP_COLUMNS, lagText } from '../output/group-table.js';
 import type { Colours } from '../output/screen.js';

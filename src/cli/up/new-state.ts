@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { EtcdStatus } from '../../index.js';
-import { printable } from '../../text/printable.js';
+import { printable } from '../../base/text/printable.js';
 import type { Screen } from '../output/screen.js';
 
 /** Call it before the start. Returns the data folder if it has no cluster yet, and otherwise null. */

@@ -1,6 +1,6 @@
 /** Prints the addresses, nodes and topics of a cluster that `up` has started. */
 import type { BrokerListener } from '../../index.js';
-import { printableJson } from '../../text/printable.js';
+import { printableJson } from '../../base/text/printable.js';
 import { withSettings } from '../../service/results/served-topics.js';
 import type { OutputFormat } from '../options.js';
 import { coloursFor } from '../output/screen.js';

@@ -7,8 +7,8 @@ import { ClusterError, createMetadataStateMachine, partitionId } from '../../ind
 import type { BrokerInfo, ClusterMetadata, ErrorCode, MetadataStore } from '../../index.js';
 import type { NewBroker, NewPartition, NewTopic, Wait } from '../../index.js';
 import type { GivenPlace } from '../../metadata/model.js';
-import { NEWEST_RULES } from '../../versions/rules.js';
-import { capitalized, counted } from '../../text/words.js';
+import { NEWEST_RULES } from '../../base/versions/rules.js';
+import { capitalized, counted } from '../../base/text/words.js';
 import { CommandError, describeError, ExitCode } from '../errors.js';
 import type { ProvisioningPlan, WantedTopic } from '../input/import-file.js';
 

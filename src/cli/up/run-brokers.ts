@@ -1,6 +1,6 @@
 /** Runs the brokers that `up` offers to Kafka clients. */
 import { ClusterError, type BrokerInfo, type Cluster } from '../../index.js';
-import { isPortTaken } from '../../platform/listen.js';
+import { isPortTaken } from '../../base/platform/listen.js';
 import { usageError } from '../errors.js';
 import { FIRST_PORT, isOwn, MAX_ID_WITH_PORT } from './provision.js';
 

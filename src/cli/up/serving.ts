@@ -1,11 +1,11 @@
 /** Starts the HTTP service for `up`: its address, its access rules, and the messages about it. */
 import { createServer, isIP } from 'node:net';
-import { ClusterError } from '../../errors/errors.js';
-import { isPortTaken, listen as listenAt } from '../../platform/listen.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { isPortTaken, listen as listenAt } from '../../base/platform/listen.js';
 import type { ApplicationOptions, Lending } from '../../service/parts.js';
 import type { Servable } from '../../service/served.js';
 import type { Service } from '../../service/service.js';
-import { causeOf, codeOf } from '../../errors/system-errors.js';
+import { causeOf, codeOf } from '../../base/errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { ListenAddress } from '../options.js';
 import type { Screen } from '../output/screen.js';

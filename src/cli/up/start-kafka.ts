@@ -1,6 +1,6 @@
 /** Starts Raft nodes with Kafka's metadata within the command's time limit, and explains a start that fails. */
 import { ClusterError, startCluster, type Cluster, type ClusterOptions } from '../../index.js';
-import { asSentence, counted } from '../../text/words.js';
+import { asSentence, counted } from '../../base/text/words.js';
 import { elapsedMs } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';
 import { Heartbeats } from './heartbeats.js';

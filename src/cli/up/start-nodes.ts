@@ -1,7 +1,7 @@
 /** The steps of `up` that concern only the Raft nodes, whatever they replicate. */
 import type { Cluster, ClusterOptions, ClusterStatus, LogSink, Wait } from '../../index.js';
-import { DEFAULT_TIMEOUT_MS, ELECTION_TIMEOUTS_PER_CALL, fitTimeoutMs } from '../../time/default-timeouts.js';
-import { asSentence, counted } from '../../text/words.js';
+import { DEFAULT_TIMEOUT_MS, ELECTION_TIMEOUTS_PER_CALL, fitTimeoutMs } from '../../base/time/default-timeouts.js';
+import { asSentence, counted } from '../../base/text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { Progress } from '../output/progress.js';
 import type { Terminal } from '../output/terminal.js';

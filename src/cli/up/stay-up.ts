@@ -1,9 +1,9 @@
 /** Keeps a started `up` running until Ctrl-C, the end of its handle, or the limit of `--exit-when-unready`. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf } from '../../errors/errors.js';
+import { messageOf } from '../../base/errors/errors.js';
 import { whyNotReady } from '../../service/readiness.js';
 import { handleOf, type Servable, type ServedHandle } from '../../service/served.js';
-import { asSentence } from '../../text/words.js';
+import { asSentence } from '../../base/text/words.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { formatDuration } from '../output/tables.js';
 import type { ServingRequest } from './up-command.js';

@@ -1,5 +1,5 @@
 /** `conclave up --check`: runs the checks on a started cluster, and prints their summary. */
-import { printableJson } from '../../text/printable.js';
+import { printableJson } from '../../base/text/printable.js';
 import { checkFailover, type CheckReport } from './check.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { checkMessages, type MessageReport } from './message-check.js';

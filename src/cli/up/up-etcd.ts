@@ -12,8 +12,8 @@ import {
   type EtcdPlace,
   type LogSink,
 } from '../../index.js';
-import { printableJson } from '../../text/printable.js';
-import { counted } from '../../text/words.js';
+import { printableJson } from '../../base/text/printable.js';
+import { counted } from '../../base/text/words.js';
 import { countsOf, elapsedMs } from './check.js';
 import { engineFacts } from '../output/engine-text.js';
 import { remark } from '../errors.js';

@@ -1,13 +1,13 @@
 /** The host's side of one request fault: runs the test's callbacks, and remembers the first request that was hit. */
-import { endCounts, hitsOf, leftOf } from '../../collections/fault-counts.js';
+import { endCounts, hitsOf, leftOf } from '../../base/collections/fault-counts.js';
 import type { CaughtRequest, Disturbance, FaultNotice } from '../../broker/faults/fault-messages.js';
-import { ClusterError } from '../../errors/errors.js';
-import { Date } from '../../time/real-time.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { Date } from '../../base/time/real-time.js';
 import type { Wait } from '../../store/options.js';
 import { callerDeadline, type Deadline } from '../../store/waiting.js';
 import type { DisturbedRequests } from './disturbed-requests.js';
 import type { CheckedFault } from './request-faults.js';
-import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../base/time/default-timeouts.js';
 
 /** Resolves with the first value of `poll` that is not null. Rejects when the cluster stops. */
 export type Until = <T>(poll: () => T | null, deadline: Deadline) => Promise<T>;

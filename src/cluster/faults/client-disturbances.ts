@@ -1,7 +1,7 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
 import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Disturbance, FaultNotice, FaultReply } from '../../broker/faults/fault-messages.js';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { ActiveFault, type Until } from './active-fault.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';

@@ -4,7 +4,7 @@
  */
 import { TOPIC_NAME } from '../../broker/apis/shared/topics.js';
 import { isOffered } from '../../broker/faults/known-faults.js';
-import { warn } from '../../errors/warn.js';
+import { warn } from '../../base/errors/warn.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import type { RequestFault } from './disturbed-requests.js';
 

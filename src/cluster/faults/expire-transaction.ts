@@ -1,5 +1,5 @@
 /** `cluster.expireTransaction()`: aborts an open transaction and fences its producer, as its timeout would. */
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import { abortTransaction } from '../../kafka/client/transactions.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import type { MetadataStore } from '../../store/metadata-store.js';

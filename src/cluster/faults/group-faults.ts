@@ -1,8 +1,8 @@
 /** `cluster.evictMember()` and `cluster.rebalanceGroup()`, for groups of all types. */
 import { randomUUID } from 'node:crypto';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { writeSubscription } from '../../metadata/groups/consumer-data.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { isSettled, readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
@@ -13,7 +13,7 @@ import { textOption } from '../../store/start-options.js';
 import { callerDeadline, checkDeadline, type Deadline } from '../../store/waiting.js';
 import { checkGroupId } from '../waits/group-waits.js';
 import type { HelperContext } from '../helpers/helper-client.js';
-import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../base/time/default-timeouts.js';
 
 /** Session timeout of the temporary members, so that they expire if the process ends before they leave. */
 const GUEST_SESSION_MS = 60_000;

@@ -1,6 +1,6 @@
 /** `cluster.moveCoordinator()`: records the choice in the metadata, and waits until the running brokers know it. */
 import { isServing } from '../../metadata/coordinator-choice.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { KafkaClient } from '../../kafka/client/client.js';
 import {
   COORDINATOR_KINDS,

@@ -1,7 +1,7 @@
 /**
  * `cluster.moveLeader()`: gives a partition to another in-sync replica, and waits until the running brokers know it.
  */
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import type { Wait } from '../../store/options.js';
 import type { BrokerSet } from '../hosts/broker-set.js';

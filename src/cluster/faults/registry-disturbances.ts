@@ -1,15 +1,15 @@
 /** `disturbRegistry`: its types and checks, and the faults of the schema registry as the host knows them. */
-import { createCounts, endCounts, hitsOf, leftOf } from '../../collections/fault-counts.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
-import { warn } from '../../errors/warn.js';
-import { refuseUnknown } from '../../input/known-names.js';
-import { isObject } from '../../input/objects.js';
+import { createCounts, endCounts, hitsOf, leftOf } from '../../base/collections/fault-counts.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { warn } from '../../base/errors/warn.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
+import { isObject } from '../../base/input/objects.js';
 import type { RegistryCall, RegistryDisturbance } from '../../registry/faults.js';
 import { readFlag, type Wait } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
 import { callerDeadline } from '../../store/waiting.js';
-import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
-import { Date } from '../../time/real-time.js';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../base/time/default-timeouts.js';
+import { Date } from '../../base/time/real-time.js';
 import type { Until } from './active-fault.js';
 import type { RequestFault } from './disturbed-requests.js';
 import { LONGEST_DELAY_MS, readCount } from './request-faults.js';

@@ -1,8 +1,8 @@
 /** Checks the fault that a test passes to `disturbRequests`. */
-import { createCounts } from '../../collections/fault-counts.js';
+import { createCounts } from '../../base/collections/fault-counts.js';
 import type { Disturbance } from '../../broker/faults/fault-messages.js';
-import { invalid } from '../../errors/errors.js';
-import { refuseUnknown } from '../../input/known-names.js';
+import { invalid } from '../../base/errors/errors.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
 import { readFlag } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
 import type { RequestFault } from './disturbed-requests.js';

@@ -1,10 +1,10 @@
 /** `cluster.age()` and `topic.compact()`. Loaded by the first call. */
 import { agedTopics, endsToAsk } from '../../broker/control/ageing-offsets.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { AgedMetadata, AgeMessages } from '../../metadata/ages.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
-import type { Clock } from '../../time/clock.js';
+import type { Clock } from '../../base/time/clock.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import type { Deadline } from '../../store/waiting.js';
 import type { BrokerSet } from '../hosts/broker-set.js';

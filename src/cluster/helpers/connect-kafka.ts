@@ -1,13 +1,13 @@
 /** `connectKafka()`: the test helpers for a Kafka cluster that runs elsewhere. This file reads the options. */
 import { createSecureContext } from 'node:tls';
 import { types } from 'node:util';
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import type { Credentials } from '../../kafka/client/authentication.js';
 import type { TlsOptions } from '../../kafka/client/connection.js';
-import { refuseUnknown } from '../../input/known-names.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { callerDeadline } from '../../store/waiting.js';
-import { causeOf } from '../../errors/system-errors.js';
+import { causeOf } from '../../base/errors/system-errors.js';
 import type { KafkaHelpers } from '../cluster.js';
 import { readRegistryUrl } from './other-registry.js';
 import { createTopic } from './topic-handle.js';

@@ -1,5 +1,5 @@
 /** `cluster.countMessages()`: asks each broker once, and never waits for a leader. */
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import type { FindEnds } from '../../store/consumer-groups.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 

@@ -1,6 +1,6 @@
 /** `topic.empty()`: deletes the messages of every partition with DeleteRecords. Loaded by the first call. */
-import { ClusterError } from '../../errors/errors.js';
-import { warn } from '../../errors/warn.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { warn } from '../../base/errors/warn.js';
 import { emptyPartition } from '../../kafka/client/deleting.js';
 import { findStart } from '../../kafka/client/reading.js';
 import { withClient } from './helper-client.js';

@@ -2,7 +2,7 @@
  * The interface that the test helpers need from a cluster, in this process or elsewhere, and a Kafka client for it that
  * respects a call's deadline.
  */
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import {
   KafkaClient,
   KafkaError,

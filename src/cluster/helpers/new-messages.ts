@@ -3,11 +3,11 @@
  * refused. Types are checked with `node:util`, since `instanceof` fails for objects from Jest's sandbox.
  */
 import { types } from 'node:util';
-import { ClusterError, invalid } from '../../errors/errors.js';
-import { writeJson } from '../../text/exact-json.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { writeJson } from '../../base/text/exact-json.js';
 import type { SentMessage } from '../../kafka/client/sending.js';
-import { unknownName } from '../../input/known-names.js';
-import { isPlainObject } from '../../input/objects.js';
+import { unknownName } from '../../base/input/known-names.js';
+import { isPlainObject } from '../../base/input/objects.js';
 import { integer } from '../../store/start-options.js';
 import { isField, PARTITIONS, readTime, textOf, type NewMessage, type TopicMessage } from './topic-messages.js';
 

@@ -1,5 +1,5 @@
 /** Connects the test helpers to a cluster outside this process, using only the Kafka protocol. */
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import { KafkaError, type KafkaClient } from '../../kafka/client/client.js';
 import { ConnectionLost } from '../../kafka/client/connection.js';
 import {
@@ -15,12 +15,12 @@ import { bytesToText } from '../../metadata/groups/bytes-as-text.js';
 import { readAssignment, topicsInBytes } from '../../metadata/groups/consumer-data.js';
 import { inputsOf } from '../../metadata/groups/streams/model.js';
 import { partitionId } from '../../metadata/model.js';
-import { performance, setTimeout } from '../../time/real-time.js';
+import { performance, setTimeout } from '../../base/time/real-time.js';
 import { endsBy, remainingMs, type Deadline } from '../../store/waiting.js';
-import { codeOf } from '../../errors/system-errors.js';
+import { codeOf } from '../../base/errors/system-errors.js';
 import type { GroupFacts, PositionWatch, HelperContext } from './helper-client.js';
 import { askOtherRegistry } from './other-registry.js';
-import { asSentence } from '../../text/words.js';
+import { asSentence } from '../../base/text/words.js';
 
 const BETWEEN_ATTEMPTS_MS = 50;
 /** The time allowed for a consumer to look up its offsets after its assignment. No broker reports that step. */

@@ -1,6 +1,6 @@
 /** A schema registry outside this process, as `connectKafka()` reaches it. */
-import { ClusterError, invalid } from '../../errors/errors.js';
-import { fetchJson } from '../../platform/http-client.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { fetchJson } from '../../base/platform/http-client.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import { remainingMs, type Deadline } from '../../store/waiting.js';
 

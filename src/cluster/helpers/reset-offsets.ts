@@ -1,5 +1,5 @@
 /** `cluster.resetOffsets()`: commits new offsets for a group without members, as `kafka-consumer-groups` does. */
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { KafkaClient } from '../../kafka/client/client.js';
 import { findOffset } from '../../kafka/client/reading.js';
 import { partitionId } from '../../metadata/model.js';

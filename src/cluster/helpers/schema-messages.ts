@@ -1,8 +1,8 @@
 /**
  * Messages whose keys and values have schemas in a registry. Loaded on first use, with the libraries of the formats.
  */
-import { invalid } from '../../errors/errors.js';
-import { decodedJson } from '../../text/exact-json.js';
+import { invalid } from '../../base/errors/errors.js';
+import { decodedJson } from '../../base/text/exact-json.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
 import type { SentMessage } from '../../kafka/client/sending.js';
 import { namesSchema, SchemaCodec, type Decoded, type Encoding } from '../../registry/codec.js';

@@ -1,6 +1,6 @@
 /** Writes and reads the messages of a topic. Loaded by the first call, so that a start does not wait for it. */
-import { must } from '../../errors/assert.js';
-import { ClusterError } from '../../errors/errors.js';
+import { must } from '../../base/errors/assert.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { KafkaClient } from '../../kafka/client/client.js';
 import { collectMessages, nullWithoutLeader, unlessGone, type Selection } from '../../kafka/client/collecting.js';
 import { findEnd, findStart } from '../../kafka/client/reading.js';

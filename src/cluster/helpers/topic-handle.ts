@@ -4,7 +4,7 @@
  */
 import { keyText, MAX_RECORDED_KEYS } from '../../broker/faults/recorded-keys.js';
 import type { NoteCall } from '../report/call-log.js';
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, textOption } from '../../store/start-options.js';
 import { callerDeadline } from '../../store/waiting.js';

@@ -2,9 +2,9 @@
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
 import type { CopiedMessage } from '../../broker/control/copy-records.js';
-import { invalid } from '../../errors/errors.js';
-import { parseJson } from '../../text/exact-json.js';
-import { printableJson } from '../../text/printable.js';
+import { invalid } from '../../base/errors/errors.js';
+import { parseJson } from '../../base/text/exact-json.js';
+import { printableJson } from '../../base/text/printable.js';
 import type { Cursor, Selection } from '../../kafka/client/collecting.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
 import { isTopicId } from '../../metadata/topic-id.js';

@@ -3,7 +3,7 @@
  * thread, and its links to the other brokers and the schema registry.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { addressText, advertisedText, type BrokerListener } from '../../broker/endpoints.js';
 import type { ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
 import type { BrokerQueries, Listener } from '../../broker/control/host-messages.js';
@@ -11,7 +11,7 @@ import { wipeLogs } from '../../broker/log/checkpoints.js';
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Disturbance } from '../../broker/faults/fault-messages.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { BrokerInfo } from '../../metadata/model.js';
 import { createNodeDisk } from '../../consensus/storage/node-disk.js';
 import { createSharedDisk } from '../../consensus/storage/shared-disk.js';

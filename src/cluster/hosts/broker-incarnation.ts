@@ -10,7 +10,7 @@ import type { FaultReply } from '../../broker/faults/fault-messages.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { retryAfterStall } from '../../store/waiting.js';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { NO_RESOURCES, type BrokerInfo } from '../../metadata/model.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
@@ -18,7 +18,7 @@ import type { ActorEnd } from '../../runtime/task.js';
 import type { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { BrokerMetrics } from '../metrics/metrics.js';
 import type { NodeHost } from './node-host.js';
-import { randomUuid } from '../../random/random-uuid.js';
+import { randomUuid } from '../../base/random/random-uuid.js';
 import type { ClusterActors } from './cluster-actors.js';
 
 /** The timeout of the host's Kafka requests. It is longer than any of them waits at a broker. */

@@ -1,6 +1,6 @@
 /** The links between the brokers in this process, and the faults set on each. Faults survive a broker restart. */
-import { invalid } from '../../errors/errors.js';
-import { refuseUnknown } from '../../input/known-names.js';
+import { invalid } from '../../base/errors/errors.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
 import { integer } from '../../store/start-options.js';
 import type { BrokerLinkHandle } from '../cluster.js';
 

@@ -11,7 +11,7 @@ import type { Activity } from '../../broker/clients/activity.js';
 import type { LogEnd } from '../../broker/apis/list-offsets.js';
 import type { NamedPartition, PartitionKey } from '../../broker/log/partition-state.js';
 import type { Written, LogEnds } from '../../broker/control/written-since.js';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import { partitionId, type BrokerInfo } from '../../metadata/model.js';
 import type { MetadataStore } from '../../store/metadata-store.js';

@@ -5,7 +5,7 @@
  */
 import type { Disconnection, UseKind, UseNotice } from '../../broker/clients/client-notices.js';
 import type { Activity, Membership } from '../../broker/clients/activity.js';
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 
 export type Uses = Readonly<Record<UseKind, Set<string>>>;
 

@@ -3,12 +3,12 @@
  * killed node finds its data again, as on a disk. The data ends with the cluster.
  */
 import { newClusterId } from '../../consensus/storage/cluster-id.js';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { createFilesInMemory, releaseFilesInMemory } from '../../consensus/storage/node-memory.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
 import type { ClusterStorage } from './cluster-storage.js';
-import { randomUuid } from '../../random/random-uuid.js';
+import { randomUuid } from '../../base/random/random-uuid.js';
 
 export class ClusterMemory implements ClusterStorage {
   readonly isNew = true;

@@ -1,5 +1,5 @@
 /** The storage of a cluster's nodes as the host uses it, in a data folder or in memory. Types only. */
-import type { ClusterError } from '../../errors/errors.js';
+import type { ClusterError } from '../../base/errors/errors.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';

@@ -1,7 +1,7 @@
 /** The snapshot of a definition at a clean stop, in a data folder or on etcd. */
 import { FAILED_SNAPSHOT } from '../../consensus/state-machine/snapshot-not-saved.js';
 import { isUnsupportedVersion } from '../../consensus/state-machine/state-machine.js';
-import { ClusterError, messageOf } from '../../errors/errors.js';
+import { ClusterError, messageOf } from '../../base/errors/errors.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import type { ClusterActors } from './cluster-actors.js';

@@ -2,9 +2,9 @@
  * `cluster.transferLeadership`. A leader accepts no writes during an attempt (thesis 3.10), so the host starts one only
  * if it can succeed, and leaves time for writes after one that failed.
  */
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import { remainingMs, timeoutMessage, type Deadline } from '../../store/waiting.js';
-import { performance } from '../../time/real-time.js';
+import { performance } from '../../base/time/real-time.js';
 import { STATUS_TIMEOUT_MS } from '../metrics/gather.js';
 import type { ClusterHost } from './cluster-host.js';
 

@@ -2,7 +2,7 @@
  * The links between all nodes of a cluster, one for each pair, and their attachment to the current incarnation of each
  * node.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
 import { LinkHost } from './link-host.js';
 import type { NodeHost, NodeInstance } from './node-host.js';

@@ -8,8 +8,8 @@ import { includesMember, sameMember } from '../../consensus/raft/configuration.j
 import { defaultRaftLimits } from '../../consensus/raft/limits.js';
 import type { Member, MembershipChange, RefusalReason } from '../../consensus/raft/messages.js';
 import type { RaftStatus } from '../../consensus/raft/status.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
-import { asSentence } from '../../text/words.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { asSentence } from '../../base/text/words.js';
 import type { Actor } from '../../runtime/actor-system.js';
 import {
   checkDeadline,

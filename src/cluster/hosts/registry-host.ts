@@ -1,7 +1,7 @@
 /** The schema registry as the host sees it: a thread, if one was asked for, with its own port to each broker. */
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { addressText, cannotListen } from '../../broker/endpoints.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import type { RegistryFinding } from '../../registry/call.js';
 import type { AskRegistry } from '../../registry/codec.js';
@@ -17,7 +17,7 @@ import type { DisturbedRegistry, RegistryDisturbances, RegistryFault } from '../
 import { isLoopback } from '../options/listener-options.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { SchemaRegistryOptions } from '../options/registry-options.js';
-import { asSentence } from '../../text/words.js';
+import { asSentence } from '../../base/text/words.js';
 import type { ClusterActors } from './cluster-actors.js';
 
 /** The timeout for opening the registry, which allows for the election of a leader for its topic. */

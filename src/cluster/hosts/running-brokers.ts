@@ -6,15 +6,15 @@ import type { CopiedMessage } from '../../broker/control/copy-records.js';
 import type { NamedPartition } from '../../broker/log/partition-state.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../../consensus/storage/shared-disk.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
-import { warn } from '../../errors/warn.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { warn } from '../../base/errors/warn.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
 import { callerDeadline, retryAfterStall, endsBy } from '../../store/waiting.js';
-import { REAL_CLOCK } from '../../time/clock.js';
+import { REAL_CLOCK } from '../../base/time/clock.js';
 import type { TopicDefaults } from '../helpers/effective-settings.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
@@ -31,7 +31,7 @@ import type { BrokerSetting } from '../../broker/apis/shared/broker-configs.js';
 import { BrokerSet } from './broker-set.js';
 import { addInitialId } from '../options/initial-ids.js';
 import type { ClusterActors } from './cluster-actors.js';
-import { ADVICE } from '../../errors/advice.js';
+import { ADVICE } from '../../base/errors/advice.js';
 
 /** The limit for the messages that one broker keeps in memory. */
 const MAX_BYTES_IN_MEMORY = 1024 ** 3;

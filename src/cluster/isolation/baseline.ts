@@ -1,5 +1,5 @@
 /** `cluster.setBaseline()`: takes the state to which resets return, and hides it behind an opaque value. */
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { Change } from '../../registry/records.js';
 import { clientLimits } from '../../store/limits.js';

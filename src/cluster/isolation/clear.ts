@@ -14,8 +14,8 @@ import { inParts, isAsLeft, isTouched, late, shapeOf, within, type Clearing, typ
 import { planPlacement } from './placement.js';
 import { findCutOffGroups, findReadingGroups, waitForRejoin } from './rejoin.js';
 import { createMemberSweep } from './vanished-members.js';
-import { printableJson } from '../../text/printable.js';
-import { ABSENCE_MS, REJOIN_MS, SILENCE_MS } from '../../time/wait-durations.js';
+import { printableJson } from '../../base/text/printable.js';
+import { ABSENCE_MS, REJOIN_MS, SILENCE_MS } from '../../base/time/wait-durations.js';
 
 /**
  * The nodes must be running. Every step can be repeated, and the steps share one cluster snapshot until one of them

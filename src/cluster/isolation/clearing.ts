@@ -1,5 +1,5 @@
 /** The context that the steps of one clear share. */
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { timeoutMessage, deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';

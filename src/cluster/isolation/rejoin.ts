@@ -7,12 +7,12 @@ import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import { deadlineIn, type Deadline } from '../../store/waiting.js';
-import { fits } from '../../text/wildcards.js';
+import { fits } from '../../base/text/wildcards.js';
 import { watchFetches } from '../waits/consumer-positions.js';
 import type { Consumers } from '../waits/consumers.js';
 import { getConsumers, repeatUntil, watch, type ClusterParts, type WatchedCluster } from '../waits/cluster-snapshot.js';
 import { createMemberSweep } from './vanished-members.js';
-import { ABSENCE_MS, LOOKUP_TIMEOUT_MS, POLLED_MS } from '../../time/wait-durations.js';
+import { ABSENCE_MS, LOOKUP_TIMEOUT_MS, POLLED_MS } from '../../base/time/wait-durations.js';
 
 export async function resetAndRejoin(
   parts: ClusterParts,

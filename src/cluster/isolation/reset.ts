@@ -3,13 +3,13 @@
  * same way.
  */
 import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { Cluster, NodeHandle } from '../cluster.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import type { BaselineContent } from './baseline.js';
-import { fitTimeoutMs } from '../../time/default-timeouts.js';
-import { RETRY_TIMEOUT_MS } from '../../time/wait-durations.js';
+import { fitTimeoutMs } from '../../base/time/default-timeouts.js';
+import { RETRY_TIMEOUT_MS } from '../../base/time/wait-durations.js';
 
 export async function resetCluster(
   cluster: Cluster,

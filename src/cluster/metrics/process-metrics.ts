@@ -1,6 +1,6 @@
 /** The resources that the host's process has used, for whatever purpose. */
 import { ThreadMeter } from '../../metrics/thread-meter.js';
-import { performance } from '../../time/real-time.js';
+import { performance } from '../../base/time/real-time.js';
 import type { ProcessMetrics } from './metrics.js';
 
 const hostThread = new ThreadMeter();

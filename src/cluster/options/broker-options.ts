@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { findRelease, RELEASE_FORM } from '../../kafka/protocol/releases.js';
 import {
   defaultOf,
@@ -12,9 +12,9 @@ import {
   type SettingName,
 } from '../../broker/settings/catalog.js';
 import type { BrokerOptions as RunningOptions } from '../../broker/shell.js';
-import { invalid } from '../../errors/errors.js';
-import { warn } from '../../errors/warn.js';
-import { refuseUnknown } from '../../input/known-names.js';
+import { invalid } from '../../base/errors/errors.js';
+import { warn } from '../../base/errors/warn.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
 import { integer } from '../../store/start-options.js';
 import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
 import {

@@ -3,7 +3,7 @@
  * one broker. Further brokers are like the last of these, with the next ids and ports.
  */
 import { networkInterfaces } from 'node:os';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { addressText } from '../../broker/endpoints.js';
 import type { Listener } from '../../broker/control/host-messages.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';

@@ -12,9 +12,9 @@ import {
   type SaslConfig,
   type SaslMechanism,
 } from '../../broker/security/sasl-users.js';
-import { invalid } from '../../errors/errors.js';
-import { refuseUnknown } from '../../input/known-names.js';
-import { causeOf } from '../../errors/system-errors.js';
+import { invalid } from '../../base/errors/errors.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
+import { causeOf } from '../../base/errors/system-errors.js';
 import { makeCertificate } from './own-certificate.js';
 
 export interface BrokerTlsOptions {

@@ -11,9 +11,9 @@ import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../brok
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.js';
 import { UnreadableStore } from '../../kafka/client/stores/store.js';
-import { keptFiles } from '../../input/kept-files.js';
-import type { ClientTls } from '../../platform/http-client.js';
-import { causeOf } from '../../errors/system-errors.js';
+import { keptFiles } from '../../base/input/kept-files.js';
+import type { ClientTls } from '../../base/platform/http-client.js';
+import { causeOf } from '../../base/errors/system-errors.js';
 import { findCipherSuite } from './cipher-suites.js';
 import { listIn, wrongSetting, SettingReader } from './setting-reader.js';
 import { readTokenRules } from './token-rules.js';

@@ -1,9 +1,9 @@
 /** The options of a schema registry, with their defaults and checks. */
-import { invalid } from '../../errors/errors.js';
-import { refuseUnknown } from '../../input/known-names.js';
+import { invalid } from '../../base/errors/errors.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
 import { integer } from '../../store/start-options.js';
 import { MAX_PORT } from './listener-options.js';
-import { isObject } from '../../input/objects.js';
+import { isObject } from '../../base/input/objects.js';
 
 export interface SchemaRegistryOptions {
   /** Default: 127.0.0.1. Anyone who can reach another address may read, change and delete all schemas. */

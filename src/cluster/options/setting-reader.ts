@@ -1,9 +1,9 @@
 /** Reads the settings of one of Kafka's brokers, and remembers which of them have taken effect. */
 import { findSetting, isForListener, rangeOf, SETTINGS, settingsWith } from '../../broker/settings/catalog.js';
 import { isIgnoredSetting } from '../../broker/settings/ignored-settings.js';
-import { invalid, type ClusterError } from '../../errors/errors.js';
-import { unknownName } from '../../input/known-names.js';
-import { asSentence } from '../../text/words.js';
+import { invalid, type ClusterError } from '../../base/errors/errors.js';
+import { unknownName } from '../../base/input/known-names.js';
+import { asSentence } from '../../base/text/words.js';
 
 /** A misspelt name is compared with these. The first of equally near ones is suggested. */
 const SETTING_NAMES = [...settingsWith('limit'), ...settingsWith('topic'), ...SETTINGS].map(({ name }) => name);

@@ -1,5 +1,5 @@
 /** Reads the Kafka settings that all brokers of a cluster share. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
 import {
   ASSIGNMENT_BOUNDS,

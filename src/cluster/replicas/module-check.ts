@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { Warn } from '../../consensus/state-machine/state-machine.js';
 import { sourceFileOf } from '../../runtime/user-module.js';
-import { ADVICE } from '../../errors/advice.js';
+import { ADVICE } from '../../base/errors/advice.js';
 
 export class ModuleCheck {
   readonly #module: string;

@@ -1,6 +1,6 @@
 /** Remembers a difference that `verify()` has found, until a later comparison of all nodes finds none. Pure. */
 import { describeStateDifference, RECOVER_FROM_NODE } from '../../consensus/state-machine/state-difference.js';
-import type { StateWarning } from '../../errors/state-warning.js';
+import type { StateWarning } from '../../base/errors/state-warning.js';
 import type { VerifyReport } from './verify-report.js';
 
 export class VerifiedState {

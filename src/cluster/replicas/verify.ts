@@ -1,9 +1,9 @@
 /** Compares the states of running nodes at one log index, by their hashes, while writes continue. */
 import { AgreedIndex } from '../../consensus/state-machine/agreed-index.js';
 import type { StateDifference } from '../../consensus/state-machine/state-difference.js';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { checkDeadline, type Deadline } from '../../store/waiting.js';
-import { performance, setImmediate } from '../../time/real-time.js';
+import { performance, setImmediate } from '../../base/time/real-time.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import { NodeCapture } from './node-capture.js';

@@ -1,7 +1,7 @@
 /**
  * Finds why a wait timed out, where the recorded activity proves it. The rest of a report draws no conclusions. Pure.
  */
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { MessageTimeline } from './message-timelines.js';
 import type { TestActivity } from './test-activity.js';

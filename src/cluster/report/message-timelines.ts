@@ -4,7 +4,7 @@
  */
 import type { ConnectionRecord, Span } from '../../broker/clients/activity.js';
 import type { Written } from '../../broker/control/written-since.js';
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
 import type { TestActivity } from './test-activity.js';
 import { nameOf } from './words.js';

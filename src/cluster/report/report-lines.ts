@@ -1,7 +1,7 @@
 /** The report of a failed test: what the brokers saw, in a few lines. It states nothing that the record lacks. Pure. */
 import type { ClientError, ClientInfo } from '../../broker/clients/client-info.js';
-import { printable } from '../../text/printable.js';
-import { asSentence, counted } from '../../text/words.js';
+import { printable } from '../../base/text/printable.js';
+import { asSentence, counted } from '../../base/text/words.js';
 import type { HelperCall } from './call-log.js';
 import { findCause, type UnmetWait } from './causes.js';
 import { followMessages, type MessageTimeline, type Step } from './message-timelines.js';

@@ -1,6 +1,6 @@
 /** Finds where messages cannot move: partitions without a leader, and consumers that have stopped fetching. Pure. */
 import type { ConnectionRecord } from '../../broker/clients/activity.js';
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import { partitionId, type PartitionInfo } from '../../metadata/model.js';
 import type { ConsumedPartition, TestActivity } from './test-activity.js';
 import { listed, nameOf, timeOf } from './words.js';

@@ -1,13 +1,13 @@
 /** Adds to a wait's timeout why a client gets no further: a rejected request version, or a lost coordinator. */
 import type { RecordedError } from '../../broker/clients/client-info.js';
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { deadlineIn, endsBy } from '../../store/waiting.js';
-import { printable } from '../../text/printable.js';
-import { asSentence } from '../../text/words.js';
+import { printable } from '../../base/text/printable.js';
+import { asSentence } from '../../base/text/words.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 import type { IsolationState } from '../isolation/isolation-state.js';
 import { refusalTexts } from './words.js';
-import { LOOKUP_TIMEOUT_MS } from '../../time/wait-durations.js';
+import { LOOKUP_TIMEOUT_MS } from '../../base/time/wait-durations.js';
 import { quotedRefusals } from './test-reports.js';
 
 const MAX_NAMED = 2;

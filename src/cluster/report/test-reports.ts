@@ -3,8 +3,8 @@
  * tests pass.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { ClusterError } from '../../errors/errors.js';
-import { Date } from '../../time/real-time.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { Date } from '../../base/time/real-time.js';
 import type { TestWatch } from '../cluster.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { UnmetWait } from './causes.js';

@@ -5,10 +5,10 @@
  * one. It stops counting once its commits keep a fixed interval, whenever their messages arrive. Pure.
  */
 import type { Activity, Commit, PartitionRecord, Span } from '../../broker/clients/activity.js';
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
-import { NOTICEABLE_MS, PROMPT_MS } from '../../time/wait-durations.js';
+import { NOTICEABLE_MS, PROMPT_MS } from '../../base/time/wait-durations.js';
 
 /** From this score on, a group counts as committing on a timer. */
 const TIMER_SCORE = 4;

@@ -6,11 +6,11 @@
  * next service of a chain.
  */
 import type { LogTail } from '../../broker/control/log-tails.js';
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
-import { printableJson } from '../../text/printable.js';
-import { fits } from '../../text/wildcards.js';
-import { counted } from '../../text/words.js';
+import { printableJson } from '../../base/text/printable.js';
+import { fits } from '../../base/text/wildcards.js';
+import { counted } from '../../base/text/words.js';
 import { isClearable, type ClusterParts, type ClusterSnapshot } from './cluster-snapshot.js';
 import type { KnownGroup, KnownMetadata, KnownPartition } from './known-metadata.js';
 import { Readers, topicsOf, type MemberReader } from './readers.js';

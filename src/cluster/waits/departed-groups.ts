@@ -4,8 +4,8 @@
  */
 import type { ConnectionRecord, Delivery } from '../../broker/clients/activity.js';
 import { partitionId } from '../../metadata/model.js';
-import { printableJson } from '../../text/printable.js';
-import { fits } from '../../text/wildcards.js';
+import { printableJson } from '../../base/text/printable.js';
+import { fits } from '../../base/text/wildcards.js';
 import { isClearable, type ClusterParts, type ClusterSnapshot } from './cluster-snapshot.js';
 import type { KnownGroup } from './known-metadata.js';
 

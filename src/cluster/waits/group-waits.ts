@@ -1,13 +1,13 @@
 /** `waitForGroup()` and `waitForConsumers()`, for any cluster. Loaded by the first call. */
-import { invalid } from '../../errors/errors.js';
-import { warn } from '../../errors/warn.js';
+import { invalid } from '../../base/errors/errors.js';
+import { warn } from '../../base/errors/warn.js';
 import type { FoundTopic, KafkaClient } from '../../kafka/client/client.js';
 import { unlessGone } from '../../kafka/client/collecting.js';
 import { findEnd, findStart, hasBlockedMessages, readPartition } from '../../kafka/client/reading.js';
 import { MAX_GROUP_MEMBERS } from '../../metadata/limits.js';
 import { partitionId } from '../../metadata/model.js';
-import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
-import { performance } from '../../time/real-time.js';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../base/time/default-timeouts.js';
+import { performance } from '../../base/time/real-time.js';
 import { readOptions } from '../../store/options.js';
 import { integer } from '../../store/start-options.js';
 import { callerDeadline } from '../../store/waiting.js';
@@ -15,7 +15,7 @@ import type { ConsumersWait } from '../cluster.js';
 import { waitWithClient, type GroupFacts, type PositionWatch, type HelperContext } from '../helpers/helper-client.js';
 import { topicNotFound } from '../helpers/topic-calls.js';
 import type { GroupWait } from '../helpers/topic-messages.js';
-import { SUBSCRIPTION_TIMEOUT_MS } from '../../time/wait-durations.js';
+import { SUBSCRIPTION_TIMEOUT_MS } from '../../base/time/wait-durations.js';
 
 /** Resolves once the group has committed offsets past all messages of its topics. */
 export async function waitForGroup(

@@ -1,5 +1,5 @@
 /** `cluster.waitForIdle()`: polls consumers, groups and transactions until all are quiet. Loaded by the first call. */
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { LogRange } from '../../broker/control/broker-snapshot.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
@@ -18,9 +18,9 @@ import { findUncommittedGroups, warnOfUnmatchedGroups } from './committed.js';
 import { warnOfDepartedGroups } from './departed-groups.js';
 import { blameReplication, waitForReplication } from './replication.js';
 import { describeUncommitted, findUncommitted, type Uncommitted } from './uncommitted.js';
-import { printable, printableJson } from '../../text/printable.js';
+import { printable, printableJson } from '../../base/text/printable.js';
 import type { LookUp } from '../../broker/clients/activity.js';
-import { BACK_OFF_MS, LONGEST_WORK_MS, NOTICEABLE_MS, STREAMS_LINGER_MS } from '../../time/wait-durations.js';
+import { BACK_OFF_MS, LONGEST_WORK_MS, NOTICEABLE_MS, STREAMS_LINGER_MS } from '../../base/time/wait-durations.js';
 import { descriptionOf, type BusyReason } from './busy-reason.js';
 
 const MAX_NAMED = 5;

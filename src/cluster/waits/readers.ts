@@ -6,7 +6,7 @@
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import type { Delivery, FetchPosition } from '../../broker/clients/activity.js';
 import type { NamedPartition } from '../../broker/log/partition-state.js';
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readPartitionsOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';

@@ -3,14 +3,14 @@
  * consumer has, and so does a commit. Pure.
  */
 import type { LogRange } from '../../broker/control/broker-snapshot.js';
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readPartitionsOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
 import { groupsReading, Readers, topicsOf, type Fetcher, type Reader } from './readers.js';
 import type { KnownMetadata } from './known-metadata.js';
-import { ABSENCE_MS, NAMESAKE_MS } from '../../time/wait-durations.js';
+import { ABSENCE_MS, NAMESAKE_MS } from '../../base/time/wait-durations.js';
 import type { BusyReason } from './busy-reason.js';
 
 export interface ReadFacts {

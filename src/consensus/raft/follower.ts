@@ -2,8 +2,8 @@
  * How a follower handles its leader's messages (paper 5.3): check that the logs match, append, commit, acknowledge.
  * `step.ts` has compared the terms, so every message here comes from the leader of the current term.
  */
-import { assert, must } from '../../errors/assert.js';
-import { ClusterError } from '../../errors/errors.js';
+import { assert, must } from '../../base/errors/assert.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { lastIndexOf, payloadBytes, sliceRun, type EntryRun } from './entries.js';
 import { commitTo, appendToLog, truncateOwnLog } from './log-writing.js';
 import { firstConflict, lastLogIndex, lastPositionNotAbove, termAt } from './log.js';

@@ -1,5 +1,5 @@
 /** The leader (paper 5.3, 5.4.2; thesis 6.2, 6.4, 3.10): its log, its timers, and the work that it does once a turn. */
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import type { PackedPayloads } from './entries.js';
 import { abortTransfer, driveTransfer, orderElection, becomeFollower } from './elections.js';
 import { appendToLog, commitTo } from './log-writing.js';

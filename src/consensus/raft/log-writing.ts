@@ -2,7 +2,7 @@
  * Changes to a node's own log, and what depends on them: the configuration in force (thesis 4.1) and the writes that
  * storage must repeat or void. Apart from snapshot installation, only this file changes the end of the log.
  */
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import { configurationsIn } from './configuration.js';
 import type { EntryRun } from './entries.js';
 import { appendRun, lastLogIndex, truncateLog } from './log.js';

@@ -2,7 +2,7 @@
  * The log in memory: runs of packed entries after a base entry whose term is known (paper 5.3, 7). Entries are never
  * separate objects. This file knows nothing of commits or stable storage.
  */
-import { assert, must } from '../../errors/assert.js';
+import { assert, must } from '../../base/errors/assert.js';
 import { entriesWithin, lastIndexOf, payloadBytes, sliceRun, type EntryRun } from './entries.js';
 
 export interface RaftLog {

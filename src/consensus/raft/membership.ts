@@ -3,7 +3,7 @@
  * current term (the bug found in 2015), once the previous configuration is committed, and if the remaining voters can
  * still form a quorum.
  */
-import { unreachable } from '../../errors/assert.js';
+import { unreachable } from '../../base/errors/assert.js';
 import {
   includesMember,
   latestConfiguration,

@@ -3,7 +3,7 @@
  * agree on that without a dedicated message: followers wait longer for their leader after some idle heartbeats, and the
  * leader slows down only after twice as many.
  */
-import type { Random } from '../../random/random.js';
+import type { Random } from '../../base/random/random.js';
 import { sameMember } from './configuration.js';
 import type { Input, Member, RaftMessage, TimerCommand, TimerName } from './messages.js';
 import { timerDelayMs, type TimerDurations } from './timers.js';

@@ -4,7 +4,7 @@
  * read may be answered from the state at that index. Rounds are numbered in ascending order within a term. Followers
  * ask the leader. There are no leases, and no clock is used.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { sameMember } from './configuration.js';
 import { termAt } from './log.js';
 import type { ReadIndexRequest, ReadIndexResponse } from './messages.js';

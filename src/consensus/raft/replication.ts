@@ -9,7 +9,7 @@ import { lastLogIndex, lastPositionNotAbove, sliceLog, termAt } from './log.js';
 import type { AppendResponse } from './messages.js';
 import { send } from './outputs.js';
 import { isFreshRefusal, noteMatch, noteSent, startProbe, startSnapshot, type Progress } from './progress.js';
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import { pollTransfer } from './snapshots.js';
 import type { RaftState } from './state.js';
 

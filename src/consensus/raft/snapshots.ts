@@ -2,7 +2,7 @@
  * Snapshots in place of log entries (paper 7): a node's own snapshot, after which it compacts its log, and the transfer
  * from a leader to a member whose next entry is compacted. Neither the term nor the commit index ever falls.
  */
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import { configurationAt, sameMember, type PlacedConfiguration } from './configuration.js';
 import { payloadBytes } from './entries.js';
 import { commitTo, refreshPeers, voidPersisted } from './log-writing.js';

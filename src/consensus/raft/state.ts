@@ -2,7 +2,7 @@
  * The whole state of one node's consensus core as plain data, and how it is built from stored data. The functions in
  * this folder change it in place. The exploration copies and hashes it.
  */
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import { configurationsIn, latestConfiguration, type PlacedConfiguration } from './configuration.js';
 import type { EntryRun } from './entries.js';
 import { appendRun, createLog, lastLogIndex, termAt, type LogPosition, type RaftLog } from './log.js';

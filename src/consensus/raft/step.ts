@@ -2,7 +2,7 @@
  * Applies one input to the state in place. What the input asks of the shell accumulates for the turn's `Ready`. Message
  * terms are compared only here (paper 5.1): the functions called from here see messages of the current term only.
  */
-import { assert, unreachable } from '../../errors/assert.js';
+import { assert, unreachable } from '../../base/errors/assert.js';
 import { sameMember } from './configuration.js';
 import {
   abortTransfer,

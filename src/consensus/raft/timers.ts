@@ -3,8 +3,8 @@
  * Covers randomised election time-outs (Raft 5.2), check quorum (thesis 6.2), and the lease against disruption (thesis
  * 9.6).
  */
-import { unreachable } from '../../errors/assert.js';
-import { drawFraction, type Random } from '../../random/random.js';
+import { unreachable } from '../../base/errors/assert.js';
+import { drawFraction, type Random } from '../../base/random/random.js';
 import type { TimerCommand } from './messages.js';
 
 export interface TimerDurations {

@@ -3,7 +3,7 @@
  * arrival, so that later code never meets an entry that it cannot read. It does not check whether the data is true:
  * terms and log matching (paper 5.3) do that.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { EntryKind, endsOf, lastIndexOf, payloadAt, payloadBytes, type EntryRun } from './entries.js';
 import type { PackedPayloads } from './entries.js';
 import type { LogPosition } from './log.js';

@@ -3,8 +3,8 @@
  * Everything here is replicated state: the same entries give the same tables on every node, however they are split into
  * batches. Knows neither Raft nor metadata.
  */
-import { assert, must } from '../../errors/assert.js';
-import { ClusterError, messageOf } from '../../errors/errors.js';
+import { assert, must } from '../../base/errors/assert.js';
+import { ClusterError, messageOf } from '../../base/errors/errors.js';
 import type { EntryRun } from '../raft/entries.js';
 import { endsOf, EntryKind, lastIndexOf, payloadBytes } from '../raft/entries.js';
 import type { Configuration, SnapshotDescription } from '../raft/messages.js';

@@ -3,7 +3,7 @@
  * A Map would leave an old table behind each time it removes deleted entries, which keeps the dropped outcomes from
  * being collected with the young objects.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { Outcome } from './outcome.js';
 
 /** Iterates in the order of the sequence numbers. */

@@ -1,5 +1,5 @@
 /** Loads a user's own state machine from the module that creates it. */
-import { exportsOf } from '../../input/module-exports.js';
+import { exportsOf } from '../../base/input/module-exports.js';
 import type { HostedStateMachine, StateMachine } from './state-machine.js';
 import { checkUserMachine, hostUserMachine } from './user-machine.js';
 

@@ -1,7 +1,7 @@
 /**
  * The remembered outcome of one command, stored by session and sequence, and by the user's request id if there is one.
  */
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import { isIndexOrTerm } from '../raft/well-formed.js';
 import { fromJson, toJson } from './plain-data.js';
 

@@ -3,7 +3,7 @@
  * parked until the record that it needs has changed. There is no clock here: callers enforce their own deadlines, and
  * say when they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
  */
-import { toThrownError, messageOf, type ErrorValue } from '../../errors/errors.js';
+import { toThrownError, messageOf, type ErrorValue } from '../../base/errors/errors.js';
 import {
   INDEX_REQUEST,
   nameOfParked,

@@ -4,7 +4,7 @@
  * line with the lengths of these parts. The lengths come last because the parts are produced one after another, between
  * writes. Two equal states of the same program version give equal bytes. Another version may word errors differently.
  */
-import { assert, must } from '../../errors/assert.js';
+import { assert, must } from '../../base/errors/assert.js';
 import { isIndexOrTerm } from '../raft/well-formed.js';
 import { canonicalJson, encodeInSlices, NEWLINE, readLines } from './canonical-json.js';
 import type { CapturedRequestIds, RequestIdEntry } from './request-id-table.js';

@@ -3,7 +3,7 @@
  * order. Entries are stored in append-only segments, so that a capture copies only the list of segments, and a full
  * segment is hashed once.
  */
-import { assert, must } from '../../errors/assert.js';
+import { assert, must } from '../../base/errors/assert.js';
 import { canonicalJson } from './canonical-json.js';
 import { digestOf } from './digest.js';
 import type { Outcome } from './outcome.js';

@@ -1,5 +1,5 @@
 /** A result that differs from the acknowledged one, and the words for it. */
-import { ADVICE } from '../../errors/advice.js';
+import { ADVICE } from '../../base/errors/advice.js';
 
 /** The first result of a replay, or of a process on etcd, that differs from the acknowledged one. */
 export interface ResultDifference {

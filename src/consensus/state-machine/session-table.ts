@@ -4,7 +4,7 @@
  * node evicts the same ones. An evicted session is never opened again by a copy of its opening entry, since the
  * outcomes of its writes are no longer known. Captures are frozen: data that they share is copied before it changes.
  */
-import { assert, must } from '../../errors/assert.js';
+import { assert, must } from '../../base/errors/assert.js';
 import { isIndexOrTerm } from '../raft/well-formed.js';
 import { canonicalJson } from './canonical-json.js';
 import type { Outcome } from './outcome.js';

@@ -1,7 +1,7 @@
 /** How a store tells its host, and the host its user, that a snapshot was not saved. */
-import { ClusterError, invalid, isError, type ErrorValue } from '../../errors/errors.js';
+import { ClusterError, invalid, isError, type ErrorValue } from '../../base/errors/errors.js';
 import { explainDifference, type ResultDifference } from './result-difference.js';
-import { ADVICE } from '../../errors/advice.js';
+import { ADVICE } from '../../base/errors/advice.js';
 
 /** The cause of the one warning for all snapshots that fail after a write or at a stop. */
 export const FAILED_SNAPSHOT = 'failed snapshot';

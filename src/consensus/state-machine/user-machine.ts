@@ -4,7 +4,7 @@
  * change what it returned.
  */
 import { isAsyncFunction, isPromise, isUint8Array } from 'node:util/types';
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import { digestOf } from './digest.js';
 import { copyPlain, toHex } from './plain-data.js';
 import {

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { newClusterId } from './cluster-id.js';
 import type { Configuration } from '../raft/messages.js';
 import { isConfiguration, isIndexOrTerm } from '../raft/well-formed.js';
-import { demandKnownRules, NEWEST_RULES } from '../../versions/rules.js';
+import { demandKnownRules, NEWEST_RULES } from '../../base/versions/rules.js';
 import { corruptLog } from './corrupt-log.js';
 import type { Disk } from './disk.js';
 import { readJsonFile, writeJsonFile } from './json-file.js';

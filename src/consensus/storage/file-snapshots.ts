@@ -1,5 +1,5 @@
 /** The snapshots of one node in its folder: only the newest, and the previous one while a new one is being written. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { SnapshotDescription, SnapshotRead } from '../raft/messages.js';
 import { diskFailure, type Disk } from './disk.js';
 import { leavesReserve, RESERVED_BYTES, roomIn } from './log-reserve.js';

@@ -9,9 +9,9 @@
  */
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
-import { ClusterError } from '../../errors/errors.js';
-import { makeSyncedFolder, openFile, removeFile, renamePath } from '../../platform/files.js';
-import { causeOf, codeOf } from '../../errors/system-errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { makeSyncedFolder, openFile, removeFile, renamePath } from '../../base/platform/files.js';
+import { causeOf, codeOf } from '../../base/errors/system-errors.js';
 import { keepLock, ownerName, ownerRuns, readText, writeLockFile, type HeldLock } from './lock-file.js';
 
 export interface FolderLock extends HeldLock {

@@ -6,10 +6,10 @@
 import fs from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
-import { ClusterError } from '../../errors/errors.js';
-import { openFile, whenNotInUse } from '../../platform/files.js';
-import { isNearby, isRunning, ownIdentity, type ProcessIdentity } from '../../platform/process-lookup.js';
-import { causeOf, codeOf } from '../../errors/system-errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { openFile, whenNotInUse } from '../../base/platform/files.js';
+import { isNearby, isRunning, ownIdentity, type ProcessIdentity } from '../../base/platform/process-lookup.js';
+import { causeOf, codeOf } from '../../base/errors/system-errors.js';
 
 /** A lock that this process holds. It is plain data, since it is posted to the threads that write. */
 export interface HeldLock {

@@ -4,7 +4,7 @@
  * (protocol-aware recovery, Alagappan et al., FAST '18). `log-scan.ts` and `log-recovery.ts` read the log, and
  * `log-writer.ts` writes it.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { EntryRun } from '../raft/entries.js';
 import type { LogPosition } from '../raft/log.js';
 import type { Member, SnapshotDescription } from '../raft/messages.js';

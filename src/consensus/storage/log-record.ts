@@ -8,7 +8,7 @@
  * the runs as packed by `entries.ts`, zeros up to a multiple of 8. A position is the number of bytes in all earlier
  * records of the log.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { EntryRun } from '../raft/entries.js';
 import type { LogPosition } from '../raft/log.js';
 import type { Member } from '../raft/messages.js';

@@ -2,7 +2,7 @@
  * Reconstructs a node's log from its records, without writing. Throws `CorruptLog` if anything is missing that was once
  * safe, and reports where the part begins that never was.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { truncateRuns, type EntryRun } from '../raft/entries.js';
 import type { LogPosition } from '../raft/log.js';
 import type { Member } from '../raft/messages.js';

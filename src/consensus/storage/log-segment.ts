@@ -4,7 +4,7 @@
  * so only the last segment may end in data that was never safe. The header is a checksummed block of JSON, readable
  * with `head -c 512`.
  */
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import type { LogPosition } from '../raft/log.js';
 import type { Member } from '../raft/messages.js';
 import { isLogPosition, isMember, isIndexOrTerm } from '../raft/well-formed.js';

@@ -1,5 +1,5 @@
 /** The term at each index of the log, without the entries: one row for each change of term. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { lastIndexOf } from '../raft/entries.js';
 import type { LogPosition } from '../raft/log.js';
 import type { LogRecord } from './log-record.js';

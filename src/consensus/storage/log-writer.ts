@@ -3,7 +3,7 @@
  * followed by the mark. After a failed call the content of the disk is unknown, so no further call is made and no sync
  * is repeated.
  */
-import { assert, must } from '../../errors/assert.js';
+import { assert, must } from '../../base/errors/assert.js';
 import type { Member, Persist } from '../raft/messages.js';
 import { identitySeed } from './checksum.js';
 import type { Disk, DiskFile } from './disk.js';

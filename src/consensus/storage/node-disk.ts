@@ -3,9 +3,9 @@
  * written.
  */
 import fs from 'node:fs';
-import { BOOT_ID } from '../../platform/boot-id.js';
-import { openFile, removeAll, renamePath, syncFolder } from '../../platform/files.js';
-import { codeOf } from '../../errors/system-errors.js';
+import { BOOT_ID } from '../../base/platform/boot-id.js';
+import { openFile, removeAll, renamePath, syncFolder } from '../../base/platform/files.js';
+import { codeOf } from '../../base/errors/system-errors.js';
 import { diskFailure, type Disk, type DiskFile } from './disk.js';
 import { lockKeeper, type HeldLock } from './lock-file.js';
 

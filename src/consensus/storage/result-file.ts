@@ -2,7 +2,7 @@
  * The file `result-hashes` of a data folder: a ring buffer with one slot for each recent log index. All nodes share it.
  * It is never synced, and a failure only means that nothing is compared.
  */
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { Disk, DiskFile } from './disk.js';
 
 export const SLOT_BYTES = 8;

@@ -9,7 +9,7 @@
  * is full, the present state is written to the other one, which then becomes the current one in the same way. The
  * sizes of the files follow after the tables. Each size also changes in one step, and most writes change nothing else.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { closingOnFailure, diskFailure, type Disk, type DiskFile } from './disk.js';
 
 const BLOCK_BYTES = 32 * 1024;

@@ -4,7 +4,7 @@
  * its own. A snapshot is written under a temporary name, synced and renamed, so a file with the final name is always
  * complete. The content can be any bytes.
  */
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import type { SnapshotDescription } from '../raft/messages.js';
 import { isSnapshotDescription } from '../raft/well-formed.js';
 import { checksum } from './checksum.js';

@@ -8,7 +8,7 @@
  * valid only in the data folder where it was written: in a copy of the whole data folder, it may be newer than the
  * copied logs.
  */
-import { splitPath } from '../../platform/paths.js';
+import { splitPath } from '../../base/platform/paths.js';
 import type { LogPosition } from '../raft/log.js';
 import { checksum } from './checksum.js';
 import { closingOnFailure, type Disk } from './disk.js';

@@ -2,7 +2,7 @@
  * How a link connects. It asks both ends for a hello, and is connected once both have sent the expected one. Otherwise
  * it tries again after a growing pause. This file knows nothing of frames.
  */
-import { drawFraction, type Random } from '../../random/random.js';
+import { drawFraction, type Random } from '../../base/random/random.js';
 import { LinkLimits } from './limits.js';
 import { isCut, otherEnd, post, type End, type Link } from './link-state.js';
 import type { Hello } from './messages.js';

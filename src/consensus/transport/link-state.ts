@@ -1,6 +1,6 @@
 /** The state of one link: its ends, its connection, and the messages waiting to be posted. */
-import { assert, must, unreachable } from '../../errors/assert.js';
-import { createRandom, type Random } from '../../random/random.js';
+import { assert, must, unreachable } from '../../base/errors/assert.js';
+import { createRandom, type Random } from '../../base/random/random.js';
 import { createDirection, hasCredit, nextDueAt, type Direction } from './direction.js';
 import type { DirectionReport, Hello, LinkReport, LinkToNode } from './messages.js';
 

@@ -4,7 +4,7 @@
  */
 import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
 import type { NamedPartition } from '../../broker/log/partition-state.js';
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import { createLabeller, labelOf } from '../places/names.js';
 import { WRITES } from '../places/request-kinds.js';
 import { createTestFinder } from '../places/test-spans.js';

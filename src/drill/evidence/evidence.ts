@@ -3,8 +3,8 @@
  * recorded requests prove: where the run equals the two quiet runs, where it differs, and which messages are lost.
  */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import { groupBy } from '../../collections/group-by.js';
-import { counted } from '../../text/words.js';
+import { groupBy } from '../../base/collections/group-by.js';
+import { counted } from '../../base/text/words.js';
 import { sum, writesOf } from '../recording.js';
 import { seconds } from '../words.js';
 import { contentOf } from './account.js';

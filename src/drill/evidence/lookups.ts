@@ -1,5 +1,5 @@
 /** Describes an outage of the schema registry: the lookups that it refused, and what groups committed meanwhile. */
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import { naming, type Comparison, type Evidence } from './comparison.js';
 
 export function ofRegistryOutage({ run: { account, groups }, hit }: Comparison): Evidence[] {

@@ -1,7 +1,7 @@
 /** Compares what each group and connection received with the quiet runs: messages received again, not yet, or never. */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import { groupBy } from '../../collections/group-by.js';
-import { counted } from '../../text/words.js';
+import { groupBy } from '../../base/collections/group-by.js';
+import { counted } from '../../base/text/words.js';
 import { isCommit, isCompacted, isJoin, isLeave, isJoinOrHeartbeat, succeeded, sum } from '../recording.js';
 import { SERVICE_LISTENER } from '../service/service.js';
 import { add, type Message, type Stored } from './account.js';

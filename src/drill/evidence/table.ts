@@ -1,5 +1,5 @@
 /** Builds the report's accounts: a small table of what each party wrote, received and committed in each test. */
-import { groupBy } from '../../collections/group-by.js';
+import { groupBy } from '../../base/collections/group-by.js';
 import { sum } from '../recording.js';
 import type { DrillAccount } from '../report.js';
 import type { Delivery, Sent } from './account.js';

@@ -1,6 +1,6 @@
 /** Compares the messages of each test and topic with the quiet runs, key by key. */
-import { groupBy } from '../../collections/group-by.js';
-import { counted } from '../../text/words.js';
+import { groupBy } from '../../base/collections/group-by.js';
+import { counted } from '../../base/text/words.js';
 import { isTransactional, textIn } from '../recording.js';
 import type { Sent, Stored } from './account.js';
 import { naming, type Comparison, type Evidence } from './comparison.js';

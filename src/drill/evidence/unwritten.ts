@@ -1,6 +1,6 @@
 /** Classifies each message that is missing from a topic: lost, still in flight, or unknown. */
-import { groupBy } from '../../collections/group-by.js';
-import { counted } from '../../text/words.js';
+import { groupBy } from '../../base/collections/group-by.js';
+import { counted } from '../../base/text/words.js';
 import { isDiscarded, isTransactional, type Write } from '../recording.js';
 import { SERVICE_LISTENER } from '../service/service.js';
 import { contentOf, type Sent, type Stored } from './account.js';

@@ -2,8 +2,8 @@
  * The service is killed or stopped at a write, and restarted. That needs no group, so it reaches a service that only
  * writes, such as the relay of an outbox. It exposes what is marked as sent too early, and what is sent twice.
  */
-import { hasSignals } from '../../platform/system.js';
-import { Date } from '../../time/real-time.js';
+import { hasSignals } from '../../base/platform/system.js';
+import { Date } from '../../base/time/real-time.js';
 import type { Fault, FaultContext } from './fault.js';
 import { hasSuccessorIdled, hasWrittenAgain, hasWrittenSinceEnd } from './recovery.js';
 import type { Instance } from '../service/service.js';

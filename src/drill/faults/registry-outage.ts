@@ -4,7 +4,7 @@
  */
 import type { DisturbedRegistry } from '../../cluster/faults/registry-disturbances.js';
 import { LOOKUPS } from '../../registry/faults.js';
-import { Date } from '../../time/real-time.js';
+import { Date } from '../../base/time/real-time.js';
 import { READS_WITH_LOOKUPS } from '../places/request-kinds.js';
 import { POLL_INTERVAL_MS } from './at-work.js';
 import type { Caught, Fault, FaultContext, FiredFault } from './fault.js';

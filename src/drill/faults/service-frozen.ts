@@ -1,6 +1,6 @@
 /** The service stands still until a second instance has its partitions, and then goes on. It exposes missing fences. */
-import { hasSignals } from '../../platform/system.js';
-import { Date } from '../../time/real-time.js';
+import { hasSignals } from '../../base/platform/system.js';
+import { Date } from '../../base/time/real-time.js';
 import type { Fault, FaultContext } from './fault.js';
 import { hasWorkedOn } from './recovery.js';
 import type { Instance } from '../service/service.js';

@@ -1,7 +1,7 @@
 /**
  * The service gets SIGTERM while it is at work, and is restarted. It exposes a shutdown that commits unfinished work.
  */
-import { hasSignals } from '../../platform/system.js';
+import { hasSignals } from '../../base/platform/system.js';
 import type { Fault } from './fault.js';
 import { hasWorkedOn } from './recovery.js';
 import { GROUP_READS } from '../places/request-kinds.js';

@@ -1,5 +1,5 @@
 /** The report of a drill as JUnit XML, which CI systems show. Each place is a test case. */
-import { printable } from '../../text/printable.js';
+import { printable } from '../../base/text/printable.js';
 import { fails, hasStruck } from '../verdicts/gate.js';
 import { failureLines } from './report-text.js';
 import type { DrillReport, DrillResult } from '../report.js';

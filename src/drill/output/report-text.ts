@@ -1,6 +1,6 @@
 /** The report of a drill for people: each failure explained, a line for each other fault, findings and a summary. */
-import { printable } from '../../text/printable.js';
-import { counted } from '../../text/words.js';
+import { printable } from '../../base/text/printable.js';
+import { counted } from '../../base/text/words.js';
 import { fails, hasStruck } from '../verdicts/gate.js';
 import type { DrillAccount, DrillOutcome, DrillReport, DrillResult } from '../report.js';
 import { isBroken } from '../verdicts/verdict.js';

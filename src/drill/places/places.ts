@@ -2,10 +2,10 @@
  * Where a fault strikes, and the text that names it: `FAULT[:CLIENT[:SUBJECT[:TEST][/PARTITION][@OFFSET]]]`. `@middle`
  * and `@last` are moments.
  */
-import { invalid } from '../../errors/errors.js';
-import { unknownName } from '../../input/known-names.js';
+import { invalid } from '../../base/errors/errors.js';
+import { unknownName } from '../../base/input/known-names.js';
 import { LATER_MOMENTS, type Moment } from './moments.js';
-import { fits } from '../../text/wildcards.js';
+import { fits } from '../../base/text/wildcards.js';
 
 export interface Place {
   /** A label of `names.ts`, like `subject`. */

@@ -1,5 +1,5 @@
 /** Lists what a drill did not try, so that nobody overrates a pass. */
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import type { Options } from '../options.js';
 import { testOfStep, type Plan, type Step } from './plan.js';
 import { byTest } from '../places/test-spans.js';

@@ -1,9 +1,9 @@
 /** Finds the places of all faults in the records of the quiet runs, and keeps those that the user has chosen. */
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import type { Fault } from '../faults/fault.js';
 import { laterMomentsAt, requestAt } from '../places/moments.js';
 import { createLabeller, labelOf, recordNaming, type Naming } from '../places/names.js';
-import { fits } from '../../text/wildcards.js';
+import { fits } from '../../base/text/wildcards.js';
 import { covers, idOf, isExactly, type Choice, type Place } from '../places/places.js';
 import type { Owns } from '../service/service.js';
 import type { RequestKind, PlaceRequests, Occurrence } from '../places/request-kinds.js';

@@ -1,7 +1,7 @@
 /** Decodes the recorded keys that have a schema in the registry. The record has them in hexadecimal. */
 import type { Cluster } from '../../cluster/cluster.js';
 import { ownRegistries } from '../../cluster/own-registry.js';
-import { decodedJson } from '../../text/exact-json.js';
+import { decodedJson } from '../../base/text/exact-json.js';
 import { writesOf, type Recording } from '../recording.js';
 
 type Keyed = Required<Pick<Recording, 'requests' | 'calls'>>;

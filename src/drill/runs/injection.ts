@@ -1,10 +1,10 @@
 /** Injects one fault in one run: disturbs the requests at the fault's place, and records when it struck. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { RequestFault, RequestRecord } from '../../cluster/faults/disturbed-requests.js';
-import { ClusterError } from '../../errors/errors.js';
-import { Date } from '../../time/real-time.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { Date } from '../../base/time/real-time.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import type { Caught, FaultContext, FiredFault, RecordedCluster, Disturbance } from '../faults/fault.js';

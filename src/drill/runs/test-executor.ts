@@ -2,9 +2,9 @@
 import type { Finding } from '../../broker/findings/findings.js';
 import type { Baseline, Cluster } from '../../cluster/cluster.js';
 import { ownRegistries } from '../../cluster/own-registry.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
-import { Date } from '../../time/real-time.js';
+import { Date } from '../../base/time/real-time.js';
 import type { WakingClock } from './clock.js';
 import { withDecodedKeys } from './decoded-keys.js';
 import type { RecordedCluster } from '../faults/fault.js';

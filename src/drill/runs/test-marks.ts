@@ -1,6 +1,6 @@
 /** Records when the tests on one cluster begin and end, as their launchers report it. */
-import { printable } from '../../text/printable.js';
-import { Date } from '../../time/real-time.js';
+import { printable } from '../../base/text/printable.js';
+import { Date } from '../../base/time/real-time.js';
 import { innermostOf } from '../places/test-spans.js';
 import type { TestSpan } from '../recording.js';
 

@@ -2,7 +2,7 @@
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { RequestRecord } from '../../cluster/faults/disturbed-requests.js';
-import { Date } from '../../time/real-time.js';
+import { Date } from '../../base/time/real-time.js';
 import type { Instance, Owns, Service } from './service.js';
 import { textIn, type Hit } from '../recording.js';
 import { seconds } from '../words.js';

@@ -3,7 +3,7 @@
  * requests, partitions, times or each group member's share, since those differ by chance.
  */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import { add } from '../evidence/account.js';
 import { createLabeller, labelOf } from '../places/names.js';
 import type { Namings } from '../plan/plan.js';

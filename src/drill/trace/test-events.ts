@@ -3,7 +3,7 @@
  * service.
  */
 import type { HelperCall } from '../../cluster/report/call-log.js';
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import type { Recording } from '../recording.js';
 import { keysText, type Hide } from './events.js';
 import type { TraceEvent } from './model.js';

@@ -1,6 +1,6 @@
 /** Matches the lines of known failures to places. A line must match on every machine, and after a library upgrade. */
 import { FAULTS } from '../faults/list.js';
-import { fits } from '../../text/wildcards.js';
+import { fits } from '../../base/text/wildcards.js';
 import { covers, isExactly, readChoice, type Choice } from '../places/places.js';
 import type { DrillResult } from '../report.js';
 

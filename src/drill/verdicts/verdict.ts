@@ -1,5 +1,5 @@
 /** Turns what happened in one run with a fault into its result. */
-import { asSentence, counted } from '../../text/words.js';
+import { asSentence, counted } from '../../base/text/words.js';
 import { Account } from '../evidence/account.js';
 import type { Comparison, Evidence } from '../evidence/comparison.js';
 import { evidenceIn } from '../evidence/evidence.js';

@@ -6,7 +6,7 @@
  * the outcome is unknown, and the log is joined again. Waiting clients then retry their writes, and those that were
  * appended after all are recognised by their session (thesis 6.3).
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { EntryKind, packPayloads, payloadAt, type PackedPayloads } from '../../consensus/raft/entries.js';
 import type { HashPublishing } from './hash-publishing.js';
 import type { EtcdLogConfig } from './inputs.js';

@@ -7,7 +7,7 @@
  * it follows a watch, appends entries and confirms reads. After any problem (no response, a gap in the watch, a
  * compacted history) it joins again, and so reads the current state.
  */
-import { toErrorValue } from '../../errors/errors.js';
+import { toErrorValue } from '../../base/errors/errors.js';
 import { lastIndexOf, packPayloads } from '../../consensus/raft/entries.js';
 import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../../consensus/engine.js';
 import { Appender } from './appender.js';

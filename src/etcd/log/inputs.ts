@@ -1,5 +1,5 @@
 /** The options, the inputs and the status of a log in etcd. Types only. */
-import type { ErrorValue } from '../../errors/errors.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../../consensus/engine.js';
 import type { KeyChange, KvFailure, TxnResult } from './kv.js';
 import type { Head } from './layout.js';

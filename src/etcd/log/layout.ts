@@ -22,7 +22,7 @@
  * Processes watch the first five as one range, the hashes, and `snapshot`. Earlier releases ignore the keys with a
  * hyphen. These only help, so a value of another form counts as absent.
  *
- * The line of a batch that changes the rules (`src/versions/rules.ts`) has another form. Programs that know no versions
+ * The line of a batch that changes the rules (`src/base/versions/rules.ts`) has another form. Programs that know no versions
  * of rules would skip such an entry, but they refuse this form and stop.
  *
  * The log of a user's state machine has format 2: its head and the line of each batch name the state machine, in a form
@@ -36,7 +36,7 @@ import type { ResultHashes } from '../../consensus/engine.js';
 import type { PackedPayloads } from '../../consensus/raft/entries.js';
 import type { Configuration } from '../../consensus/raft/messages.js';
 import { isIndexOrTerm, isWellPacked } from '../../consensus/raft/well-formed.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { KeyRange, KeyValue } from './kv.js';
 
 /** Programs that expect another format refuse the log. */

@@ -2,7 +2,7 @@
  * Collects the effects of one step of the log in etcd, in order, and tracks who waits for etcd's responses. When the
  * log is joined again, earlier requests are forgotten, since the log itself shows their results.
  */
-import type { ErrorValue } from '../../errors/errors.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import type { EngineToHost, EngineToStore } from '../../consensus/engine.js';
 import type { KvFailure, Txn, TxnResult } from './kv.js';
 

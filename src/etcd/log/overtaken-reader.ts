@@ -1,5 +1,5 @@
 /** A start or a backup begins again when a compaction of etcd has deleted what it was reading, but not for ever. */
-import { ClusterError } from '../../errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { UnreadableLog } from './layout.js';
 
 export const MAX_DOWNLOADS = 5;

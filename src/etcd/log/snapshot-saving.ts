@@ -5,8 +5,8 @@
  *
  * A diverged process uploads only as the last resort: once, in a term that nobody else wanted while a snapshot was due.
  */
-import { assert } from '../../errors/assert.js';
-import { toErrorValue } from '../../errors/errors.js';
+import { assert } from '../../base/errors/assert.js';
+import { toErrorValue } from '../../base/errors/errors.js';
 import type { ControllerTerm } from './controller-term.js';
 import { errorOf } from './failure-tracker.js';
 import type { ForcedState } from './forced-state.js';

@@ -10,7 +10,7 @@
  * the log up to it.
  */
 import type { StoreToEngine } from '../../consensus/engine.js';
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import type { EtcdLogConfig } from './inputs.js';
 import { get, put, type Comparison, type KvFailure, type KvOperation, type Txn, type TxnResult } from './kv.js';
 import type { Head, SnapshotRecord, UploadClaim } from './layout.js';

@@ -4,8 +4,8 @@
  * still there and no log has appeared.
  */
 import { randomUUID } from 'node:crypto';
-import { must } from '../../errors/assert.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { must } from '../../base/errors/assert.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import { get, put, unconditional, type Comparison, type KvOperation } from '../log/kv.js';
 import {
   afterAll,

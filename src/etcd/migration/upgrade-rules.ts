@@ -3,11 +3,11 @@
  * could not follow. From one entry in the log on, all processes apply operations by these rules.
  */
 import { randomUUID } from 'node:crypto';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { packPayloads } from '../../consensus/raft/entries.js';
 import { sealRules } from '../../consensus/state-machine/envelope.js';
-import { ClusterError, invalid } from '../../errors/errors.js';
-import { NEWEST_RULES, rulesSince } from '../../versions/rules.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { NEWEST_RULES, rulesSince } from '../../base/versions/rules.js';
 import { resolveAccess } from '../connect-options.js';
 import { get, put } from '../log/kv.js';
 import { decodeHead, encodeBatch, encodeHead, headAfter, keys, logKey, type Head } from '../log/layout.js';

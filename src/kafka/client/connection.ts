@@ -2,7 +2,7 @@
 import { connect as connectPlain, isIP, type Socket } from 'node:net';
 import { addAbortSignal } from 'node:stream';
 import { connect as connectWithTls, type ConnectionOptions } from 'node:tls';
-import { causeOf } from '../../errors/system-errors.js';
+import { causeOf } from '../../base/errors/system-errors.js';
 import type { Api } from '../protocol/api.js';
 import { MalformedMessage } from '../protocol/bytes.js';
 import type { Draft, Fields, Message } from '../protocol/fields.js';

@@ -4,7 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf } from '../../errors/errors.js';
+import { messageOf } from '../../base/errors/errors.js';
 import { apiVersions, metadata } from '../protocol/schemas/cluster.js';
 import { consumerGroupDescribe } from '../protocol/schemas/groups.js';
 import { alterShareGroupOffsets } from '../protocol/schemas/share-records.js';

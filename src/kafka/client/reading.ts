@@ -1,5 +1,5 @@
 /** Reads the committed messages of a partition, without those of aborted transactions. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { fetch, listOffsets } from '../protocol/schemas/records.js';
 import { ByteReader, MalformedMessage } from '../protocol/bytes.js';
 import { AbortedTransactions, batchesIn, readHeader, type BatchHeader } from '../protocol/record-batch.js';

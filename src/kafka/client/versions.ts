@@ -17,7 +17,7 @@ import { deleteRecords, fetch, initProducerId, listOffsets, produce } from '../p
 import { shareGroupDescribe } from '../protocol/schemas/share-groups.js';
 import { alterShareGroupOffsets, describeShareGroupOffsets } from '../protocol/schemas/share-records.js';
 import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.js';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 
 type Named = Pick<Api, 'key' | 'name'>;
 

@@ -2,7 +2,7 @@
  * Writes messages with `acks=all`. Each call is an idempotent producer of its own, so a batch that is sent again after
  * a change of leaders is written once.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { initProducerId, produce } from '../protocol/schemas/records.js';
 import { NO_UUID } from '../protocol/fields.js';
 import { batchOf, type KeyedMessage } from '../protocol/records.js';

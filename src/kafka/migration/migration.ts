@@ -3,7 +3,7 @@
  * at any time, and a later run continues.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { KafkaError, type KafkaClient } from '../client/client.js';
 import { createProducer } from '../client/writing.js';
 import type { Clusters } from './continuing.js';

@@ -1,5 +1,5 @@
 /** Compares both clusters before anything is written, and finds what is missing in the target and what prevents it. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { KafkaError, type ClusterDescription, type TopicPartition } from '../client/client.js';
 import { findEnd, findStart } from '../client/reading.js';
 import { findRemaining, type Clusters, type Remaining } from './continuing.js';

@@ -2,7 +2,7 @@
  * The settings of one topic in the target before, during and after the copy. A message may be older than a setting
  * that forbids it, so a limit that the target enforces is lifted until the messages are there.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { KafkaError, type KafkaClient } from '../client/client.js';
 import { splitSettings } from './later-settings.js';
 import { alterSettings, hasCompaction, readSettings, type Settings, type Topic, type TopicSettings } from './topics.js';

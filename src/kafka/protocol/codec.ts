@@ -2,7 +2,7 @@
  * Encodes and decodes messages from their tables of fields. For each message and version, it is determined once which
  * fields exist, and whether the version is flexible (KIP-482: compact lengths, tagged fields).
  */
-import { must, unreachable } from '../../errors/assert.js';
+import { must, unreachable } from '../../base/errors/assert.js';
 import { mayHaveBrokerIds, withShiftedIds } from './broker-ids.js';
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
 import type { Draft, Field, Fields, Message, ScalarType } from './fields.js';

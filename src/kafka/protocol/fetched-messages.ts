@@ -1,5 +1,5 @@
 /** Finds which messages a consumer gets from the batches of a Fetch response. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { AbortedTransactions, readHeader, type AbortedStart } from './record-batch.js';
 import { openValidRecords } from './stored-records.js';
 

@@ -3,7 +3,7 @@
  * The records themselves stay opaque. The checksum covers only what follows it, so changing the base offset or the
  * leader epoch needs no new one.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { crc32c } from './crc32c.js';
 
 const BASE_OFFSET = 0;

@@ -1,5 +1,5 @@
 /** The records of a batch in a log, with any compression: their keys, and copies of the batch with fewer of them. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { ByteReader, ByteWriter, encodeSignedVarlong, lengthOfSignedVarint, MalformedMessage } from './bytes.js';
 import { compressGzip, decompress, GZIP, UNCOMPRESSED } from './compression.js';
 import {

@@ -1,6 +1,6 @@
 /** The calls of the launchers, read from the table of operations, in a form that suits any language. */
 import type { LaunchOptions } from '../../cli/launch/launch-command.js';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { OPERATIONS, parametersOf, type Call, type Operation } from '../../service/api/operations.js';
 import {
   any,

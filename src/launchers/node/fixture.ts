@@ -1,6 +1,6 @@
 /** Manages a cluster's lifecycle across the tests of a file, whichever runner calls the hooks. */
-import { ClusterError } from '../../errors/errors.js';
-import { warnWithFrames } from '../../errors/user-frames.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { warnWithFrames } from '../../base/errors/user-frames.js';
 import { blameCallerOf } from './client/caller-stack.js';
 import { Isolation, type Hooks } from './isolation/isolation.js';
 import { KafkaCluster } from './clusters/kafka-cluster.js';

@@ -2,7 +2,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { relative } from 'node:path';
 import { after, afterEach, before, beforeEach, type TestContext } from 'node:test';
-import { setImmediate } from '../../time/real-time.js';
+import { setImmediate } from '../../base/time/real-time.js';
 import { Fixture } from './fixture.js';
 import type {
   FixtureName,

@@ -1,6 +1,6 @@
 /** `conclave/testcontainers`: takes the place of the `KafkaContainer` of `@testcontainers/kafka`, without Docker. */
 import { randomUUID } from 'node:crypto';
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import { blameCallerOf, hideOwnFrames } from './client/caller-stack.js';
 import { Client } from './client/client.js';
 import { optionsOfContainer } from './client/container-options.js';

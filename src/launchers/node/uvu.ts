@@ -1,7 +1,7 @@
 /** `conclave/uvu`. uvu has no global hooks, so the cluster is given to its suites. */
 import { relative } from 'node:path';
-import { invalid } from '../../errors/errors.js';
-import { warn } from '../../errors/warn.js';
+import { invalid } from '../../base/errors/errors.js';
+import { warn } from '../../base/errors/warn.js';
 import { Fixture } from './fixture.js';
 import type {
   FixtureName,

@@ -4,7 +4,7 @@
  * one step at a time for each broker, and retried until the metadata shows them. Unlike in KRaft, a broker is
  * supervised only from its first heartbeat on, and an unsupervised session never expires.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { ControllerPart } from './controller-part.js';
 import { rejected, type OperationResult } from '../operation-result.js';
 import { brokerKey } from '../broker-key.js';

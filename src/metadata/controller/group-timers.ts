@@ -7,8 +7,8 @@
  * Kafka keeps these timers in the group's coordinator. So for a group of Kafka clients, nothing expires while that
  * broker does not run, and the timers restart with each new coordinator.
  */
-import { must } from '../../errors/assert.js';
-import type { ErrorValue } from '../../errors/errors.js';
+import { must } from '../../base/errors/assert.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import { findGroup } from '../groups/group-image.js';
 import { refuseInstance } from '../groups/claims.js';
 import { shouldJoinAgain } from '../groups/consumer/classic-members.js';

@@ -1,6 +1,6 @@
 /** Looks for expired transactional ids from time to time. */
 import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import type { Image } from '../image.js';
 import type { Operation } from '../model.js';
 import { checkIntervalMs, clusterSetting } from '../settings/cluster-settings.js';

@@ -1,5 +1,5 @@
 /** Finds the fields of Kubernetes resources that an import ignores, although they probably describe a topic. */
-import { editDistance, nearestName } from '../../input/known-names.js';
+import { editDistance, nearestName } from '../../base/input/known-names.js';
 
 export interface IgnoredField {
   readonly message: string;

@@ -1,6 +1,6 @@
 /** Reads JSON from other tools field by field. Malformed input causes one `InvalidArgument` that names the field. */
-import { invalid, messageOf } from '../../errors/errors.js';
-import { withoutMark } from '../../input/text-input.js';
+import { invalid, messageOf } from '../../base/errors/errors.js';
+import { withoutMark } from '../../base/input/text-input.js';
 import { InputReader } from '../input-reader.js';
 import { withoutWrapping } from './pasted-text.js';
 

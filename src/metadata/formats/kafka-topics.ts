@@ -2,8 +2,8 @@
  * Topics as Strimzi `KafkaTopic` resources in YAML (`kafka.strimzi.io/v1` and `v1beta2`, which are the same
  * for everything that is used here).
  */
-import { warn } from '../../errors/warn.js';
-import { refuseUnknown } from '../../input/known-names.js';
+import { warn } from '../../base/errors/warn.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
 import { compareCodeUnits } from '../code-units.js';
 import { changedSettingsOf } from '../settings/kafka-settings.js';
 import type { TopicInfo } from '../model.js';

@@ -5,9 +5,9 @@
  */
 import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Document, Node, YAMLMap } from 'yaml';
-import { invalid, messageOf, type ClusterError } from '../../errors/errors.js';
-import { editDistance, unknownName } from '../../input/known-names.js';
-import { counted } from '../../text/words.js';
+import { invalid, messageOf, type ClusterError } from '../../base/errors/errors.js';
+import { editDistance, unknownName } from '../../base/input/known-names.js';
+import { counted } from '../../base/text/words.js';
 import { topicConfigOf } from '../settings/kafka-settings.js';
 import type { TopicConfig } from '../model.js';
 import {

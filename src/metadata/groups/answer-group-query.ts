@@ -1,5 +1,5 @@
 /** Evaluates every query of `queries.ts` against one image. Some results must wait until the group has changed. */
-import { unreachable } from '../../errors/assert.js';
+import { unreachable } from '../../base/errors/assert.js';
 import { NotYet } from '../../consensus/state-machine/state-machine.js';
 import type { OperationResult } from '../operation-result.js';
 import { compareCodeUnits } from '../code-units.js';

@@ -3,7 +3,7 @@
  * The state machine uses them, and so can the leader of a group in user code. Equal input gives the same assignment
  * everywhere, whatever the order of subscribers and topics.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { compareCodeUnits } from '../code-units.js';
 
 /** By topic: partition numbers in ascending order. */

@@ -3,7 +3,7 @@
  * broker without `strict` reports the `rule` in the error's details as a finding, and repeats the call without the
  * claims.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import { rejected } from '../operation-result.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';

@@ -2,7 +2,7 @@
  * `commit_offsets` and `delete_offsets` by the rules of Kafka's OffsetCommit and OffsetDelete. A member commits at its
  * generation. Anyone else can commit only while the group has no members.
  */
-import { has, NEWEST_RULES } from '../../versions/rules.js';
+import { has, NEWEST_RULES } from '../../base/versions/rules.js';
 import { malformed, rejected, type OperationResult } from '../operation-result.js';
 import type { Refusal } from '../partitions/assignment.js';
 import { findPartition, type ImageDraft, type ReadableImage } from '../image.js';

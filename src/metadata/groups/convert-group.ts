@@ -3,7 +3,7 @@
  * `group.consumer.migration.policy=bidirectional`. In between, members of both protocols share one group of the
  * consumer protocol. A member that still uses the classic one is known by its `protocols`.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import type { ReadableImage } from '../image.js';
 import { mayMigrate } from '../settings/cluster-settings.js';
 import { readAssignment } from './consumer-data.js';

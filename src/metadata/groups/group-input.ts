@@ -1,6 +1,6 @@
 /** Reads the ids in operations and queries on groups, and refuses unknown ones. */
-import { has } from '../../versions/rules.js';
-import { counted } from '../../text/words.js';
+import { has } from '../../base/versions/rules.js';
+import { counted } from '../../base/text/words.js';
 import { rejected } from '../operation-result.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';

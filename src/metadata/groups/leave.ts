@@ -2,7 +2,7 @@
  * Removes members: on request (`leave_group`, `remove_members`), after a session timeout (`expire_group_members`), or
  * after a rebalance timeout (`complete_rebalance`). The controller proposes the last two.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import type { OperationResult } from '../operation-result.js';
 import { malformed } from '../operation-result.js';
 import type { ImageDraft } from '../image.js';

@@ -2,7 +2,7 @@
  * Translates subscriptions and assignments between the classic protocol and the consumer protocol, for groups that
  * migrate (`convert-group.ts`).
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import type { ReadableImage } from '../image.js';
 import { topicIdOf } from '../topic-id.js';
 import type { Assignment } from './assignors.js';

@@ -2,7 +2,7 @@
  * The operations on consumer groups as the log contains them: Kafka's requests of the same names, and those that the
  * controller proposes as time passes. Types only. For ids and limits see `group-input.ts` and `../limits.ts`.
  */
-import type { ErrorValue } from '../../errors/errors.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import type { GroupMember } from './group-member.js';
 import type { StreamsMember, Tasks, Topology } from './streams/model.js';
 import type { CommittedOffset } from './offsets.js';

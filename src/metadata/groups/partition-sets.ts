@@ -1,5 +1,5 @@
 /** Partitions as sets, grouped by topic, in the form in which assignors return them. */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import { sortedByKey } from '../code-units.js';
 import type { Assignment } from './assignors.js';
 import type { TopicPartitions } from './operations.js';

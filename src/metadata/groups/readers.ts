@@ -1,5 +1,5 @@
 /** Tells which members of a group read which partitions. */
-import { NEWEST_RULES } from '../../versions/rules.js';
+import { NEWEST_RULES } from '../../base/versions/rules.js';
 import { partitionId } from '../model.js';
 import type { Assignment } from './assignors.js';
 import { isBytes } from './bytes-as-text.js';

@@ -3,9 +3,9 @@
  * of the image, so they change neither snapshots nor the result of any operation, and a restored node starts with an
  * empty history.
  */
-import { must } from '../../errors/assert.js';
-import { isObject } from '../../input/objects.js';
-import { setNewest } from '../../collections/recent-map.js';
+import { must } from '../../base/errors/assert.js';
+import { isObject } from '../../base/input/objects.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 import type { ImageDraft } from '../image.js';
 import { MAX_GENERATION } from '../limits.js';
 import { decodeOperation } from '../operation-codec.js';

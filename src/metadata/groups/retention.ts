@@ -3,7 +3,7 @@
  * without members and offsets is removed at the next check.
  */
 import type { OperationResult } from '../operation-result.js';
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import { malformed, rejected } from '../operation-result.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';

@@ -3,8 +3,8 @@
  * offsets, so that no record approaches the maximum length of a string. They are checked like all stored records:
  * anything that operations could not have created throws.
  */
-import { assert, must } from '../../errors/assert.js';
-import { has } from '../../versions/rules.js';
+import { assert, must } from '../../base/errors/assert.js';
+import { has } from '../../base/versions/rules.js';
 import type { ImageDraft } from '../image.js';
 import { InputReader } from '../input-reader.js';
 import {

@@ -2,7 +2,7 @@
  * The query `offsets_topic_news`: what the leader of `__consumer_offsets` must write next. It is derived from the
  * changes that the node keeps for watches anyway, so it adds no cost to a commit.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';
 import { listGroups, wholeSideOf } from '../groups/group-image.js';
 import type { Image, RecordChange } from '../image.js';

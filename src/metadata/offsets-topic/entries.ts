@@ -1,6 +1,6 @@
 /** The records that Kafka would write into `__consumer_offsets` for a change of a group, before they are encoded. */
 import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';
-import { NEWEST_RULES } from '../../versions/rules.js';
+import { NEWEST_RULES } from '../../base/versions/rules.js';
 import { textToBytes } from '../groups/bytes-as-text.js';
 import { isConsumer } from '../groups/consumer/consumer-groups.js';
 import { metadataOf, type GroupMember } from '../groups/group-member.js';

@@ -1,5 +1,5 @@
 /** Changes the state of `__consumer_offsets`, which `state.ts` describes. */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import { malformed, type OperationResult } from '../operation-result.js';
 import type { ImageDraft } from '../image.js';
 import type { InputReader } from '../input-reader.js';

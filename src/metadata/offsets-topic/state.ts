@@ -3,7 +3,7 @@
  * from the groups, and only while clients read it. That broker first reserves the records' offsets here, so that its
  * successor never assigns a lower one.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import { findTopic, TopicRecord, PARTITIONS_PER_CHUNK, type ReadableImage } from '../image.js';
 import { defaultTopicConfig, settingsKey, type ResourceSettings } from '../model.js';
 import { newPartition } from '../partitions/partition.js';

@@ -1,6 +1,6 @@
 /** Adds partitions to an existing topic. Kafka's admin API calls this createPartitions. */
-import { has } from '../../versions/rules.js';
-import { counted } from '../../text/words.js';
+import { has } from '../../base/versions/rules.js';
+import { counted } from '../../base/text/words.js';
 import type { OperationResult } from '../operation-result.js';
 import { malformed, rejected } from '../operation-result.js';
 import { checkAssignment, checkCount } from './assignment.js';

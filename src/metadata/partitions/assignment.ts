@@ -2,8 +2,8 @@
  * The rules for replica lists, shared by all operations that set one: the brokers must be distinct and registered, and
  * some or all must be active.
  */
-import type { ErrorValue } from '../../errors/errors.js';
-import { counted } from '../../text/words.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
+import { counted } from '../../base/text/words.js';
 import { rejected } from '../operation-result.js';
 import type { ReadableImage } from '../image.js';
 import { findBroker } from '../image.js';

@@ -4,7 +4,7 @@
  * Brokers must be active only for new replicas and where a leader must be found. `change-and-elect.ts` contains the
  * changes that follow from rules.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import type { OperationResult } from '../operation-result.js';
 import { rejected } from '../operation-result.js';
 import type { Refusal } from './assignment.js';

@@ -3,7 +3,7 @@
  * equal those of the metadata. A higher one is stale too: it was assigned to an earlier partition of this name, since
  * the applied log is never older than any assigned epoch.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import { malformed, rejected, type OperationResult } from '../operation-result.js';
 import { checkSubset, type Refusal } from './assignment.js';
 import { findRegistration } from '../broker-operations.js';

@@ -2,9 +2,9 @@
  * Creates one partition or many (all or none), and has the four operations that update a partition, all by the rules of
  * `change-as-asked.ts`.
  */
-import { must } from '../../errors/assert.js';
-import type { ErrorValue } from '../../errors/errors.js';
-import { has } from '../../versions/rules.js';
+import { must } from '../../base/errors/assert.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
+import { has } from '../../base/versions/rules.js';
 import { malformed, rejected, type OperationResult } from '../operation-result.js';
 import { checkCount } from './assignment.js';
 import { beginAsGiven, readGivenPlace, readLeader, readReplicas } from './given-partition.js';

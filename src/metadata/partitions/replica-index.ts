@@ -3,7 +3,7 @@
  * it has partitions (KRaft's `BrokersToIsrs`). It is not part of the image. It follows the changes of each applied
  * operation, and is rebuilt after a restore.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { compareCodeUnits } from '../code-units.js';
 import type { ReadableImage, RecordChange, TopicRecord } from '../image.js';
 import { eachTopicRecord, findTopic, listPartitionsOf, PARTITIONS_PER_CHUNK } from '../image.js';

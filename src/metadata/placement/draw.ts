@@ -2,7 +2,7 @@
  * Randomness for placements. Its seed comes from the operation, so that every node draws the same numbers. Which
  * numbers a strategy draws, and in which order, is part of the format.
  */
-import { createRandom, drawInteger } from '../../random/random.js';
+import { createRandom, drawInteger } from '../../base/random/random.js';
 import { hashOf } from '../buckets.js';
 
 /** An integer in [0, bound). */

@@ -3,7 +3,7 @@
  * lists. The first replica of each list is the preferred leader. The result depends only on the image and the request.
  */
 import type { OperationResult } from '../operation-result.js';
-import { counted } from '../../text/words.js';
+import { counted } from '../../base/text/words.js';
 import { rejected } from '../operation-result.js';
 import type { ReadableImage } from '../image.js';
 import { MAX_REPLICAS_PER_OPERATION } from '../limits.js';

@@ -4,7 +4,7 @@
  * have space. Within a rack, unfenced brokers come before fenced ones. No broker gets more than its share of the topic
  * while another has less. Then the broker with the least load for its weight wins.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { BrokerInfo, TopicConfig } from '../model.js';
 import type { BrokerLoad } from './broker-loads.js';
 import { countRoom, estimatePartitionBytes, weighBrokers } from './capacity.js';

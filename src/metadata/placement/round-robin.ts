@@ -2,7 +2,7 @@
  * The simple strategy, which ignores racks and resources: replica j of partition i is on broker (i + j) mod n, in the
  * order of ids.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { BrokerInfo } from '../model.js';
 
 /** `brokers`: at least as many as the replication factor. */

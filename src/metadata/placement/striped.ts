@@ -5,7 +5,7 @@
  * shuffle, so a list that was used for one number 0 and not again before the next seems used up. Here each partition
  * has its own number.
  */
-import { assert, must } from '../../errors/assert.js';
+import { assert, must } from '../../base/errors/assert.js';
 import type { BrokerInfo } from '../model.js';
 import type { Draw } from './draw.js';
 import { shuffle } from './draw.js';

@@ -2,7 +2,7 @@
  * The brokers that may get replicas, by KRaft's rule: all registered ones that are not in controlled shutdown. A fenced
  * one is used only if its rack has no other left, and never leads.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import type { ReadableImage } from '../image.js';
 import { compareCodeUnits } from '../code-units.js';
 import { listBrokers } from '../image.js';

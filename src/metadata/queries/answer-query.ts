@@ -2,7 +2,7 @@
  * Evaluates every query of `queries.ts` against one image. The result is frozen or belongs to the caller, and is never
  * a draft.
  */
-import { unreachable } from '../../errors/assert.js';
+import { unreachable } from '../../base/errors/assert.js';
 import type { NotYet } from '../../consensus/state-machine/state-machine.js';
 import type { OperationResult } from '../operation-result.js';
 import { malformed, rejected } from '../operation-result.js';

@@ -2,7 +2,7 @@
  * The query `changed_since`: the current state of everything that has changed after an index. It uses the change
  * history that the node keeps for watches, so unchanged records cost nothing.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { describeGroup, fetchOffsets } from '../groups/answer-group-query.js';
 import { findGroup, listGroups } from '../groups/group-image.js';
 import type { GroupDescription, GroupQueryValue } from '../groups/queries.js';

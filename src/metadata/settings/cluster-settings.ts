@@ -3,7 +3,7 @@
  * so those that the brokers were started with are in the metadata too. What a client has set for all brokers counts
  * first.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import type { ReadableImage } from '../image.js';
 import {
   LONGEST_OFFSET_METADATA,

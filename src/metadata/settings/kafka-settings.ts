@@ -2,7 +2,7 @@
  * Converts topic settings between Kafka's names, as its tools and files use them, and our `TopicConfig`. These
  * functions are public, and throw errors instead of returning them.
  */
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import { InputReader } from '../input-reader.js';
 import { defaultTopicConfig, type TopicConfig } from '../model.js';
 import { isWholeConfig, setByName, settingText } from './topic-config.js';

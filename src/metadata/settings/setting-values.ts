@@ -3,7 +3,7 @@
  * value is stored. Kafka stores the original string, but here equal values must be equal bytes. `topic-settings.ts`
  * assigns a rule to each setting.
  */
-import { unreachable } from '../../errors/assert.js';
+import { unreachable } from '../../base/errors/assert.js';
 import { MAX_SETTING_LENGTH } from '../limits.js';
 
 export type ValueRule =

@@ -1,6 +1,6 @@
 /** Changes, removes and restores the records of `resource-settings.ts`. */
-import { assert } from '../../errors/assert.js';
-import { has } from '../../versions/rules.js';
+import { assert } from '../../base/errors/assert.js';
+import { has } from '../../base/versions/rules.js';
 import { malformed, type OperationResult } from '../operation-result.js';
 import type { ImageDraft } from '../image.js';
 import { InputReader } from '../input-reader.js';

@@ -6,7 +6,7 @@
  * Functions that return nothing mutate the config, which is a new one or an immer draft. Brokers call the others, and
  * must not load immer.
  */
-import { has, NEWEST_RULES, RULES } from '../../versions/rules.js';
+import { has, NEWEST_RULES, RULES } from '../../base/versions/rules.js';
 import type { InputReader } from '../input-reader.js';
 import type { ConfigChange, TopicConfig, TypedField } from '../model.js';
 import { defaultTopicConfig } from '../model.js';

@@ -3,9 +3,9 @@
  * releases differ, the wider range and the newest default apply, so that anything valid in one of them is accepted. Six
  * settings are typed fields of our `TopicConfig`. `topic-config-rules.ts` contains the rules between settings.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import { MAX_REPLICATION_FACTOR } from '../limits.js';
-import { nearestName } from '../../input/known-names.js';
+import { nearestName } from '../../base/input/known-names.js';
 import type { CompressionType, TypedField } from '../model.js';
 import { defaultTopicConfig } from '../model.js';
 import type { ValueRule } from './setting-values.js';

@@ -3,7 +3,7 @@
  * and deletions is that of TxnOffsetCommit, not that of the transaction's end. Rules before version 11 do not follow
  * this.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import { findGroup, putGroup, putOffsets } from '../groups/group-image.js';
 import { emptyGroup } from '../groups/group-changes.js';
 import { findOffset, NO_OFFSETS, type CommittedOffset } from '../groups/offsets.js';

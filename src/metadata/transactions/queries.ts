@@ -1,5 +1,5 @@
 /** The transaction queries, their result types, and their evaluation against an image. */
-import { unreachable } from '../../errors/assert.js';
+import { unreachable } from '../../base/errors/assert.js';
 import type { OperationResult } from '../operation-result.js';
 import { compareCodeUnits } from '../code-units.js';
 import { readGroupId } from '../groups/group-input.js';

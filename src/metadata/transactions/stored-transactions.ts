@@ -1,5 +1,5 @@
 /** Transactions of a snapshot, checked like all stored records: what operations could not have created throws. */
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import { readLeaderEpoch, readOffset } from '../groups/commit.js';
 import { readGroupId } from '../groups/group-input.js';
 import type { ImageDraft } from '../image.js';

@@ -3,7 +3,7 @@
  * offsets of an open transaction with the group, and commits them by a marker. Here one operation decides the outcome
  * and commits the offsets.
  */
-import { has } from '../../versions/rules.js';
+import { has } from '../../base/versions/rules.js';
 import { malformed, rejected, type OperationResult } from '../operation-result.js';
 import type { Refusal } from '../partitions/assignment.js';
 import { commitPending, readPendingCommit, refusePartition } from '../groups/commit.js';

@@ -1,5 +1,5 @@
 /** Reads the fields that operations, queries and stored records of transactions have in common. */
-import { has, NEWEST_RULES } from '../../versions/rules.js';
+import { has, NEWEST_RULES } from '../../base/versions/rules.js';
 import type { InputReader } from '../input-reader.js';
 import {
   MAX_PARTITIONS_PER_TOPIC,

@@ -1,8 +1,8 @@
 /**
  * One subscription to the changes in a metadata store. Sends the kept changes after its index, several in one message.
  */
-import { must } from '../../errors/assert.js';
-import type { ErrorValue } from '../../errors/errors.js';
+import { must } from '../../base/errors/assert.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import type { MetadataChange } from '../metadata-change.js';
 import { changeOf, sizeOfChange } from './kept-change.js';
 import { watchLimits } from './limits.js';

@@ -2,7 +2,7 @@
  * One subscription to the image in a metadata store. Sends the steps from the view's image to the current one. While it
  * has no credit, changes are combined. If too few changes are kept to compute the steps, it sends the whole image.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { MetadataChange } from '../metadata-change.js';
 import { stepsToImage, stepsToTouched } from './image-steps.js';
 import { changeOf } from './kept-change.js';

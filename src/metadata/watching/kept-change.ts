@@ -2,7 +2,7 @@
  * A change as a metadata store keeps it for subscribers: a single record, or a list if there are several. Most have one
  * record, and a list around each would double the memory.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { RecordChange } from '../image.js';
 import { MetadataChange } from '../metadata-change.js';
 

@@ -1,5 +1,5 @@
 /** The messages between a metadata store and its watchers and views. All of them survive structured clone. */
-import type { ErrorValue } from '../../errors/errors.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import type { PackedRecords } from './packed-records.js';
 
 export type SubscriberToStore =

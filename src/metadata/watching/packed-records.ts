@@ -3,7 +3,7 @@
  * string only once. Partitions, which most changes concern, consist only of numbers. Cloning records as objects or
  * arrays takes several times as long on both sides. Rare records are sent unpacked.
  */
-import { assert, must } from '../../errors/assert.js';
+import { assert, must } from '../../base/errors/assert.js';
 import type { PartitionInfo } from '../model.js';
 
 export interface PackedRecords {

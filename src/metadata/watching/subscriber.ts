@@ -1,5 +1,5 @@
 /** One subscription in a metadata store, and the data it reads from. Types only, used by `publisher.ts`. */
-import type { ErrorValue } from '../../errors/errors.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
 import type { Image } from '../image.js';
 import type { MetadataChange } from '../metadata-change.js';
 import type { ChangeRing } from './change-ring.js';

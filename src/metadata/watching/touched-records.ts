@@ -2,7 +2,7 @@
  * The records that have changed since a view was last updated. Each is sent only once, in its current form, so a slow
  * view is never behind by more than the number of records. Views do not contain groups.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { RecordChange, Replaced } from '../image.js';
 import type { MetadataChange } from '../metadata-change.js';
 import { settingsKey, type ResourceSettings } from '../model.js';

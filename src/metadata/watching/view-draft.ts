@@ -2,7 +2,7 @@
  * Builds the next image of a view from the previous one and the received steps. A record that is equal to the one it
  * replaces stays the same object, and an unchanged image stays the same image.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { withChanges } from '../buckets.js';
 import type { Chunk } from '../image.js';
 import { PARTITIONS_PER_CHUNK, topicBucket, TopicRecord } from '../image.js';

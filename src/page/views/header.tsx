@@ -10,7 +10,7 @@ import type { Connection, PageState } from '../state/page-state.js';
 import { reasonText } from '../state/reason-text.js';
 import { hashOf, type View } from '../state/route.js';
 import { shownViews, viewFor } from '../state/shown-views.js';
-import { printable } from '../../text/printable.js';
+import { printable } from '../../base/text/printable.js';
 
 const VIEWS: Readonly<Record<View, string>> = {
   overview: 'Overview',

@@ -1,9 +1,9 @@
 /** Reads the schema files of a project's folder, and registers them. */
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
-import { ClusterError, invalid } from '../../errors/errors.js';
-import { causeOf } from '../../errors/system-errors.js';
-import { decodeText, withLineFeeds } from '../../input/text-input.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { causeOf } from '../../base/errors/system-errors.js';
+import { decodeText, withLineFeeds } from '../../base/input/text-input.js';
 import type { SendToRegistry } from '../host-messages.js';
 import { planFiles, type PlannedFile, type TextFile } from './plan.js';
 import { IncompatibleSchema, register, type Registered } from './requests.js';

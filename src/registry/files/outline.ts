@@ -2,7 +2,7 @@
  * Extracts a schema's format and names from its text, without the format libraries. It does not validate: for broken
  * input it finds what it can, and the registry reports the error.
  */
-import { isObject } from '../../input/objects.js';
+import { isObject } from '../../base/input/objects.js';
 import type { SchemaType } from '../formats/format.js';
 
 export interface Outline {

@@ -4,7 +4,7 @@
  */
 import { posix } from 'node:path';
 import { unescape } from 'node:querystring';
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { SchemaType } from '../formats/format.js';
 import { mayBeJsonSchema, outlineOf, recognize, type Outline } from './outline.js';
 

@@ -1,5 +1,5 @@
 /** Registers and checks a schema over the REST API, and turns the registry's reasons into readable sentences. */
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { Reference, SchemaText } from '../formats/parse-schema.js';
 import type { SendToRegistry } from '../host-messages.js';
 import { outlineOf } from './outline.js';

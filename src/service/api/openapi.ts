@@ -1,6 +1,6 @@
 /** Describes the table of operations in OpenAPI 3.1. */
-import { must } from '../../errors/assert.js';
-import { declaredFor, labelOf, type DeclaredArguments } from '../../text/call-arguments.js';
+import { must } from '../../base/errors/assert.js';
+import { declaredFor, labelOf, type DeclaredArguments } from '../../base/text/call-arguments.js';
 import { schemasOf } from '../../typed/calls/arguments.js';
 import { callNamesOf } from '../../typed/calls/methods.js';
 import { resultSchemaOf } from '../../typed/calls/results.js';

@@ -2,7 +2,7 @@
  * Refuses query parameters and body fields that a route does not take, before the route does anything: if a `dryRun`
  * were ignored, the request would make the change that it should only check.
  */
-import { refuseUnknown } from '../../input/known-names.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
 import { OPERATIONS } from './operations.js';
 import { invalid } from '../requests/error-response.js';
 import type { Route } from '../requests/route-table.js';

@@ -1,8 +1,8 @@
 /** Lets the calls under way get their responses before the service closes. */
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { ClusterError } from '../../errors/errors.js';
-import { clearTimeout, setTimeout } from '../../time/real-time.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { clearTimeout, setTimeout } from '../../base/time/real-time.js';
 import type { ServiceLimits } from '../limits.js';
 import { errorBody, errorStatus } from '../requests/error-response.js';
 import { sendJson } from './send-json.js';

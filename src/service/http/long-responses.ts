@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
-import { setImmediate } from '../../time/real-time.js';
+import { setImmediate } from '../../base/time/real-time.js';
 import type { ServiceLimits } from '../limits.js';
 import type { Context } from './web.js';
 

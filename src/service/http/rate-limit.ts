@@ -1,5 +1,5 @@
 /** Limits the requests of each client address with a token bucket. */
-import { setNewest } from '../../collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.js';
 import type { ServiceLimits } from '../limits.js';
 
 interface Bucket {

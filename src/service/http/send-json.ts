@@ -1,6 +1,6 @@
 /** Writes JSON straight to Node's response. A web `Response` with its stream would cost more than a whole query. */
 import type { ServerResponse } from 'node:http';
-import { clearTimeout, setTimeout } from '../../time/real-time.js';
+import { clearTimeout, setTimeout } from '../../base/time/real-time.js';
 import type { ServiceLimits } from '../limits.js';
 import { hasBody } from './http-body.js';
 

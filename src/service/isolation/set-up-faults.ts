@@ -1,7 +1,7 @@
 /** Faults never become part of a baseline. This records those of set-ups, so that they do not end in silence. */
 import { listFaults, type FaultInForce } from '../../cluster/faults/faults-in-force.js';
 import type { Cluster } from '../../index.js';
-import { printable } from '../../text/printable.js';
+import { printable } from '../../base/text/printable.js';
 import { withPartitionAsOne } from '../results/network-partition.js';
 
 const MAX_NAMED = 4;

@@ -1,6 +1,6 @@
 /** What a launcher tells its user about the step between two tests. Advice is given once for a cluster. */
 import type { ClientInfo, Cluster } from '../../index.js';
-import { printable } from '../../text/printable.js';
+import { printable } from '../../base/text/printable.js';
 import { NODE_EACH_TEST_HOOK } from './set-up-faults.js';
 
 interface BrokenClientKind {

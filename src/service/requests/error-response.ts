@@ -4,7 +4,7 @@
  */
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { ClusterError, type ErrorCode } from '../../index.js';
-import { NO_ROUTE } from '../../errors/errors.js';
+import { NO_ROUTE } from '../../base/errors/errors.js';
 
 type RefusalCode =
   | 'InvalidArgument'

@@ -1,5 +1,5 @@
 /** Puts arguments that were passed by name in their declared order, so that the log holds only positions. */
-import { unknownName } from '../../input/known-names.js';
+import { unknownName } from '../../base/input/known-names.js';
 import { schemasOf, withoutSkippedEnd } from '../../typed/calls/arguments.js';
 import { callNamesOf, versionsOf } from '../../typed/calls/methods.js';
 import type { StateMachineDefinition } from '../../typed/definition.js';

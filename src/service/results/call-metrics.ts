@@ -1,6 +1,6 @@
 /** Counts and times the calls that arrive over HTTP, by name and outcome. */
 import { familyLines } from '../../cluster/metrics/prometheus.js';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { Histogram } from '../../metrics/histogram.js';
 import { callNamesOf, versionsOf } from '../../typed/calls/methods.js';
 import type { StateMachineDefinition } from '../../typed/definition.js';

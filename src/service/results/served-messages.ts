@@ -1,6 +1,6 @@
 /** Messages as the service returns them. Long ones are truncated, which bounds the size of a response. */
 import { isUtf8 } from 'node:buffer';
-import { decodedJson } from '../../text/exact-json.js';
+import { decodedJson } from '../../base/text/exact-json.js';
 import type { TopicMessage, UsedSchema } from '../../index.js';
 
 export interface ServedDecoded {

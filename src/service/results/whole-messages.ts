@@ -1,5 +1,5 @@
 /** Messages in the form in which launchers read them: never cut, and with the bytes of every part beside its text. */
-import { decodedJson } from '../../text/exact-json.js';
+import { decodedJson } from '../../base/text/exact-json.js';
 import type { TopicMessage } from '../../index.js';
 
 /** The raw fields are in Base64. */

@@ -1,8 +1,8 @@
 /** Explains a failed call: to its caller in the response, and to the operator if it looks like a bug in the handler. */
-import { firstUserFrame } from '../../errors/user-frames.js';
-import { warn } from '../../errors/warn.js';
+import { firstUserFrame } from '../../base/errors/user-frames.js';
+import { warn } from '../../base/errors/warn.js';
 import { ClusterError } from '../../index.js';
-import { printable } from '../../text/printable.js';
+import { printable } from '../../base/text/printable.js';
 import { schemasOf } from '../../typed/calls/arguments.js';
 import type { StateMachineDefinition } from '../../typed/definition.js';
 import { Refusal } from '../requests/error-response.js';

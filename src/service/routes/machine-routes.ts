@@ -1,6 +1,6 @@
 /** The routes of a user's definition: its calls, and the pages of its state. */
 import { ClusterError } from '../../index.js';
-import { readArgument } from '../../text/call-arguments.js';
+import { readArgument } from '../../base/text/call-arguments.js';
 import { formatOf } from '../../typed/calls/methods.js';
 import type { Step } from '../../typed/state-pages.js';
 import type { CommonParts } from '../parts.js';

@@ -1,8 +1,8 @@
 /** The routes that read and write the messages of a topic. */
 import { isUtf8 } from 'node:buffer';
-import { parseJson } from '../../text/exact-json.js';
+import { parseJson } from '../../base/text/exact-json.js';
 import type { MessagePage, NewMessage, PageOptions, TopicHandle } from '../../index.js';
-import { isObject } from '../../input/objects.js';
+import { isObject } from '../../base/input/objects.js';
 import { longWaitOf, readFlag, readInteger, waitOf } from '../requests/body.js';
 import { withBrokers } from '../results/brokers.js';
 import { invalid } from '../requests/error-response.js';

@@ -1,6 +1,6 @@
 /** The routes that describe the cluster as a whole: its counters, its status and its faults. */
 import { prometheusText } from '../../index.js';
-import { performance, setTimeout } from '../../time/real-time.js';
+import { performance, setTimeout } from '../../base/time/real-time.js';
 import { readFlag } from '../requests/body.js';
 import { actorsBetween } from '../results/actors.js';
 import { withPartitionAsOne } from '../results/network-partition.js';

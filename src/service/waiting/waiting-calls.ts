@@ -3,8 +3,8 @@
  * query, then joins a watch, and at its deadline runs another ordinary query. Only those two have a timeout, and notice
  * what has changed with the time alone.
  */
-import { ClusterError } from '../../errors/errors.js';
-import { clearTimeout, performance, setTimeout } from '../../time/real-time.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { clearTimeout, performance, setTimeout } from '../../base/time/real-time.js';
 import type { ServiceLimits } from '../limits.js';
 import { Refusal, serviceStopping } from '../requests/error-response.js';
 import { SharedQueries } from './shared-queries.js';

@@ -3,7 +3,7 @@
  * leader of each term, all votes, and the sequence of committed entries. The checks compare each event with it, limited
  * to what the event changed.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { EntryKind, payloadAt, type EntryRun } from '../../consensus/raft/entries.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { sameMember, unpackConfiguration } from '../../consensus/raft/configuration.js';

@@ -1,5 +1,5 @@
 /** Checks what a node writes: leader append-only, log matching, durable votes, and one membership change at a time. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { EntryKind, type EntryRun } from '../../consensus/raft/entries.js';
 import { sameMember, unpackConfiguration, type PlacedConfiguration } from '../../consensus/raft/configuration.js';
 import type { Configuration, Member, SnapshotDescription, Persist } from '../../consensus/raft/messages.js';

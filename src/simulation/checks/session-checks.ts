@@ -9,7 +9,7 @@ import { eachTopicRecord, findBroker, listPartitionsOf, type Image } from '../..
 import type { BrokerHeartbeat } from '../../metadata/model.js';
 import { decodeOperation } from '../../metadata/operation-codec.js';
 import type { FenceBroker, RecordHeartbeats } from '../../metadata/operations.js';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { readAwakeMs } from '../own-time.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import type { World } from '../world.js';

@@ -2,7 +2,7 @@
  * Checks a node's state after each effect of a turn: election safety, leader completeness, the commit rule (paper
  * 5.4.2), committed entries on a majority's stable storage, and terms and indexes that never decrease.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { includesMember, latestConfiguration, sameMember } from '../../consensus/raft/configuration.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { lastLogIndex, termAt } from '../../consensus/raft/log.js';

@@ -1,6 +1,6 @@
 /** Parses the command's arguments, or returns an error text. */
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../errors/errors.js';
+import { messageOf } from '../../base/errors/errors.js';
 import type { NodeRange } from '../plan.js';
 import { parseNumbers } from '../shrink.js';
 

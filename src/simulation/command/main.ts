@@ -3,8 +3,8 @@
  * it fail and the command to replay it, and ends with exit code 1. The code is 2 for invalid arguments, and 130 after
  * Ctrl-C, with the summary so far.
  */
-import { endWithReader } from '../../platform/closed-output.js';
-import { oneLine } from '../../text/printable.js';
+import { endWithReader } from '../../base/platform/closed-output.js';
+import { oneLine } from '../../base/text/printable.js';
 import { simulateSeed } from '../seed.js';
 import { shrink } from '../shrink.js';
 import { checksRun, type FailedSeed, type Totals } from '../totals.js';

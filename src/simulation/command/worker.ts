@@ -1,6 +1,6 @@
 /** One thread of the simulation command: receives a seed and returns its result. */
 import { parentPort } from 'node:worker_threads';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { simulateSeed } from '../seed.js';
 import type { SeedRequest } from './threads.js';
 

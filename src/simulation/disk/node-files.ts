@@ -2,8 +2,8 @@
  * The files of a simulated node: the production log and snapshots on a faulty disk. The ledger (`disk.ts`) records what
  * was promised, and is compared with the files at each start.
  */
-import { assert, must } from '../../errors/assert.js';
-import { drawInteger, type Random } from '../../random/random.js';
+import { assert, must } from '../../base/errors/assert.js';
+import { drawInteger, type Random } from '../../base/random/random.js';
 import { sameMember } from '../../consensus/raft/configuration.js';
 import { payloadAt } from '../../consensus/raft/entries.js';
 import type { Configuration, Member, Persist } from '../../consensus/raft/messages.js';

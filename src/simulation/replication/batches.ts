@@ -1,10 +1,10 @@
 /** The batches in a log, and the messages in them. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { PartitionLog } from '../../broker/log/partition-log.js';
 import { readHeader, type BatchHeader } from '../../kafka/protocol/record-batch.js';
 import type { KeyedMessage } from '../../kafka/protocol/records.js';
 import { readStoredRecords } from '../../kafka/protocol/stored-records.js';
-import { drawChance, drawFraction, type Random } from '../../random/random.js';
+import { drawChance, drawFraction, type Random } from '../../base/random/random.js';
 
 const KEYS = 16;
 const DELETION_RATE = 0.3;

@@ -4,7 +4,7 @@ import { ControlledBroker } from '../../broker/control/controlled-broker.js';
 import type { BrokerOptions } from '../../broker/shell.js';
 import type { StoreResult, StoreMethod } from '../../store/broker-calls.js';
 import type { AlterIsr } from '../../metadata/operations.js';
-import { drawChance, drawFraction } from '../../random/random.js';
+import { drawChance, drawFraction } from '../../base/random/random.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { happened, log } from '../world.js';

@@ -3,7 +3,7 @@ import type { Broker } from '../../broker/broker.js';
 import type { ControlledBroker } from '../../broker/control/controlled-broker.js';
 import type { PartitionKey } from '../../broker/log/partition-state.js';
 import type { CorrelationId } from '../../broker/replication/peer-messages.js';
-import type { Random } from '../../random/random.js';
+import type { Random } from '../../base/random/random.js';
 import { EMPTY_DIGEST } from '../digest.js';
 import { FaultyDisk } from '../disk/faulty-disk.js';
 import { createEventQueue } from '../event-queue.js';

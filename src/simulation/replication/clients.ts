@@ -6,7 +6,7 @@ import { dispatch } from '../../broker/connection/dispatch.js';
 import type { Api } from '../../kafka/protocol/api.js';
 import type { Draft, Fields } from '../../kafka/protocol/fields.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import { drawInteger, type Random } from '../../random/random.js';
+import { drawInteger, type Random } from '../../base/random/random.js';
 import { schedule, wholeTicks } from '../event-queue.js';
 import type { BrokerWorld, Instance } from './broker-world.js';
 import { drawDelayMs } from './plan.js';

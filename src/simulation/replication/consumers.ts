@@ -3,7 +3,7 @@ import type { AbortedTransaction } from '../../broker/log/log-transactions.js';
 import { partitionKey, type PartitionKey } from '../../broker/log/partition-state.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { fetch, listOffsets, offsetForLeaderEpoch } from '../../kafka/protocol/schemas/records.js';
-import { drawChance, drawInteger } from '../../random/random.js';
+import { drawChance, drawInteger } from '../../base/random/random.js';
 import { repeat, type Action } from '../actions.js';
 import { demand } from '../checks/violation.js';
 import { happened } from '../world.js';

@@ -11,7 +11,7 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { batchOf } from '../../kafka/protocol/records.js';
 import { produce } from '../../kafka/protocol/schemas/records.js';
 import { baselineOf } from '../../metadata/baseline.js';
-import { drawChance, drawInteger, type Random } from '../../random/random.js';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
 import { noteAction, randomOf, repeat } from '../actions.js';
 import { describeFailure, startCountingChecks } from '../checks/violation.js';
 import { FaultyDisk } from '../disk/faulty-disk.js';

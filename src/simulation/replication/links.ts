@@ -1,8 +1,8 @@
 /** Messages between simulated brokers. They arrive in order and late, and are lost when a link breaks. */
 import type { PeerMessage } from '../../broker/replication/peer-messages.js';
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { schedule, wholeTicks } from '../event-queue.js';
-import { drawChance } from '../../random/random.js';
+import { drawChance } from '../../base/random/random.js';
 import { demand } from '../checks/violation.js';
 import { countFault } from '../faults.js';
 import { happened } from '../world.js';

@@ -1,7 +1,7 @@
 /** The faults of simulated brokers. Each one is undone later, at the latest when the faults end. */
-import { must, unreachable } from '../../errors/assert.js';
+import { must, unreachable } from '../../base/errors/assert.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.js';
 import { noteAction, repeat } from '../actions.js';
 import { changesDisk, FaultyDisk } from '../disk/faulty-disk.js';
 import { schedule } from '../event-queue.js';

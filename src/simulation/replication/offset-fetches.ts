@@ -2,11 +2,11 @@
  * One seed for the brokers' offset caches. A group's offset is committed, deleted and changed in transactions, while
  * clients fetch it from any broker. Each response must have been true at some moment since its request.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { offsetFetch } from '../../kafka/protocol/schemas/groups.js';
 import type { ProducerEpoch } from '../../metadata/transactions/transaction.js';
-import { drawChance, drawInteger, type Random } from '../../random/random.js';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
 import { noteAction, randomOf, repeat } from '../actions.js';
 import { demand, describeFailure, startCountingChecks } from '../checks/violation.js';
 import { happenNext } from '../event-queue.js';

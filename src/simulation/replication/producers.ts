@@ -4,8 +4,8 @@
  */
 import { produce } from '../../kafka/protocol/schemas/records.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { must } from '../../errors/assert.js';
-import { drawChance, drawInteger, type Random } from '../../random/random.js';
+import { must } from '../../base/errors/assert.js';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
 import { noteAction, repeat, type Action } from '../actions.js';
 import { demand } from '../checks/violation.js';
 import { happened, log } from '../world.js';

@@ -3,7 +3,7 @@
  * which all replicas must become equal. The metadata is a plain state machine, since its own replication is tested
  * elsewhere.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { deleteRecords } from '../../kafka/protocol/schemas/records.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import { randomOf } from '../actions.js';

@@ -1,12 +1,12 @@
 /** A simulated share group. Several members read each partition, and accept, release, reject or forget its messages. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { partitionKey, type PartitionKey } from '../../broker/log/partition-state.js';
 import { ownText } from '../../broker/settings/group-settings.js';
 import { Acknowledgement, type Acknowledged, type Range } from '../../broker/share/deliveries.js';
 import { CLOSING_EPOCH, OPENING_EPOCH } from '../../broker/share/share-sessions.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { shareAcknowledge, shareFetch } from '../../kafka/protocol/schemas/share-records.js';
-import { drawChance, drawInteger, type Random } from '../../random/random.js';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
 import { repeat, type Action } from '../actions.js';
 import { happened } from '../world.js';
 import { isQuiet, type BrokerWorld } from './broker-world.js';

@@ -2,7 +2,7 @@
  * The metadata that all brokers follow: the production state machine without the nodes that replicate it. An operation
  * is applied as soon as it arrives, and each broker learns of the result at its own time.
  */
-import { assert } from '../../errors/assert.js';
+import { assert } from '../../base/errors/assert.js';
 import type { OperationResult } from '../../metadata/operation-result.js';
 import { findGroup } from '../../metadata/groups/group-image.js';
 import { OffsetVersions } from '../../metadata/groups/offset-versions.js';
@@ -14,7 +14,7 @@ import type { OperationData, OperationType } from '../../metadata/operations.js'
 import { stepsToImage } from '../../metadata/watching/image-steps.js';
 import { ViewDraft } from '../../metadata/watching/view-draft.js';
 import { ViewImage } from '../../metadata/watching/view-image.js';
-import { NEWEST_RULES } from '../../versions/rules.js';
+import { NEWEST_RULES } from '../../base/versions/rules.js';
 import { NotYet } from '../../consensus/state-machine/state-machine.js';
 
 export interface Proposed {

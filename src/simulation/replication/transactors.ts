@@ -3,7 +3,7 @@
  * committed or aborted. Two of them may share a transactional id, and fence each other. Readers of committed messages
  * must see a transaction whole or not at all, in agreement with the response to its producer.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { Api } from '../../kafka/protocol/api.js';
 import { initProducerId, produce } from '../../kafka/protocol/schemas/records.js';
 import { addPartitionsToTxn, endTxn } from '../../kafka/protocol/schemas/transactions.js';
@@ -11,7 +11,7 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import type { Draft, Fields } from '../../kafka/protocol/fields.js';
 import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.js';
 import type { ProducerEpoch } from '../../metadata/transactions/transaction.js';
-import { drawChance, drawInteger, type Random } from '../../random/random.js';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
 import { noteAction, repeat, type Action } from '../actions.js';
 import { demand } from '../checks/violation.js';
 import { happened, log } from '../world.js';

@@ -2,7 +2,7 @@
  * The turns of a simulated broker, as in its thread: it processes everything that has arrived, and then sends its
  * messages. A crash during a disk call ends the broker in the middle of a turn.
  */
-import { drawChance } from '../../random/random.js';
+import { drawChance } from '../../base/random/random.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { DiskCrash } from '../disk/faulty-disk.js';

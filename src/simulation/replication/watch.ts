@@ -1,5 +1,5 @@
 /** Checks the replicas of a broker after each input, and those in sync after each change of the metadata. */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import type { PartitionLog } from '../../broker/log/partition-log.js';
 import { partitionKey, type PartitionKey } from '../../broker/log/partition-state.js';
 import type { Replica } from '../../broker/replication/replica.js';

@@ -1,5 +1,5 @@
 /** The outcomes of a definition's simulated calls. A throw is a regular result, so a mistake could pass unnoticed. */
-import { userFramesOf } from '../../errors/user-frames.js';
+import { userFramesOf } from '../../base/errors/user-frames.js';
 import type { Failure, Outcome } from '../../typed/format.js';
 
 export interface CommandCounts {

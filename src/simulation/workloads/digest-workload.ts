@@ -2,7 +2,7 @@
  * The smallest state machine: a digest of everything applied. Two states are equal exactly if the same operations were
  * applied in the same order. For runs that test only the consensus core and its storage.
  */
-import { drawInteger, type Random } from '../../random/random.js';
+import { drawInteger, type Random } from '../../base/random/random.js';
 import { digestBytes, EMPTY_DIGEST, extendDigest } from '../digest.js';
 import type { Workload, WorkloadMachine } from './workload.js';
 

@@ -3,7 +3,7 @@
  * joining client learns its member id or epoch, and a random operation cannot know it. It guesses, and is right now and
  * then.
  */
-import { drawChance, drawInteger, type Random } from '../../random/random.js';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
 import { LEAVES } from '../../metadata/groups/consumer/consumer-input.js';
 import type { ConsumerHeartbeat, GroupOperationData } from '../../metadata/groups/operations.js';
 

@@ -2,8 +2,8 @@
  * The metadata as a workload: the production state machine, operations on a few brokers and topics, so that they affect
  * each other and some are refused, and the invariants of `src/metadata`.
  */
-import { must } from '../../errors/assert.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
+import { must } from '../../base/errors/assert.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.js';
 import { createController } from '../../metadata/controller/controller.js';
 import type { Image } from '../../metadata/image.js';
 import { checkImage, checkIndexes } from '../../metadata/invariants.js';
@@ -11,7 +11,7 @@ import { createMetadataMachine, type MetadataMachine } from '../../metadata/meta
 import type { ConfigChange, NewTopic } from '../../metadata/model.js';
 import type { OperationData, OperationType } from '../../metadata/operations.js';
 import type { TransactionOperationData } from '../../metadata/transactions/operations.js';
-import { NEWEST_RULES } from '../../versions/rules.js';
+import { NEWEST_RULES } from '../../base/versions/rules.js';
 import { demand } from '../checks/violation.js';
 import { FencedMembers } from '../fenced-members.js';
 import { GROUP_DATA, JOINED_AT } from './group-workload.js';

@@ -1,5 +1,5 @@
 /** Runs a definition's calls on one replica. Most bugs need no fault, and this is faster than a simulated cluster. */
-import { createRandom, type Random } from '../../random/random.js';
+import { createRandom, type Random } from '../../base/random/random.js';
 import { describeFailure, type SimulationFailure } from '../checks/violation.js';
 import { isRefused } from './refused-calls.js';
 import { decodeCall, describeCall, toEntry, type CommandCall, type SimulatedCall } from './user-calls.js';

@@ -6,8 +6,8 @@ import { inspect } from 'node:util';
 import { isMap, isPromise } from 'node:util/types';
 import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
 import { toBytes } from '../../consensus/state-machine/user-machine.js';
-import { invalid } from '../../errors/errors.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
+import { invalid } from '../../base/errors/errors.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.js';
 import { Violation } from '../checks/violation.js';
 
 /** Random choices that depend only on the seed, and so are the same in every run. */

@@ -1,5 +1,5 @@
 /** A definition's postconditions: conditions on one committed call, with the states before and after it. */
-import { invalid } from '../../errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import type { ArgumentsOf, Replica } from '../../typed/definition.js';
 import { decodeValue, type Failure, type Outcome } from '../../typed/format.js';
 import { describeFailure, Violation } from '../checks/violation.js';

@@ -2,8 +2,8 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { isUint8Array } from 'node:util/types';
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
-import { messageOf } from '../../errors/errors.js';
-import { createRandom, drawFraction, type Random } from '../../random/random.js';
+import { messageOf } from '../../base/errors/errors.js';
+import { createRandom, drawFraction, type Random } from '../../base/random/random.js';
 import { Violation } from '../checks/violation.js';
 import { createSkewedDate, withReplaced } from './user-globals.js';
 

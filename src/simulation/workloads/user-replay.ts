@@ -1,8 +1,8 @@
 /** Runs a list of calls on one replica, without the user's conditions. */
 import { DEFINED } from '../../consensus/state-machine/state-machine.js';
-import { must } from '../../errors/assert.js';
-import { messageOf } from '../../errors/errors.js';
-import { userFramesOf } from '../../errors/user-frames.js';
+import { must } from '../../base/errors/assert.js';
+import { messageOf } from '../../base/errors/errors.js';
+import { userFramesOf } from '../../base/errors/user-frames.js';
 import type { Replica } from '../../typed/definition.js';
 import { BuiltInQuery, encodeCall, type Outcome } from '../../typed/format.js';
 import type { DefinedReplica } from '../../typed/replica.js';

@@ -1,7 +1,7 @@
 /** A user's own state machine as a workload, hosted in the same way as in a cluster. */
 import { isPromise } from 'node:util/types';
-import { invalid, messageOf } from '../../errors/errors.js';
-import { createRandom, drawChance, type Random } from '../../random/random.js';
+import { invalid, messageOf } from '../../base/errors/errors.js';
+import { createRandom, drawChance, type Random } from '../../base/random/random.js';
 import type { ApplyContext, StateMachine } from '../../consensus/state-machine/state-machine.js';
 import { checkUserMachine, hostUserMachine } from '../../consensus/state-machine/user-machine.js';
 import { digestValue } from '../digest.js';

@@ -2,7 +2,7 @@
  * What a simulated cluster replicates: a state machine, the operations that clients send to it, and the conditions that
  * must hold. Types only.
  */
-import type { Random } from '../../random/random.js';
+import type { Random } from '../../base/random/random.js';
 import type { Image } from '../../metadata/image.js';
 import type { HostedController } from '../../consensus/state-machine/hosted-controller.js';
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';

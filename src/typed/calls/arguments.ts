@@ -1,8 +1,8 @@
 /** Checks a definition's `args`, and a call's arguments against them. Only callers run a schema. */
-import { invalid, messageOf } from '../../errors/errors.js';
-import { unknownName } from '../../input/known-names.js';
-import { isObject } from '../../input/objects.js';
-import { asSentence, counted } from '../../text/words.js';
+import { invalid, messageOf } from '../../base/errors/errors.js';
+import { unknownName } from '../../base/input/known-names.js';
+import { isObject } from '../../base/input/objects.js';
+import { asSentence, counted } from '../../base/text/words.js';
 import { findConversion } from './conversion.js';
 import { callNamesOf, versionsOf } from './methods.js';
 import type { AnyDefinition, ArgumentOptions, SchemaIssue, SchemaResult, StandardSchema } from '../definition.js';

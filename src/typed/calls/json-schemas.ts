@@ -1,5 +1,5 @@
 /** Reads the JSON Schema of an argument from its library, and walks through it. */
-import { isObject } from '../../input/objects.js';
+import { isObject } from '../../base/input/objects.js';
 import type { StandardSchema } from '../definition.js';
 
 export type JsonSchema = Record<string, unknown>;

@@ -1,6 +1,6 @@
 /** Builds the objects that have one method for each command or query of a definition. */
-import { ADVICE } from '../../errors/advice.js';
-import { invalid } from '../../errors/errors.js';
+import { ADVICE } from '../../base/errors/advice.js';
+import { invalid } from '../../base/errors/errors.js';
 import type { AnyDefinition, StateMachineDefinition } from '../definition.js';
 import type { Description, Format } from '../format.js';
 

@@ -1,7 +1,7 @@
 /** Checks a definition's `results`, and a result against them. No real call runs these schemas. */
-import { invalid } from '../../errors/errors.js';
-import { unknownName } from '../../input/known-names.js';
-import { isObject } from '../../input/objects.js';
+import { invalid } from '../../base/errors/errors.js';
+import { unknownName } from '../../base/input/known-names.js';
+import { isObject } from '../../base/input/objects.js';
 import type { AnyDefinition, ResultOptions, StandardSchema } from '../definition.js';
 import { toJsonValue } from '../values/json-value.js';
 import { isSchema, runSchema } from './arguments.js';

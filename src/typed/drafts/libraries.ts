@@ -1,6 +1,6 @@
 /** What `console.log` and `structuredClone` need to work on a draft. */
 import { isMap, isSet } from 'node:util/types';
-import { isPlainObject } from '../../input/objects.js';
+import { isPlainObject } from '../../base/input/objects.js';
 import { containerOf } from './draft-containers.js';
 import { copyDrafts } from './transaction.js';
 import { rootPath } from '../values/values.js';

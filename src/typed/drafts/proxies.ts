@@ -4,7 +4,7 @@ import { CONTAINER, containerOf } from './draft-containers.js';
 import { IMMER_STATE, immerStateOf } from './immer-state.js';
 import { INSPECT, inspectDraft } from './libraries.js';
 import { checkFieldName, childPath, formatPath, valueError } from '../values/values.js';
-import { ADVICE } from '../../errors/advice.js';
+import { ADVICE } from '../../base/errors/advice.js';
 
 /** Gaps in an array are filled with undefined. Without a limit, an id as an index would exhaust every node's memory. */
 const MAX_GAP = 2 ** 16;

@@ -2,7 +2,7 @@
  * Finds where the states in two snapshots of format 2 differ. It decodes one line of each at a time, so it never holds
  * a state, and its caller can do other work between two lines.
  */
-import { must } from '../../errors/assert.js';
+import { must } from '../../base/errors/assert.js';
 import { CLOSE, linesIn, OPEN } from './chunks.js';
 import { findDifference } from '../values/difference.js';
 import { decodeValue } from '../format.js';

@@ -1,9 +1,9 @@
 /** Runs the migrations of an upgrade: twice as a trial before it is logged, and then on every replica. */
 import { hashResult } from '../../consensus/state-machine/result-hash.js';
 import type { Warn } from '../../consensus/state-machine/state-machine.js';
-import { messageOf } from '../../errors/errors.js';
-import { isPlainObject } from '../../input/objects.js';
-import { asSentence } from '../../text/words.js';
+import { messageOf } from '../../base/errors/errors.js';
+import { isPlainObject } from '../../base/input/objects.js';
+import { asSentence } from '../../base/text/words.js';
 import { findDroppedField } from './added-fields.js';
 import type { AnyDefinition } from '../definition.js';
 import { findDifference } from '../values/difference.js';

@@ -1,7 +1,7 @@
 /** What the comparison cannot see of Fetch: the cost and the bounds of sessions, faults, and brokers without strict. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { FetchSessions, wantedIn } from '../../../src/broker/fetch-sessions.js';
 import type { RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';

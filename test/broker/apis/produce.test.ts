@@ -1,7 +1,7 @@
 /** What a broker does with batches that Apache Kafka refuses or changes. The comparison covers strict brokers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { readHeader } from '../../../src/kafka/protocol/record-batch.js';

@@ -1,7 +1,7 @@
 /** How every API is refused, by a fault or by ACLs that allow a client nothing, some things, or everything. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { APIS } from '../../../src/broker/apis/handlers.js';
 import { Operation, PatternType, Permission, ResourceType } from '../../../src/broker/security/access-rules.js';
 import { ByteReader } from '../../../src/kafka/protocol/bytes.js';

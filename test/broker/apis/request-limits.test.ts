@@ -1,7 +1,7 @@
 /** What a broker does with small requests that ask for much, and with negative committed offsets. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { mapConcurrently } from '../../../src/broker/apis/shared/map-concurrently.js';
 import {
   MAX_CLUSTER_PARTITIONS,

@@ -2,7 +2,7 @@
 import { pbkdf2Sync } from 'node:crypto';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { SASL_MECHANISMS, SaslUsers } from '../../../src/broker/security/sasl-users.js';
 import { findScramKeys } from '../../../src/broker/security/scram-credentials.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';

@@ -1,7 +1,7 @@
 /** The order in which requests of one client begin, and what happens to a client that does not read its answers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { ClientConnection } from '../../../src/broker/connection/connection.js';
 import { MalformedMessage } from '../../../src/kafka/protocol/bytes.js';
 

@@ -1,7 +1,7 @@
 /** When the fetches of an eager broker end, on a clock that the test moves. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { ServedConnection } from '../../../src/broker/connection/served-connection.js';
 import type { Request } from '../../../src/kafka/protocol/frames.js';
 import { textToBytes } from '../../../src/metadata/groups/bytes-as-text.js';

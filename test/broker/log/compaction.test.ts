@@ -1,7 +1,7 @@
 /** Compaction: which messages stay, what remains known of producers and leader epochs, and crashes at any moment. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { cleanLog } from '../../../src/broker/log/cleaning.js';
 import { compactionEnd, type CompactionOptions } from '../../../src/broker/log/compaction.js';
 import { LogCleaner } from '../../../src/broker/log-cleaner.js';
@@ -10,7 +10,7 @@ import type { Replica } from '../../../src/broker/replication/replica.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { markerBatch, placeBatch, readHeader } from '../../../src/kafka/protocol/record-batch.js';
 import { batchOf, readRecords, type BatchOptions, type KeyedMessage } from '../../../src/kafka/protocol/records.js';
-import { createRandom, drawChance, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawChance, drawInteger } from '../../../src/base/random/random.js';
 import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
 import type { Disk } from '../../../src/consensus/storage/disk.js';
 import { createSharedDisk, createSharedMemory } from '../../../src/consensus/storage/shared-disk.js';

@@ -1,7 +1,7 @@
 /** What the log of a partition knows of its transactions. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { LogTransactions } from '../../../src/broker/log/log-transactions.js';
 import {
   markerBatch,

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { PartitionLog, type WriteSettings } from '../../../src/broker/log/partition-log.js';
 import { expire } from '../../../src/broker/log/retention.js';
-import { createRandom, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { placeBatch, readHeader } from '../../../src/kafka/protocol/record-batch.js';
 import { createSharedDisk, createSharedMemory } from '../../../src/consensus/storage/shared-disk.js';
 import type { Disk } from '../../../src/consensus/storage/disk.js';

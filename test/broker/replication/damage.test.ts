@@ -1,7 +1,7 @@
 /** Brokers whose files are damaged, or whose disks fail: a whole replica always prevails, and a loss is reported. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { fetch } from '../../../src/kafka/protocol/schemas/records.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';

@@ -1,7 +1,7 @@
 /** Which messages a leader commits while a change of the in-sync replicas is not settled in the metadata. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { Leadership } from '../../../src/broker/replication/leadership.js';
 import { PartitionLog } from '../../../src/broker/log/partition-log.js';
 import type { PartitionState } from '../../../src/broker/log/partition-state.js';

@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { APIS } from '../../../src/broker/apis/handlers.js';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.js';

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { recover } from '../../../src/index.js';
 import { verifyFolder } from '../../../src/offline/verify-folder.js';
 import { printed, runCommand } from '../../support/cli/command.js';

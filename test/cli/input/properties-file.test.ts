@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readClientSecurity } from '../../../src/cli/input/client-properties.js';
 import { parseProperties, readProperties } from '../../../src/cli/input/properties-file.js';
-import { keptFiles } from '../../../src/input/kept-files.js';
+import { keptFiles } from '../../../src/base/input/kept-files.js';
 
 const test = suite('properties files');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-properties-'));

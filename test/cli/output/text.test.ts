@@ -9,7 +9,7 @@ import { rackOf } from '../../../src/cli/up/provision.js';
 import { coloursFor, type Screen, screenOf } from '../../../src/cli/output/screen.js';
 import { formatBytes, formatDuration, formatTime, nodeTable, topicTable } from '../../../src/cli/output/tables.js';
 import { ClusterError, defaultTopicConfig } from '../../../src/index.js';
-import { printableJson } from '../../../src/text/printable.js';
+import { printableJson } from '../../../src/base/text/printable.js';
 import type { ClusterStatus, NodeStatus, TopicInfo } from '../../../src/index.js';
 
 const test = suite('text');

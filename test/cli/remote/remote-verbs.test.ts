@@ -1,7 +1,7 @@
 /** The verbs for a running cluster: their output for a canned answer. No process, no port. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { isUnderReplicated } from '../../../src/cli/output/partition-table.js';
 import type { PartitionInfo } from '../../../src/index.js';
 import { cannedAnswers } from '../../support/cli/canned-cluster.js';

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { Kafka, logLevel, type KafkaJSAggregateError } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { readSecurity, securityFiles } from '../../../src/cli/up/broker-security.js';
-import { keptFiles } from '../../../src/input/kept-files.js';
+import { keptFiles } from '../../../src/base/input/kept-files.js';
 import { makeCertificates, opensslProgram } from '../../support/kafka/certificates.js';
 import { startCommand } from '../../support/cli/command.js';
 

@@ -7,7 +7,7 @@
 import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { BrokerInfo, EtcdStatus, MigrateReport, TopicInfo } from '../../../src/index.js';
 import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';

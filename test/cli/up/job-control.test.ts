@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { onLinux } from '../../../src/platform/system.js';
+import { onLinux } from '../../../src/base/platform/system.js';
 import { mainFile, runCommand, startUp } from '../../support/cli/command.js';
 import { eventually } from '../../support/deadline.js';
 import { ask } from '../../support/service/service.js';

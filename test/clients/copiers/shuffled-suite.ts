@@ -4,10 +4,10 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
-import { must } from '../../../src/errors/assert.js';
-import { messageOf } from '../../../src/errors/errors.js';
+import { must } from '../../../src/base/errors/assert.js';
+import { messageOf } from '../../../src/base/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
 import { withCluster } from '../../support/clusters.js';
 import { ask, findCoordinator } from '../../support/kafka/kafka-client.js';
 import type { Words } from '../line-process.js';

@@ -1,5 +1,5 @@
 /** What a careless test leaves behind for the next one: unread messages, or a dead broker. */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { Cluster } from '../../../src/index.js';
 import { ask, findCoordinator } from '../../support/kafka/kafka-client.js';
 import type { ServiceProcess } from './service-process.js';

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import { median } from '../../../bench/report/figure.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { isInFull } from '../../support/in-full.js';
 import { liveThrough, type TestTime } from './driver.js';
 import { SERVICES } from './services.js';

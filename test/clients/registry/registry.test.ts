@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../clusters.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';

@@ -2,7 +2,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { Cluster, PartitionInfo } from '../../../src/index.js';
 import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';

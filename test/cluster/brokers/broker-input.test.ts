@@ -5,7 +5,7 @@
 import { connect } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually, withDeadline } from '../../support/deadline.js';

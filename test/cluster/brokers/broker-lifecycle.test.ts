@@ -14,7 +14,7 @@ import {
   type HeartbeatAnswer,
   type MetadataStore,
 } from '../../../src/index.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { eventually } from '../../support/deadline.js';
 import { MANY_TOPICS } from '../../support/kafka/many-topics.js';
 import { codeOf, equalState, leaderAndFollowers, withCluster } from '../../support/clusters.js';

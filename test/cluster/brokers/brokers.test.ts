@@ -3,7 +3,7 @@ import kafkajs, { Kafka, logLevel, type Consumer } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { recover, startCluster, type BrokerInfo, type Cluster, type PartitionInfo } from '../../../src/index.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { codeOf, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';

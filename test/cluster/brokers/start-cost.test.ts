@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as compiled from '../../../src/index.js';
-import { randomUuid } from '../../../src/random/random-uuid.js';
+import { randomUuid } from '../../../src/base/random/random-uuid.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { runProgram } from '../../support/project/installed-package.js';
 

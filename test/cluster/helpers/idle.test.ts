@@ -2,7 +2,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageOf } from '../../../src/errors/errors.js';
+import { messageOf } from '../../../src/base/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';

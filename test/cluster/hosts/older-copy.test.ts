@@ -9,7 +9,7 @@ import * as assert from 'uvu/assert';
 import { ClusterError, recover, repair, startCluster, type Cluster } from '../../../src/index.js';
 import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 
 const test = suite('older copy of a node');
 

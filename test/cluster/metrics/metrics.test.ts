@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { prometheusText, type Cluster, type ClusterMetrics, type HistogramCounts } from '../../../src/index.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';

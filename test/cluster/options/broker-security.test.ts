@@ -8,7 +8,7 @@ import { connect as connectWithTls } from 'node:tls';
 import { Kafka, logLevel, type KafkaConfig, type SASLOptions } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { ClusterError, startCluster, type Cluster, type LogSink } from '../../../src/index.js';
 import { makeCertificates, opensslProgram } from '../../support/kafka/certificates.js';
 import { withCluster } from '../../support/clusters.js';

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import type { Commit, Delivery } from '../../../src/broker/clients/activity.js';
 import { CommitModes } from '../../../src/cluster/waits/commit-modes.js';
 import type { Consumers } from '../../../src/cluster/waits/consumers.js';
-import { createRandom, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 
 const test = suite('the commit habits of groups');
 

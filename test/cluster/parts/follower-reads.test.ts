@@ -1,7 +1,7 @@
 /** Consumers read from the follower in their rack, and return to the leader if it lags or dies. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { batchOf } from '../../../src/kafka/protocol/records.js';
 import { BrokerNetwork } from '../../broker/broker-network.js';
 import { withCluster } from '../../support/clusters.js';

@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert';
 import { saveRunningCluster } from '../../../src/cluster/save-snapshot.js';
 import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
 import { readSnapshotContent } from '../../../src/consensus/storage/snapshot-files.js';
-import { ClusterError } from '../../../src/errors/errors.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
 import { receiveSnapshot } from '../../../src/offline/receive-snapshot.js';
 import { deadlineIn } from '../../../src/store/waiting.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';

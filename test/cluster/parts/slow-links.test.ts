@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { inCommandTerms } from '../../../src/cli/rewording.js';
 import type { Cluster, ClusterError } from '../../../src/index.js';
-import { setTimeout } from '../../../src/time/real-time.js';
+import { setTimeout } from '../../../src/base/time/real-time.js';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
 import { withFakeTimers } from '../../support/runtime/fake-timers.js';
 import { eventually } from '../../support/deadline.js';

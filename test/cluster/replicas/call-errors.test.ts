@@ -1,7 +1,7 @@
 /** A call that fails because of a user's state machine names the mistake. */
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
-import { messageOf } from '../../../src/errors/errors.js';
+import { messageOf } from '../../../src/base/errors/errors.js';
 import { startCluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';

@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { Cluster } from '../../../src/index.js';
-import { createRandom, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { asOneTest } from '../../support/fixtures.js';
 import { isInFull } from '../../support/in-full.js';
 import { warningsOf } from '../../support/warnings.js';

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageOf } from '../../../src/errors/errors.js';
+import { messageOf } from '../../../src/base/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { leaderAndFollowers, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { restoreSnapshot, startCluster, type Cluster } from '../../../src/index.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
 import { newestSnapshotIndexIn, withDataDir } from '../../support/storage/data-dirs.js';
 import { isInFull } from '../../support/in-full.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';

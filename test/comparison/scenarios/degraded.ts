@@ -3,7 +3,7 @@
  * coordinators have moved.
  */
 import fc from 'fast-check';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { produce } from '../../../src/kafka/protocol/schemas/records.js';
 import { describeProducers } from '../../../src/kafka/protocol/schemas/transactions.js';
 import { defineScenario, operation, versionOf, type Operation, type Scenario } from '../scenario.js';

@@ -1,6 +1,6 @@
 /** Groups at their limits: large requests, regular expressions, settings, the uniform assignor and timeouts. */
 import fc from 'fast-check';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { Operation, ResourceType } from '../../../src/broker/security/access-rules.js';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { describeConfigs, incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';

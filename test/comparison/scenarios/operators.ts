@@ -3,7 +3,7 @@
  * Kafka.
  */
 import fc from 'fast-check';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { oldestInKafka } from '../../../src/broker/apis/shared/old-versions.js';
 import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/broker/security/access-rules.js';
 import type { Api } from '../../../src/kafka/protocol/api.js';

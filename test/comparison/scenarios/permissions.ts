@@ -1,6 +1,6 @@
 /** Every API, sent by a user with some of the permissions that it needs. */
 import fc from 'fast-check';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { oldestInKafka } from '../../../src/broker/apis/shared/old-versions.js';
 import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/broker/security/access-rules.js';
 import type { Api, ResponseOf } from '../../../src/kafka/protocol/api.js';

@@ -1,6 +1,6 @@
 /** The members and settings of share groups, and what the APIs of other groups make of their ids. */
 import fc from 'fast-check';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { Operation, ResourceType } from '../../../src/broker/security/access-rules.js';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';

@@ -1,6 +1,6 @@
 /** Share sessions, locks, acknowledgements and start offsets, on one partition. */
 import fc from 'fast-check';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
 import * as operators from '../../../src/kafka/protocol/schemas/operators.js';

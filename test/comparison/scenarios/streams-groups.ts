@@ -3,7 +3,7 @@
  * topology has an even number of them for the two members.
  */
 import fc from 'fast-check';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';

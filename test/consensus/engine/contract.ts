@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { eventually } from '../../support/deadline.js';
 import { type Ground, TRAILING_ENTRIES } from './ground.js';
 import { Neighbours } from './neighbours.js';

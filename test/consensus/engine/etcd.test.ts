@@ -1,7 +1,7 @@
 /** The contract of an engine, for the log in etcd: its actors over a real etcd of one member. */
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { EtcdLogControl } from '../../../src/etcd/etcd-messages.js';
 import { createActorSystem, type Actor } from '../../../src/runtime/actor-system.js';
 import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.js';

@@ -3,7 +3,7 @@
  * keeps them, and takes a snapshot on request. Every message is checked on arrival against the rules that always hold.
  */
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { EngineToHost, EngineToStore, HostToEngine, StoreToEngine } from '../../../src/consensus/engine.js';
 import { EntryKind, packPayloads, payloadAt, payloadBytes } from '../../../src/consensus/raft/entries.js';
 import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../src/consensus/raft/messages.js';

@@ -1,7 +1,7 @@
 /** The contract of an engine, for the embedded one: raft-nodes in threads, as a cluster's host starts them. */
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
 import type { Configuration } from '../../../src/consensus/raft/messages.js';
 import type { RaftStatus } from '../../../src/consensus/raft/status.js';

@@ -1,7 +1,7 @@
 /** Members that need entries which the leader has compacted (paper 7), in each state in which it may notice that. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { createRaft } from '../../../src/consensus/raft/state.js';
 import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
 import { packConfiguration } from '../../../src/consensus/raft/configuration.js';

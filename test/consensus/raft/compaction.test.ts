@@ -1,7 +1,7 @@
 /** The log after a snapshot (paper 7): which entries are removed, which are kept, and how a node restarts. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { Input } from '../../../src/consensus/raft/messages.js';
 import { lastLogIndex } from '../../../src/consensus/raft/log.js';
 import { raftStatus } from '../../../src/consensus/raft/status.js';

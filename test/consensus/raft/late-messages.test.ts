@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/errors/errors.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
 import type { AppendEntries, Input, RaftMessage, TimerName } from '../../../src/consensus/raft/messages.js';
 import { createLog, lastLogIndex, truncateLog } from '../../../src/consensus/raft/log.js';
 import { canonicalState, copyState } from './support/state-copy.js';

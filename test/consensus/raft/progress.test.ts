@@ -12,7 +12,7 @@ import {
   startSnapshot,
   type Progress,
 } from '../../../src/consensus/raft/progress.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { configurationOf, memberOf } from './support/network.js';
 
 const test = suite('progress');

@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Input, RaftMessage, TimerName } from '../../../src/consensus/raft/messages.js';
 import { Quiescence } from '../../../src/consensus/raft/quiescence.js';
-import { createRandom } from '../../../src/random/random.js';
+import { createRandom } from '../../../src/base/random/random.js';
 import { checkOneLeader, checkTerms, next, one } from './mit/agreement.js';
 import {
   connect,

@@ -5,7 +5,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { TimerName } from '../../../src/consensus/raft/messages.js';
 import { timerDelayMs } from '../../../src/consensus/raft/timers.js';
-import { createRandom, type Random } from '../../../src/random/random.js';
+import { createRandom, type Random } from '../../../src/base/random/random.js';
 
 const test = suite('timers');
 

@@ -1,7 +1,7 @@
 /** The order of effects in a turn (thesis 3.8, 10.2.1), and what each message waits for. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { AppendEntries, Input, RaftMessage } from '../../../src/consensus/raft/messages.js';
 import { createRaft, type RaftState } from '../../../src/consensus/raft/state.js';
 import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';

@@ -1,7 +1,7 @@
 /** Which messages are sent at once and which after the sync: none may claim what a crash could undo (thesis 3.8). */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { createRaft, type RaftState } from '../../../src/consensus/raft/state.js';
 import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
 import type { RaftMessage } from '../../../src/consensus/raft/messages.js';

@@ -7,7 +7,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import type { Result } from '../../../src/consensus/state-machine/envelope.js';
 import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.js';

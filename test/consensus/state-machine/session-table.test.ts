@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { KeptResults } from '../../../src/consensus/state-machine/kept-results.js';
-import { createRandom, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { SessionTable } from '../../../src/consensus/state-machine/session-table.js';
 
 const outcome = (index: number): { fingerprint: number; index: number; result: string } => {

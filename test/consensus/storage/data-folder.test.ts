@@ -1,9 +1,9 @@
 /** The files that describe the cluster and the nodes of a data folder, after a crash at any point of a change. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/errors/errors.js';
-import { createRandom } from '../../../src/random/random.js';
-import { NEWEST_RULES } from '../../../src/versions/rules.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
+import { createRandom } from '../../../src/base/random/random.js';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
 import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
 import { allSurvives, drawSurvival, nothingSurvives } from '../../../src/simulation/disk/survival.js';
 import {

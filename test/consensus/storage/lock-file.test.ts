@@ -5,8 +5,8 @@
 import fs, { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
-import { ClusterError } from '../../../src/errors/errors.js';
+import { must } from '../../../src/base/errors/assert.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
 import { lockFolder, readUnused } from '../../../src/consensus/storage/folder-lock.js';
 import { eventually } from '../../support/deadline.js';
 import {

@@ -1,8 +1,8 @@
 /** Damage to a log: data that were never synced are removed, and any sign that synced data are gone is refused. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/errors/errors.js';
-import { must } from '../../../src/errors/assert.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../src/consensus/storage/log-files.js';
 import { scanLogFiles } from '../../../src/consensus/storage/log-scan.js';
 import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.js';

@@ -4,8 +4,8 @@
  * in a crash during a write.
  */
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
-import { ClusterError } from '../../../src/errors/errors.js';
+import { must } from '../../../src/base/errors/assert.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
 import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../src/consensus/storage/log-files.js';
 import { identity, persistOf, run, snapshotAt } from './support/logs.js';
 import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.js';

@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { lockFolder } from '../../../src/consensus/storage/folder-lock.js';
 import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.js';
 import { countOpenFiles, createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
-import { ClusterError } from '../../../src/errors/errors.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
 import { eventually } from '../../support/deadline.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { recordFileCalls, withShortTransfers } from '../../support/storage/file-calls.js';

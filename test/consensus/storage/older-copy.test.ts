@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/errors/errors.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
 import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.js';
 import type { FileDurability } from '../../../src/consensus/storage/storage.js';
 import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.js';

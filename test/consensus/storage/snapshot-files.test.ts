@@ -1,8 +1,8 @@
 /** Snapshots in files: each is complete or missing, and can be read in parts, each of which is verified. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
-import { ClusterError } from '../../../src/errors/errors.js';
+import { must } from '../../../src/base/errors/assert.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
 import { openFileSnapshots } from '../../../src/consensus/storage/file-snapshots.js';
 import { createLogFiles } from '../../../src/consensus/storage/log-files.js';
 import { openStorage } from '../../../src/consensus/storage/open-storage.js';

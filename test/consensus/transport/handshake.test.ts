@@ -6,7 +6,7 @@ import { LinkLimits } from '../../../src/consensus/transport/limits.js';
 import { nextWakeUp, report } from '../../../src/consensus/transport/link-state.js';
 import { receive, setFaults } from '../../../src/consensus/transport/link.js';
 import type { Hello } from '../../../src/consensus/transport/messages.js';
-import { createRandom } from '../../../src/random/random.js';
+import { createRandom } from '../../../src/base/random/random.js';
 import {
   advance,
   attachInstance,

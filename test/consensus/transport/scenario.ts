@@ -2,7 +2,7 @@
  * A link in virtual time between two stand-ins for nodes, which answer the handshake, keep what they receive and return
  * credit.
  */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { RaftMessage } from '../../../src/consensus/raft/messages.js';
 import { createLink, nextWakeUp, takePosts, type Link } from '../../../src/consensus/transport/link-state.js';
 import { attach, detached, receive, wake } from '../../../src/consensus/transport/link.js';

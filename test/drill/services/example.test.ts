@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { startCommand, type CommandResult } from '../../support/cli/command.js';
 import { readCodeBlocks } from '../../support/project/pages.js';
 import { readProjectFile, repositoryRoot } from '../../support/project/repository.js';

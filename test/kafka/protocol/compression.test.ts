@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { CODECS, decompress } from '../../../src/kafka/protocol/compression.js';
 import { HEADER_BYTES, readHeader } from '../../../src/kafka/protocol/record-batch.js';
 import { xxhash32 } from '../../../src/kafka/protocol/xxhash32.js';

@@ -1,7 +1,7 @@
 /** What a broker checks of a batch, and what it writes into one. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { crc32c } from '../../../src/kafka/protocol/crc32c.js';
 import {
   problemOf,

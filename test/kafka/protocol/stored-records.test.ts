@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { HEADER_BYTES, hasRightChecksum, readHeader, stampBatch } from '../../../src/kafka/protocol/record-batch.js';
 import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.js';
 import {

@@ -2,7 +2,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageOf } from '../../../src/errors/errors.js';
+import { messageOf } from '../../../src/base/errors/errors.js';
 import { Fixture } from '../../../src/launchers/node/fixture.js';
 
 const test = suite("the library's forms in Node's launcher");

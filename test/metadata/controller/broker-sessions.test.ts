@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { CALENDAR_MS, ControllerTester, SESSION_MS } from './controller-tester.js';
 
 const test = suite('controller: broker sessions');

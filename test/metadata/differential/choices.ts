@@ -8,7 +8,7 @@ import { listBrokers, listPartitionsOf, listTopicRecords, topicBucket } from '..
 import type { Image } from '../../../src/metadata/image.js';
 import { topicIdOf } from '../../../src/metadata/topic-id.js';
 import { describeTransactions } from '../../../src/metadata/transactions/queries.js';
-import { drawChance, drawInteger, type Random } from '../../../src/random/random.js';
+import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
 
 /** Within a bucket, records are in the order of their creation, which a snapshot does not keep. */
 const IN_ONE_BUCKET = Array.from({ length: 2_000 }, (_, number) => `t${number}`)

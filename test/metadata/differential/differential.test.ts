@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { OPERATION_TYPES } from '../../../src/metadata/apply.js';
 import { GROUP_TYPE_NAMES } from '../../../src/metadata/groups/group-types.js';
 import { emptyImage } from '../../../src/metadata/image.js';
-import { createRandom } from '../../../src/random/random.js';
+import { createRandom } from '../../../src/base/random/random.js';
 import { isInFull } from '../../support/in-full.js';
 import { Choices } from './choices.js';
 import { generateQueries } from './operations.js';

@@ -10,7 +10,7 @@ import { listGroups } from '../../../src/metadata/groups/group-image.js';
 import { listTopicRecords } from '../../../src/metadata/image.js';
 import { ChangeRing } from '../../../src/metadata/watching/change-ring.js';
 import type { KeptChange } from '../../../src/metadata/watching/kept-change.js';
-import { createRandom } from '../../../src/random/random.js';
+import { createRandom } from '../../../src/base/random/random.js';
 import { encodeJson } from '../metadata-tester.js';
 import { createNewestMachine } from '../newest-machine.js';
 import { findViolations } from '../violations.js';

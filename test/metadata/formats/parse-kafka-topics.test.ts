@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { ClusterError, type RequestedTopic } from '../../../src/index.js';
 import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.js';
 import { MANY_TOPICS } from '../../support/kafka/many-topics.js';

@@ -1,5 +1,5 @@
 /** A client of the consumer protocol, in the group `readers`. */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer } from '../../../src/metadata/groups/operations.js';
 import { topicIdOf } from '../../../src/metadata/topic-id.js';
 import type { MetadataTester } from '../metadata-tester.js';

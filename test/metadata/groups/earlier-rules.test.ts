@@ -1,7 +1,7 @@
 /** What rules 11 have changed in groups, and that entries of rules 10 keep their results. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { encodeJson } from '../metadata-tester.js';

@@ -1,5 +1,5 @@
 /** A metadata machine with shortcuts to act as the members of one group. */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { GroupProtocol } from '../../../src/metadata/groups/group-member.js';
 import type { GroupDescription, JoinedGroup } from '../../../src/metadata/groups/queries.js';
 import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';

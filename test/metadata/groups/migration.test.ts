@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { bytesToText, textToBytes } from '../../../src/metadata/groups/bytes-as-text.js';
 import { readAssignment, readSubscription, writeAssignment } from '../../../src/metadata/groups/consumer-data.js';
 import type { JoinedGroup } from '../../../src/metadata/groups/queries.js';

@@ -6,7 +6,7 @@ import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.j
 import { changeOffsets, findOffset, listOffsets, NO_OFFSETS } from '../../../src/metadata/groups/offsets.js';
 import type { CommittedOffset } from '../../../src/metadata/groups/offsets.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createRandom, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { findViolations } from '../violations.js';
 
 const test = suite('metadata: the table of offsets');

@@ -7,7 +7,7 @@ import { changeOffsets, listOffsets, NO_OFFSETS } from '../../../src/metadata/gr
 import { findGroup } from '../../../src/metadata/groups/group-image.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { encodeJson, TIME } from '../metadata-tester.js';
 import { createGroupTester, GROUP, type GroupTester } from './group-tester.js';
 

@@ -12,7 +12,7 @@ import { InputReader } from '../../../src/metadata/input-reader.js';
 import { entriesOfChange } from '../../../src/metadata/offsets-topic/entries.js';
 import { createTester } from '../metadata-tester.js';
 import { createNewestMachine } from '../newest-machine.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { ShareWrite } from '../../../src/metadata/groups/share/state-operations.js';
 import { findTopic } from '../../../src/metadata/image.js';
 import { topicIdOf } from '../../../src/metadata/topic-id.js';

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import type { StreamsHeartbeat } from '../../../src/metadata/groups/operations.js';
 import { readersOf } from '../../../src/metadata/groups/readers.js';

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { readKafkaTopics, writeKafkaTopics } from '../../../src/metadata/formats/kafka-topics.js';
 import { readKcatMetadata, writeKcatMetadata } from '../../../src/metadata/formats/kcat-metadata.js';
 import { readReassignment, writeReassignment } from '../../../src/metadata/formats/reassignment.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { changedSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';

@@ -6,8 +6,8 @@ import { OFFSETS_RETENTION_MS } from '../../../src/metadata/limits.js';
 import type { MetadataDump } from '../../../src/metadata/dump.js';
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { eachTransaction } from '../../../src/metadata/transactions/transaction-image.js';
-import type { Random } from '../../../src/random/random.js';
-import { drawInteger } from '../../../src/random/random.js';
+import type { Random } from '../../../src/base/random/random.js';
+import { drawInteger } from '../../../src/base/random/random.js';
 
 export type KnownValues = ReadonlyMap<string, readonly unknown[]>;
 

@@ -1,5 +1,5 @@
 /** Groups that would take long to join one by one: one member joins, and a snapshot adds the others. */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { GroupMember } from '../../../src/metadata/groups/group-member.js';
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';

@@ -10,7 +10,7 @@ import type { OperationResult } from '../../../src/metadata/operation-result.js'
 import { OPERATION_TYPES } from '../../../src/metadata/apply.js';
 import { createNewestMachine } from '../newest-machine.js';
 import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { createRandom, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { BOOTSTRAP, opening, seal } from '../../consensus/state-machine/replicated-tester.js';
 import { findViolations } from '../violations.js';

@@ -2,8 +2,8 @@
 import * as limits from '../../../src/metadata/limits.js';
 import { MAX_LONG } from '../../../src/metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
-import type { Random } from '../../../src/random/random.js';
-import { drawChance, drawFraction, drawInteger } from '../../../src/random/random.js';
+import type { Random } from '../../../src/base/random/random.js';
+import { drawChance, drawFraction, drawInteger } from '../../../src/base/random/random.js';
 
 /**
  * Plain characters, characters that JSON escapes, control characters, line ends, characters of two to four bytes, and

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/errors/errors.js';
+import { ClusterError } from '../../../src/base/errors/errors.js';
 import { changedSettingsOf, kafkaSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';
 import { defaultTopicConfig } from '../../../src/metadata/model.js';
 import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';

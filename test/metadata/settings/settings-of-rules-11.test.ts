@@ -6,7 +6,7 @@ import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.j
 import { sealEnvelope, sealOpening, sealRules } from '../../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { sessionOfUuid } from '../../../src/consensus/state-machine/request-id.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { findTopic, listPartitionsOf, type Image } from '../../../src/metadata/image.js';
 import { kafkaSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';

@@ -1,7 +1,7 @@
 /** Changes of a topic's settings: incremental by Kafka's names, or merged in Conclave's own form. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { changedSettingsOf } from '../../../src/metadata/settings/kafka-settings.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import type { ConfigChange, TopicConfig, TopicInfo } from '../../../src/metadata/model.js';

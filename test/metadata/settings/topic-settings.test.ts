@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { defaultTopicConfig } from '../../../src/metadata/model.js';
 import { allowedValues, canonicalText } from '../../../src/metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS, TYPED_FIELDS, unknownSetting } from '../../../src/metadata/settings/topic-settings.js';

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { MetadataChange, MetadataEvent } from '../../../src/metadata/metadata-change.js';
 import { changeOf, keepChange, sizeOfChange } from '../../../src/metadata/watching/kept-change.js';
 import { RecordPacker } from '../../../src/metadata/watching/packed-records.js';

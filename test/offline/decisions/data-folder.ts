@@ -9,13 +9,13 @@ import { makeNodeFolder, writeClusterFile } from '../../../src/consensus/storage
 import { readDiskFile, type Disk } from '../../../src/consensus/storage/disk.js';
 import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.js';
 import { scanLogFiles } from '../../../src/consensus/storage/log-scan.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { saveContent } from '../../../src/offline/copy-snapshot.js';
 import { contentOf, openCluster, readStoredNode, type StoredCluster } from '../../../src/offline/stored-cluster.js';
 import { startingState, type OwnMachine } from '../../../src/offline/stored-state.js';
 import { changesDisk, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
 import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.js';
-import { NEWEST_RULES } from '../../../src/versions/rules.js';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
 import { defineText, entriesOf, textOf } from '../../node/driven-store.js';
 
 export interface NodeFiles {

@@ -4,10 +4,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { payloadAt } from '../../../src/consensus/raft/entries.js';
 import { openRules, openUnaddressed } from '../../../src/consensus/state-machine/envelope.js';
-import type { ClusterError } from '../../../src/errors/errors.js';
+import type { ClusterError } from '../../../src/base/errors/errors.js';
 import { recoverFrom } from '../../../src/offline/recover.js';
 import { contentOf, openForChange } from '../../../src/offline/stored-cluster.js';
-import { NEWEST_RULES } from '../../../src/versions/rules.js';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
 import { folderOf } from './data-folder.js';
 
 const test = suite('recover');

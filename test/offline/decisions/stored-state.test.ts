@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { ResultFile } from '../../../src/consensus/storage/result-file.js';
-import type { ClusterError } from '../../../src/errors/errors.js';
+import type { ClusterError } from '../../../src/base/errors/errors.js';
 import { createStandIn, readState, type ReplayOptions } from '../../../src/offline/stored-state.js';
 import { createListMachine } from '../../consensus/state-machine/replicated-tester.js';
 import { DrivenStore, textOf } from '../../node/driven-store.js';

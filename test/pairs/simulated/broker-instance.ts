@@ -4,7 +4,7 @@ import { ServedConnection, type Transport } from '../../../src/broker/connection
 import { ControlledBroker, type ControlShell } from '../../../src/broker/control/controlled-broker.js';
 import type { BrokerOptions } from '../../../src/broker/shell.js';
 import type { Disk } from '../../../src/consensus/storage/disk.js';
-import { toErrorValue, type ClusterError } from '../../../src/errors/errors.js';
+import { toErrorValue, type ClusterError } from '../../../src/base/errors/errors.js';
 import type { Socket } from '../stage.js';
 import type { ControlledMetadata } from './metadata.js';
 import type { VirtualTime } from './time.js';

@@ -15,7 +15,7 @@ import type { BaselineContent } from '../../../src/cluster/isolation/baseline.js
 import { clearCluster } from '../../../src/cluster/isolation/clear.js';
 import { IsolationState } from '../../../src/cluster/isolation/isolation-state.js';
 import { resetAndRejoin } from '../../../src/cluster/isolation/rejoin.js';
-import { RETRY_TIMEOUT_MS } from '../../../src/time/wait-durations.js';
+import { RETRY_TIMEOUT_MS } from '../../../src/base/time/wait-durations.js';
 import { waitForConsumers, waitForGroup } from '../../../src/cluster/waits/group-waits.js';
 import { waitForIdle } from '../../../src/cluster/waits/idle.js';
 import type { MetadataBaseline } from '../../../src/metadata/baseline.js';

@@ -1,7 +1,7 @@
 /** Virtual time for code that uses promises. After each event, all promises that it has settled run to their end. */
-import { createRandom, drawFraction, type Random } from '../../../src/random/random.js';
+import { createRandom, drawFraction, type Random } from '../../../src/base/random/random.js';
 import { createEventQueue, happenNext, schedule } from '../../../src/simulation/event-queue.js';
-import type { Clock } from '../../../src/time/clock.js';
+import type { Clock } from '../../../src/base/time/clock.js';
 
 const BEGINS_AT = Date.UTC(2030, 0);
 /** A run that takes longer hangs. */

@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { brokerOptions } from '../../../src/cluster/options/broker-options.js';
 import { startCluster } from '../../../src/index.js';

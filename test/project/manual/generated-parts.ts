@@ -4,7 +4,7 @@
  * - `<!-- recipe: PATH -->`, before a code block, for a file of `test/recipes` without its opening comment.
  */
 import { format } from 'oxfmt';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { Page } from '../../support/project/pages.js';
 import { readProjectFile } from '../../support/project/repository.js';
 import { describeClusterFlags, describeCommands } from './commands.js';

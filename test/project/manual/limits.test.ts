@@ -1,7 +1,7 @@
 /** The manual's page of limits has the figures of the constants in the source, and no row without a constant. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { listProjectFiles, readProjectFile } from '../../support/project/repository.js';
 import { LIMIT_CONSTANTS } from './limit-constants.js';
 

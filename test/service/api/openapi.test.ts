@@ -6,7 +6,7 @@ import { Validator, type Schema } from '@cfworker/json-schema';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { OPERATIONS } from '../../../src/service/api/operations.js';
 import type { Parts } from '../../../src/service/parts.js';

@@ -3,7 +3,7 @@
  */
 import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
-import { createRandom, type Random } from '../../../src/random/random.js';
+import { createRandom, type Random } from '../../../src/base/random/random.js';
 import type { Cluster } from '../../../src/index.js';
 import type { Service } from '../../../src/service/service.js';
 import { withDeadline } from '../../support/deadline.js';

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { connectStore, type ClusterEvent, type ConnectedStore, type EtcdStatus } from '../../../src/index.js';
 import type { DashboardState } from '../../../src/service/live/dashboard-state.js';
 import { findChromium, follow, openBrowser, press, withPage } from '../../support/service/browser.js';

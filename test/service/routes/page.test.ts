@@ -1,7 +1,7 @@
 /** The data for the live page: its files, its pictures, and pages of the metadata. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { startCluster, type Cluster, type HistogramCounts } from '../../../src/index.js';
 import { latencyBetween } from '../../../src/service/live/latency.js';
 import type { DashboardState } from '../../../src/service/live/dashboard-state.js';

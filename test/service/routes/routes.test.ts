@@ -1,7 +1,7 @@
 /** Every route of the service through real HTTP: its normal answer, and one refusal of each. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { ClusterError, startCluster, type Cluster } from '../../../src/index.js';
 import { errorBody } from '../../../src/service/requests/error-response.js';
 import { startService, type Service } from '../../../src/service/service.js';

@@ -4,7 +4,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { coloursFor } from '../../../src/cli/output/screen.js';
 import { resultText } from '../../../src/cli/remote/verb-result.js';
 import { connect } from '../../../src/cli/remote/remote.js';

@@ -2,7 +2,7 @@
  * The log in etcd, shared by several processes. They write, read, lead, fall behind and crash, while etcd loses and
  * delays messages, compacts, fills up and is unavailable. Then all faults end, and all calls must settle.
  */
-import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../src/random/random.js';
+import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../src/base/random/random.js';
 import type { NetworkFaults } from './etcd/connection.js';
 import { EtcdModel } from './etcd/etcd-model.js';
 import { LogProcess, writerOf, type World } from './etcd/log-process.js';

@@ -5,7 +5,7 @@
  */
 import { put, unconditional, type KvOperation } from '../../../src/etcd/log/kv.js';
 import * as layout from '../../../src/etcd/log/layout.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
 import type { NetworkFaults } from './etcd/connection.js';
 import { EtcdModel } from './etcd/etcd-model.js';
 import { writerOf } from './etcd/log-process.js';

@@ -4,9 +4,9 @@
  * entry by entry, and another in batches and through snapshots.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { sealEnvelope, sealOpening, type Result } from '../../../src/consensus/state-machine/envelope.js';
 import {

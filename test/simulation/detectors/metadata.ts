@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createRandom, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { anyHistory } from '../../metadata/arbitrary-operations.js';
 import { modelAnswerOf } from '../../metadata/model-answer.js';

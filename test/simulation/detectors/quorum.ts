@@ -1,6 +1,6 @@
 /** Majorities against a count by hand, over drawn indexes and votes. */
 import { quorumIndex, voteResult } from '../../../src/consensus/raft/configuration.js';
-import { createRandom, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { demand } from './finding.js';
 
 export function countByHand(seed: number): void {

@@ -3,7 +3,7 @@
  * direction or both, a leader cut off or dead, a member removed or promoted without its knowledge, a transfer to an
  * unreachable node, or a majority that restarts with any possible logs, terms and votes.
  */
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
 import { hasCommittedInTerm } from '../../../src/consensus/raft/read-index.js';
 import { configurationOf, memberOf, storedState, textPayloads } from '../../consensus/raft/support/network.js';
 import { demand } from './finding.js';

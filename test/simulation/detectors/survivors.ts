@@ -3,12 +3,12 @@
  * must be elected, and all must reach its log, with at most one refused append for each term in either log (end of
  * paper 5.3).
  */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { EntryRun } from '../../../src/consensus/raft/entries.js';
 import { packConfiguration, majorityOf } from '../../../src/consensus/raft/configuration.js';
 import { lastLogIndex, lastLogTerm } from '../../../src/consensus/raft/log.js';
 import type { Configuration, Member } from '../../../src/consensus/raft/messages.js';
-import { drawChance, drawInteger, type Random } from '../../../src/random/random.js';
+import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
 import { configurationOf, memberOf, storedState, textPayloads } from '../../consensus/raft/support/network.js';
 import { demand } from './finding.js';
 import { TimedCluster, type TimedNode } from './timed-cluster.js';

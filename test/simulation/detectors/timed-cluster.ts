@@ -3,7 +3,7 @@
  * Nothing else fails, so the checks can be exact. This is not the swarm of `src/simulation`, whose faults never end.
  * Each input is a separate turn, and each vote request arrives twice.
  */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { createRaft, type RaftState, type StoredState } from '../../../src/consensus/raft/state.js';
 import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
 import type {
@@ -17,7 +17,7 @@ import type {
 } from '../../../src/consensus/raft/messages.js';
 import { timerDelayMs } from '../../../src/consensus/raft/timers.js';
 import { performTurn, type TurnEffect } from '../../../src/consensus/raft/turn.js';
-import { drawFraction, drawInteger, type Random } from '../../../src/random/random.js';
+import { drawFraction, drawInteger, type Random } from '../../../src/base/random/random.js';
 import { createEventQueue, happenNext, schedule } from '../../../src/simulation/event-queue.js';
 import { checkAnswers, checkElectionTimer } from './turn-checks.js';
 

@@ -3,13 +3,13 @@
  * between ports. A live node must receive messages only from the life that it is connected to, and only those for its
  * own life.
  */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { Member, RaftMessage } from '../../../src/consensus/raft/messages.js';
 import { createEndpoint, type Endpoint } from '../../../src/consensus/transport/endpoint.js';
 import { createLink, nextWakeUp, takePosts, type Link } from '../../../src/consensus/transport/link-state.js';
 import { attach, cut, detached, heal, receive, setFaults, wake } from '../../../src/consensus/transport/link.js';
 import type { Hello, LinkToNode, NodeToLink } from '../../../src/consensus/transport/messages.js';
-import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../src/random/random.js';
+import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../src/base/random/random.js';
 import { demand } from './finding.js';
 
 const STEPS = 300;

@@ -2,8 +2,8 @@
  * Upgrades of a definition among its commands, under all faults of the simulator. Upgrades race and repeat, as those of
  * several processes do. A model that shares no code with the replica gives the result of each entry.
  */
-import { must } from '../../../src/errors/assert.js';
-import { drawChance, drawInteger } from '../../../src/random/random.js';
+import { must } from '../../../src/base/errors/assert.js';
+import { drawChance, drawInteger } from '../../../src/base/random/random.js';
 import { DEFINED, type DefinedMachine } from '../../../src/consensus/state-machine/state-machine.js';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { demand } from '../../../src/simulation/checks/violation.js';

@@ -6,7 +6,7 @@
 import type { Disk as Ledger } from '../../../src/simulation/disk/disk.js';
 import type { DiskCall, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
 import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { FileDurability } from '../../../src/consensus/storage/storage.js';
 import { difference, diskOfNewNode, perform, recoverNode, writeOn, type RecoveredNode } from './recovered-node.js';
 import { planSteps, type StorageStep } from './storage-run.js';

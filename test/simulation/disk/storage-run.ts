@@ -3,7 +3,7 @@
  * received, compactions, records larger than a segment. The ledger (`disk.ts` of the simulator), which knows nothing of
  * files, records the expected state.
  */
-import { createRandom, drawChance, drawInteger } from '../../../src/random/random.js';
+import { createRandom, drawChance, drawInteger } from '../../../src/base/random/random.js';
 import { EntryKind, packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
 import type { Configuration, Member, SnapshotDescription, Persist } from '../../../src/consensus/raft/messages.js';
 import {
@@ -14,7 +14,7 @@ import {
   writtenTermAt,
   type Disk as Ledger,
 } from '../../../src/simulation/disk/disk.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 
 export type Operation =
   | { readonly kind: 'persist'; readonly persist: Persist }

@@ -1,6 +1,6 @@
 /** Writes the size of the cluster at `CONCLAVE_URL` as JSON into the file that its argument names. */
 import { writeFileSync } from 'node:fs';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { readClusterSize } from './cluster-size.js';
 
 const size = await readClusterSize(must(process.env['CONCLAVE_URL'], 'conclave has set it'));

@@ -12,7 +12,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { findProgram } from '../../../bench/peers/availability.js';
 import { etcdArguments, etcdEnvironment, staticMembers, type EtcdFlags } from '../../../bench/peers/etcd-members.js';
 import { findFreePorts } from '../../../bench/peers/free-ports.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { eventually } from '../deadline.js';
 import { startRelay, type RelaySettings } from './relay.js';
 

@@ -6,7 +6,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { ClusterError, type ConnectedStore, type ConnectOptions } from '../../../src/index.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { eventually, withDeadline } from '../deadline.js';
 import {
   OPENING,

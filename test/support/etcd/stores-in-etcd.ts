@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { Test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ConnectOptions, EtcdStatus } from '../../../src/index.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { registerBrokers, rethrowPrintable } from '../clusters.js';
 import { eventually, withDeadline } from '../deadline.js';
 import { etcdProgram, startEtcdCluster, type EtcdCluster, type EtcdSettings } from './etcd-cluster.js';

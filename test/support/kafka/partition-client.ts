@@ -1,5 +1,5 @@
 /** A client that stays connected to one broker, and reads and writes partition 0 of a topic by single requests. */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import type { Cluster } from '../../../src/index.js';
 import { batchesIn, readHeader } from '../../../src/kafka/protocol/record-batch.js';
 import * as kafka from './kafka-client.js';

@@ -1,5 +1,5 @@
 /** The pages of the documentation, every Markdown file of the repository, and what tests need to read from them. */
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { listProjectFiles, readProjectFile } from './repository.js';
 
 export interface Page {

@@ -1,6 +1,6 @@
 /** Attaches a debugger to one thread of this process, so that it stops at a `debugger` statement. */
 import { close, open, Session } from 'node:inspector/promises';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { attachToThreads } from '../../../src/runtime/inspected-threads.js';
 
 export async function withDebugger(threadName: string, body: (resume: () => Promise<unknown>) => Promise<void>) {

@@ -11,7 +11,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Kafka, logLevel, Partitioners, type Consumer } from 'kafkajs';
 import type { Browser, Page } from 'playwright-core';
 import { packageVersion } from '../../../src/cli/version.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { startCluster, type Cluster, type DrillReport } from '../../../src/index.js';
 import bank from '../machines/bank-machine.js';
 import { findChromium, openBrowser, press, withPage } from './browser.js';

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { lastIndexOf } from '../../../src/consensus/raft/entries.js';
 import { scanLogFiles, type ScannedRecord } from '../../../src/consensus/storage/log-scan.js';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
 import {
   createSnapshotWriter,

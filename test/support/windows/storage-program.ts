@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { must } from '../../../src/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.js';
 import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { eventually } from '../deadline.js';

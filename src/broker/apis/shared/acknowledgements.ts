@@ -1,7 +1,7 @@
 /**
  * What ShareFetch and ShareAcknowledge have in common: the member, its acknowledgements, and the form of the response.
  */
-import { groupBy } from '../../../collections/group-by.js';
+import { groupBy } from '../../../base/collections/group-by.js';
 import type { RequestOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { shareAcknowledge } from '../../../kafka/protocol/schemas/share-records.js';

@@ -2,7 +2,7 @@
  * The first batch of a transaction in a partition. The metadata must confirm that the transaction has the partition, or
  * no marker would ever end it there (KIP-890).
  */
-import { must } from '../../../errors/assert.js';
+import { must } from '../../../base/errors/assert.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { RequestHeader } from '../../../kafka/protocol/frames.js';
 import { readHeader, type BatchHeader } from '../../../kafka/protocol/record-batch.js';

@@ -1,5 +1,5 @@
 /** Calls to the consumer groups in the metadata, with Kafka's error codes. */
-import type { ErrorValue } from '../../../errors/errors.js';
+import type { ErrorValue } from '../../../base/errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { Assignment } from '../../../metadata/groups/assignors.js';
 import type { GroupListing } from '../../../metadata/groups/queries.js';

@@ -2,7 +2,7 @@
  * What one partition adds to the response to a Fetch. It is planned from the index, and read only when the response is
  * due.
  */
-import { must } from '../../../errors/assert.js';
+import { must } from '../../../base/errors/assert.js';
 import type { ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import { batchesIn, countRecords, endOfBatches, gapBatch, readHeader } from '../../../kafka/protocol/record-batch.js';

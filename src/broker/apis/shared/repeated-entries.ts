@@ -1,5 +1,5 @@
 /** Deduplicates the entries of a request, so that repeating a name does not multiply the response. */
-import { groupBy } from '../../../collections/group-by.js';
+import { groupBy } from '../../../base/collections/group-by.js';
 import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';
 import { invalidRequest } from './outcome.js';

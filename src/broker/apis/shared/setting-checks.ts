@@ -10,7 +10,7 @@ import { canonicalText, type ValueRule } from '../../../metadata/settings/settin
 import { conflictIn } from '../../../metadata/settings/topic-config-rules.js';
 import { alterConfig, settingText } from '../../../metadata/settings/topic-config.js';
 import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
-import { NEWEST_RULES } from '../../../versions/rules.js';
+import { NEWEST_RULES } from '../../../base/versions/rules.js';
 import { withHint } from '../../findings/error-hints.js';
 import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';

@@ -1,5 +1,5 @@
 /** All settings of a topic in the form that clients expect, with the source of each value. */
-import { must } from '../../../errors/assert.js';
+import { must } from '../../../base/errors/assert.js';
 import { releaseOf, type Release } from '../../../kafka/protocol/releases.js';
 import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.js';
 import type { TopicConfig } from '../../../metadata/model.js';

@@ -1,5 +1,5 @@
 /** Calls to the transactions in the metadata, with Kafka's error codes. */
-import type { ErrorValue } from '../../../errors/errors.js';
+import type { ErrorValue } from '../../../base/errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import { initProducerId } from '../../../kafka/protocol/schemas/records.js';
 import { addOffsetsToTxn, addPartitionsToTxn, endTxn } from '../../../kafka/protocol/schemas/transactions.js';

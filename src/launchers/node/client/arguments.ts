@@ -1,6 +1,6 @@
 /** Refuses arguments that would have no effect, and converts the library's call signatures to the launchers'. */
 import { types } from 'node:util';
-import { invalid } from '../../../errors/errors.js';
+import { invalid } from '../../../base/errors/errors.js';
 
 type Given = readonly unknown[];
 

@@ -1,6 +1,6 @@
 /** Makes errors point at the line of the test that has called us, and not into Conclave. */
 import { types } from 'node:util';
-import { withUserFrames } from '../../../errors/user-frames.js';
+import { withUserFrames } from '../../../base/errors/user-frames.js';
 import { callBound, withoutAddedArguments } from './arguments.js';
 
 type Callable = (...given: never[]) => unknown;

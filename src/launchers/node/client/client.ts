@@ -1,10 +1,10 @@
 /** Turns calls into requests to the service, and its responses into results and errors. */
 import { types } from 'node:util';
 import { explainRefusal } from '../../../cli/launch/older-command.js';
-import { ClusterError, invalid, messageOf, type ErrorValue } from '../../../errors/errors.js';
+import { ClusterError, invalid, messageOf, type ErrorValue } from '../../../base/errors/errors.js';
 import type { Cluster } from '../../../index.js';
 import type { SendToService, ServiceResponse, ServiceRequest } from '../../../service/direct-calls.js';
-import { setTimeout } from '../../../time/real-time.js';
+import { setTimeout } from '../../../base/time/real-time.js';
 import { DEFAULT_WAITS_MS } from './default-waits.js';
 
 interface Reached {

@@ -3,7 +3,7 @@ import { threadId } from 'node:worker_threads';
 import { CommandError, ExitCode } from '../../../cli/errors.js';
 import { acquire, type Acquired } from '../../../cli/launch/acquire.js';
 import { requestFor, type LaunchOptions } from '../../../cli/launch/launch-command.js';
-import { ClusterError } from '../../../errors/errors.js';
+import { ClusterError } from '../../../base/errors/errors.js';
 
 /** `preferred`: options for a newly started cluster. A cluster borrowed from `conclave run` or `drill` may differ. */
 export async function launchHere(

@@ -3,7 +3,7 @@
  * `conclave run` or `drill`.
  */
 import type { Cluster } from '../../../cluster/cluster.js';
-import { invalid } from '../../../errors/errors.js';
+import { invalid } from '../../../base/errors/errors.js';
 import { ClusterCalls, type ClusterOptions, type ConsumerGroup } from './api.js';
 import { checkArguments } from './arguments.js';
 import { hideOwnFrames } from './caller-stack.js';

@@ -8,7 +8,7 @@ import {
   type NewMessage,
   type TopicMessage,
 } from '../../../cluster/helpers/topic-messages.js';
-import { decodedJson, parseJson } from '../../../text/exact-json.js';
+import { decodedJson, parseJson } from '../../../base/text/exact-json.js';
 import {
   TopicCalls,
   type Message,

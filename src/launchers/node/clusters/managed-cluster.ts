@@ -1,5 +1,5 @@
 /** What a fixture needs from its cluster, whether that runs Kafka or a user's state machine. */
-import { invalid } from '../../../errors/errors.js';
+import { invalid } from '../../../base/errors/errors.js';
 import type { ConcurrentTests } from '../isolation/concurrent-tests.js';
 import type { Steps } from '../isolation/isolation.js';
 

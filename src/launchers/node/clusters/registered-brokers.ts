@@ -1,7 +1,7 @@
 /** The brokers that tests register in a cluster with `brokers: 0`. They are only records, which a clear keeps. */
 import { isDeepStrictEqual } from 'node:util';
-import { invalid } from '../../../errors/errors.js';
-import { warn } from '../../../errors/warn.js';
+import { invalid } from '../../../base/errors/errors.js';
+import { warn } from '../../../base/errors/warn.js';
 import type { BrokerInfo, MetadataStore } from '../../../index.js';
 import type { Hooks } from '../isolation/isolation.js';
 import type { TestClusterOptions } from '../client/test-cluster.js';

@@ -4,7 +4,7 @@
  */
 import { types } from 'node:util';
 import { DIVERGENCE, type MachineFailure } from '../../../cluster/replicas/machine-failures.js';
-import { ClusterError } from '../../../errors/errors.js';
+import { ClusterError } from '../../../base/errors/errors.js';
 import type {
   ClusterEvent,
   ClusterMetrics,

@@ -1,5 +1,5 @@
 /** Warns of what a set-up loses where each test gets a new cluster: its writes, watches, views and Kafka clients. */
-import { warn } from '../../../errors/warn.js';
+import { warn } from '../../../base/errors/warn.js';
 import { NODE_EACH_TEST_HOOK as REMEDY } from '../../../service/isolation/set-up-faults.js';
 
 type Loss = 'write' | 'watch' | 'client' | 'address';

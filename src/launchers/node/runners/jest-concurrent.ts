@@ -4,7 +4,7 @@
  * wait for them.
  */
 import { types } from 'node:util';
-import { clearTimeout, setImmediate, setTimeout } from '../../../time/real-time.js';
+import { clearTimeout, setImmediate, setTimeout } from '../../../base/time/real-time.js';
 import type { Fixture } from '../fixture.js';
 import { blocksIn, hookOf, type Block, type CircusState, type Hook, type Test } from './jest-state.js';
 

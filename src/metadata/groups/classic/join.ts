@@ -2,7 +2,7 @@
  * `join_group`, by the rules of Kafka's JoinGroup. The result contains only the member's id. `await_join` returns the
  * rest once the generation is complete.
  */
-import { has } from '../../../versions/rules.js';
+import { has } from '../../../base/versions/rules.js';
 import type { OperationResult } from '../../operation-result.js';
 import { malformed, rejected } from '../../operation-result.js';
 import type { Refusal } from '../../partitions/assignment.js';

@@ -5,7 +5,7 @@
  * partitions themselves.
  */
 import { canonicalJson } from '../../../consensus/state-machine/canonical-json.js';
-import { has } from '../../../versions/rules.js';
+import { has } from '../../../base/versions/rules.js';
 import { rejected, type OperationResult } from '../../operation-result.js';
 import { MAX_ASSIGNED_PARTITIONS } from '../../limits.js';
 import { assignRange, assignUniform, type PartitionCount, type Subscriber } from '../assignors.js';

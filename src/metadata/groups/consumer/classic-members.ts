@@ -3,7 +3,7 @@
  * no leader and no response waits for other members: the server assigns, and each member rejoins for every
  * reconciliation step.
  */
-import { has } from '../../../versions/rules.js';
+import { has } from '../../../base/versions/rules.js';
 import type { OperationResult } from '../../operation-result.js';
 import { rejected } from '../../operation-result.js';
 import type { Refusal } from '../../partitions/assignment.js';

@@ -1,5 +1,5 @@
 /** A heartbeat of a member of the consumer protocol, by the rules of Kafka's ConsumerGroupHeartbeat (KIP-848). */
-import { has } from '../../../versions/rules.js';
+import { has } from '../../../base/versions/rules.js';
 import type { OperationResult } from '../../operation-result.js';
 import { malformed, rejected } from '../../operation-result.js';
 import type { Refusal } from '../../partitions/assignment.js';

@@ -1,5 +1,5 @@
 /** Reads heartbeats of the consumer protocol. */
-import { has } from '../../../versions/rules.js';
+import { has } from '../../../base/versions/rules.js';
 import type { InputReader } from '../../input-reader.js';
 import {
   LONGEST_SESSION_MS,

@@ -2,7 +2,7 @@
  * Reconciles a consumer protocol member with its target assignment, in the steps of KIP-848: first it revokes
  * partitions, then it receives those that no other member owns.
  */
-import { has } from '../../../versions/rules.js';
+import { has } from '../../../base/versions/rules.js';
 import type { Assignment } from '../assignors.js';
 import type { ConsumerMember, GroupMember } from '../group-member.js';
 import type { MemberList } from '../member-list.js';

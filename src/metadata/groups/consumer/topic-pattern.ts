@@ -3,8 +3,8 @@
  * topics, and a subscription must not stop a node. So these expressions do not depend on the version of Node.js, and
  * the time for a name grows only with its length: expressions become automata, as in RE2.
  */
-import { must } from '../../../errors/assert.js';
-import { has, NEWEST_RULES } from '../../../versions/rules.js';
+import { must } from '../../../base/errors/assert.js';
+import { has, NEWEST_RULES } from '../../../base/versions/rules.js';
 import { parsePattern, type Assertion, type Expression } from './topic-pattern-syntax.js';
 
 export interface TopicPattern {

@@ -3,7 +3,7 @@
  * their topics begins a generation, Kafka's group epoch, with a new target for each member. `reconciliation.ts` then
  * leads each member to its target.
  */
-import { has } from '../../../versions/rules.js';
+import { has } from '../../../base/versions/rules.js';
 import type { ReadableImage } from '../../image.js';
 import { MAX_GENERATION } from '../../limits.js';
 import { ASSIGNOR_NAMES, ASSIGNORS, type Assignment, type AssignorName } from '../assignors.js';

@@ -1,5 +1,5 @@
 /** A heartbeat of a member of a share group, by the rules of Kafka's ShareGroupHeartbeat. */
-import { has } from '../../../versions/rules.js';
+import { has } from '../../../base/versions/rules.js';
 import { rejected, type OperationResult } from '../../operation-result.js';
 import type { ReadableImage } from '../../image.js';
 import type { Refusal } from '../../partitions/assignment.js';

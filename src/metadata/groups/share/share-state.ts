@@ -3,7 +3,7 @@
  * replace it. So neither a former leader nor one that has missed an administrator's change overwrites newer state.
  */
 import { malformed, rejected, type OperationResult } from '../../operation-result.js';
-import { counted } from '../../../text/words.js';
+import { counted } from '../../../base/text/words.js';
 import { findPartition, findTopic, type ImageDraft } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
 import { LONGEST_OFFSET_METADATA, MAX_LEADER_EPOCH, MAX_OFFSETS_PER_COMMIT } from '../../limits.js';

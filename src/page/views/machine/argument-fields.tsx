@@ -6,7 +6,7 @@ import {
   labelOf,
   readArguments,
   type DeclaredArgument,
-} from '../../../text/call-arguments.js';
+} from '../../../base/text/call-arguments.js';
 import { ApiFailure } from '../../api.js';
 import { TextField } from '../../components/fields.js';
 

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { CallList } from '../../../service/routes/machine-calls.js';
-import { declaredFor } from '../../../text/call-arguments.js';
+import { declaredFor } from '../../../base/text/call-arguments.js';
 import { useAbilities } from '../../abilities.js';
 import { pathOf, read } from '../../api.js';
 import { useAction } from '../../components/action.js';

@@ -1,5 +1,5 @@
 /** The defaults of fields: whether they have their types, and how Java spells their numbers. */
-import { parseJson } from '../../../text/exact-json.js';
+import { parseJson } from '../../../base/text/exact-json.js';
 import type { ValidationError } from '../format.js';
 import { isFields, Numeral, type Json } from '../json-text.js';
 import { MAX_DEPTH } from '../limits.js';

@@ -1,7 +1,7 @@
 /** Writes Avro's binary encoding of what `decode.ts` gives, also after a trip through JSON. */
 import { types } from 'node:util';
-import { parseJson } from '../../../text/exact-json.js';
-import { isPlainObject } from '../../../input/objects.js';
+import { parseJson } from '../../../base/text/exact-json.js';
+import { isPlainObject } from '../../../base/input/objects.js';
 import { InvalidData } from '../format.js';
 import { printJson } from '../json-text.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';

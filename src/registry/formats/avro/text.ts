@@ -1,5 +1,5 @@
 /** Writes an Avro schema as Confluent's registry stores it, and as the keys by which schemas are compared. */
-import { parseJson, writeJson } from '../../../text/exact-json.js';
+import { parseJson, writeJson } from '../../../base/text/exact-json.js';
 import { InvalidSchema } from '../format.js';
 import { isFields, Numeral, printJson, sortKeys, type Json, type Fields } from '../json-text.js';
 import { MAX_DEPTH } from '../limits.js';

@@ -2,7 +2,7 @@
  * Compiles a schema and its references into rules. Keywords that violate the draft are omitted. URLs are only names
  * here, and are never fetched.
  */
-import { isObject } from '../../../input/objects.js';
+import { isObject } from '../../../base/input/objects.js';
 import { InvalidSchema } from '../format.js';
 import { MAX_DEPTH, MAX_STEP_LENGTH, MAX_URL_LENGTH } from '../limits.js';
 import { findDraft, readKeywords, type Draft } from './keywords.js';

@@ -1,5 +1,5 @@
 /** The keywords of JSON Schema: in which drafts each exists, and what its value must be. */
-import { isObject } from '../../../input/objects.js';
+import { isObject } from '../../../base/input/objects.js';
 import { isPattern } from './patterns.js';
 import { BOUNDS, type Named } from './rule.js';
 

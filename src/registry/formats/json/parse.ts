@@ -1,7 +1,7 @@
 /** JSON Schema as a format of the registry. */
 import { isUtf8 } from 'node:buffer';
 import { validate, type OutputUnit, type Schema } from '@cfworker/json-schema';
-import { parseJson, writeJson } from '../../../text/exact-json.js';
+import { parseJson, writeJson } from '../../../base/text/exact-json.js';
 import { Undecidable, InvalidData } from '../format.js';
 import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
 import { findExcess, isFields, Numeral, printJson, readJson, type Json } from '../json-text.js';

@@ -2,7 +2,7 @@
  * Turns a schema into shapes, and records what Confluent's registry would refuse. Like Confluent, it reads only the
  * parts that are used.
  */
-import { must } from '../../../errors/assert.js';
+import { must } from '../../../base/errors/assert.js';
 import { isInt, isFields, Numeral, printJson, type Json, type Fields } from '../json-text.js';
 import { MAX_STEP_LENGTH } from '../limits.js';
 import { isUri, Locator, type Place } from './locate.js';

@@ -1,5 +1,5 @@
 /** Finds the changes between two Protobuf files that Confluent counts as incompatible. */
-import { groupBy } from '../../../collections/group-by.js';
+import { groupBy } from '../../../base/collections/group-by.js';
 import { Undecidable, type Incompatibility } from '../format.js';
 import { MAX_COMPARISONS } from '../limits.js';
 import type { LinkedFile } from './link.js';

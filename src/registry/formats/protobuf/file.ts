@@ -1,5 +1,5 @@
 /** One .proto file, whether it came as text or as a descriptor. The names of types are as they were written. */
-import { groupBy } from '../../../collections/group-by.js';
+import { groupBy } from '../../../base/collections/group-by.js';
 
 /** A literal as .proto text has it, a list, or the members between braces, each with a name of its own. */
 export type OptionValue = string | { readonly items: readonly OptionValue[] } | { readonly members: readonly Option[] };

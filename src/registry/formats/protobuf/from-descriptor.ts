@@ -1,5 +1,5 @@
 /** Turns a descriptor into a `ProtoFile`. */
-import { groupBy } from '../../../collections/group-by.js';
+import { groupBy } from '../../../base/collections/group-by.js';
 import { InvalidSchema } from '../format.js';
 import { EDITIONS, LABELS, TYPE_CODES, VISIBILITIES } from './descriptor.js';
 import type * as described from './descriptor.js';

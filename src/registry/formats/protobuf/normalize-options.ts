@@ -1,5 +1,5 @@
 /** Confluent's normal form of options. They are sorted, and the parts of one declared option are put together. */
-import { groupBy } from '../../../collections/group-by.js';
+import { groupBy } from '../../../base/collections/group-by.js';
 import { itemsOf, membersOf, sortBy, splitName, type Field, type Option, type OptionValue } from './file.js';
 import { readFloat, readInteger } from './literals.js';
 import { shortenFloat } from './scalars.js';

@@ -1,5 +1,5 @@
 /** Confluent's normal form of a file: names are complete, maps are folded, and what has no order is sorted. */
-import { groupBy } from '../../../collections/group-by.js';
+import { groupBy } from '../../../base/collections/group-by.js';
 import { emptyMessage, extensionsOf, isMapEntry, sortBy } from './file.js';
 import type { Container, Declaration, Enum, Field, Message, ProtoFile, Range, Service } from './file.js';
 import type { TypeDeclaration } from './file.js';

@@ -1,5 +1,5 @@
 /** Writes a file as .proto text, in Confluent's layout: two spaces per level, and declarations grouped by kind. */
-import { groupBy } from '../../../collections/group-by.js';
+import { groupBy } from '../../../base/collections/group-by.js';
 import { InvalidSchema } from '../format.js';
 import { MAX_PROTOBUF_TEXT_LENGTH } from '../limits.js';
 import { isEdition, MAX_FIELD_NUMBER, sortBy } from './file.js';

@@ -1,5 +1,5 @@
 /** Finds what is wrong with a linked file. Confluent's registry checks little of it, unless `validateFields` is set. */
-import { groupBy } from '../../../collections/group-by.js';
+import { groupBy } from '../../../base/collections/group-by.js';
 import type { ValidationError } from '../format.js';
 import { extensionsOf, findLiteral, isMapEntry, MAX_FIELD_NUMBER } from './file.js';
 import type { Container, Field, Message, ProtoFile } from './file.js';

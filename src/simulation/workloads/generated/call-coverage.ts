@@ -1,7 +1,7 @@
 /** Follows what the generated calls have reached, and words the warnings about what they have left untested. */
 import { isMap, isSet } from 'node:util/types';
-import { isPlainObject } from '../../../input/objects.js';
-import { asSentence } from '../../../text/words.js';
+import { isPlainObject } from '../../../base/input/objects.js';
+import { asSentence } from '../../../base/text/words.js';
 import { hasItems, itemsOf } from '../../../typed/values/items.js';
 import type { CommandCounts } from '../call-outcomes.js';
 import { describeCall, describeState, type CommandCall } from '../user-calls.js';

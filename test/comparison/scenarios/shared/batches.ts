@@ -1,5 +1,5 @@
 /** Record batches as producers send them, and with one flaw each. */
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import { CODECS } from '../../../../src/kafka/protocol/compression.js';
 import { crc32c } from '../../../../src/kafka/protocol/crc32c.js';
 import { HEADER_BYTES, rewriteBatch } from '../../../../src/kafka/protocol/record-batch.js';

@@ -1,6 +1,6 @@
 /** The requests of members of the classic group protocol. */
 import fc from 'fast-check';
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import type { RequestOf, ResponseOf } from '../../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
 import * as apis from '../../../../src/kafka/protocol/schemas/groups.js';

@@ -1,6 +1,6 @@
 /** The requests about a group and its offsets that work under both protocols. */
 import fc from 'fast-check';
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
 import * as apis from '../../../../src/kafka/protocol/schemas/groups.js';
 import { BROKER_IDS, type Clients } from '../../clients.js';

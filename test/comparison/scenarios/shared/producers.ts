@@ -1,6 +1,6 @@
 /** Transactional producers in both protocols, for the scenarios about transactions. */
 import fc from 'fast-check';
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
 import { initProducerId } from '../../../../src/kafka/protocol/schemas/records.js';
 import {

@@ -1,5 +1,5 @@
 /** The commands of the traces, by name. `README.md` of this folder explains them. */
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import type { RaftLimits } from '../../../../src/consensus/raft/limits.js';
 import type { Member, MembershipChange, RaftMessage, TimerName } from '../../../../src/consensus/raft/messages.js';
 import type { EntryRun } from '../../../../src/consensus/raft/entries.js';

@@ -1,5 +1,5 @@
 /** Messages, writes, roles and logs in the notation of the traces. */
-import { must, unreachable } from '../../../../src/errors/assert.js';
+import { must, unreachable } from '../../../../src/base/errors/assert.js';
 import { lastIndexOf, payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.js';
 import type {
   Configuration,

@@ -3,7 +3,7 @@
  * restores snapshots. Events are recorded as lines. Unlike in the rest of the test network, a turn can stop at its
  * write.
  */
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import type { EntryRun } from '../../../../src/consensus/raft/entries.js';
 import type {
   Configuration,

@@ -1,7 +1,7 @@
 /** MIT 6.5840, part 3C: crashes, and networks at their worst. One test for each of the lab's, with its name. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawChance, drawInteger } from '../../../../src/random/random.js';
+import { drawChance, drawInteger } from '../../../../src/base/random/random.js';
 import { schedule } from '../../../../src/simulation/event-queue.js';
 import { appliedAt, appliedCommands, awaitAgreement, beginAgreement, checkOneLeader, next, one } from './agreement.js';
 import {

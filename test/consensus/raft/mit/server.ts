@@ -2,8 +2,8 @@
  * One server. Its log and snapshots survive a crash: the disk keeps everything that was synced, and any part of the
  * rest. The entries that it applies must be the same as on other servers at each index, and in order.
  */
-import { assert, must } from '../../../../src/errors/assert.js';
-import type { Random } from '../../../../src/random/random.js';
+import { assert, must } from '../../../../src/base/errors/assert.js';
+import type { Random } from '../../../../src/base/random/random.js';
 import { payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.js';
 import type { Configuration, SnapshotDescription, TimerName } from '../../../../src/consensus/raft/messages.js';
 import type { Quiescence } from '../../../../src/consensus/raft/quiescence.js';

@@ -1,7 +1,7 @@
 /** MIT 6.5840, part 3D: snapshots. One test for each of the lab's, with its name. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawInteger } from '../../../../src/random/random.js';
+import { drawInteger } from '../../../../src/base/random/random.js';
 import { payloadBytes } from '../../../../src/consensus/raft/entries.js';
 import { appliedCommands, checkOneLeader, next, one } from './agreement.js';
 import {

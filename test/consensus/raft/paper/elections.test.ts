@@ -1,7 +1,7 @@
 /** The paper's sentences on terms and elections, one test each (sections 5.1, 5.2). */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom } from '../../../../src/random/random.js';
+import { createRandom } from '../../../../src/base/random/random.js';
 import type { RaftMessage } from '../../../../src/consensus/raft/messages.js';
 import { timerDelayMs } from '../../../../src/consensus/raft/timers.js';
 import { answerTo, append, heartbeat, runOf, voteRequest } from '../support/messages.js';

@@ -1,7 +1,7 @@
 /** The paper's sentences on the log, one test each (section 5.3). */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom, drawInteger } from '../../../../src/random/random.js';
+import { createRandom, drawInteger } from '../../../../src/base/random/random.js';
 import { lastLogIndex, sliceLog, termAt } from '../../../../src/consensus/raft/log.js';
 import { payloadAt } from '../../../../src/consensus/raft/entries.js';
 import { answerToAppend, append, appendsTo, heartbeat, runOf } from '../support/messages.js';

@@ -1,5 +1,5 @@
 /** Messages that tests send directly, by default in term 1 and to node 3, and the answers of a node. */
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import type { EntryRun } from '../../../../src/consensus/raft/entries.js';
 import type { AppendEntries, AppendResponse, Heartbeat, VoteRequest } from '../../../../src/consensus/raft/messages.js';
 import { deliver, memberOf, textPayloads, type Network } from './network.js';

@@ -2,7 +2,7 @@
  * A few cores whose messages the test delivers one by one, in order, without clock or randomness. A node's storage
  * keeps everything that was persisted, so that it can restart. Data that an unfinished turn had not persisted are lost.
  */
-import { must, unreachable } from '../../../../src/errors/assert.js';
+import { must, unreachable } from '../../../../src/base/errors/assert.js';
 import {
   EntryKind,
   lastIndexOf,

@@ -1,5 +1,5 @@
 /** Snapshot transfers on a test network: ten bytes in chunks of four. */
-import { assert, must } from '../../../../src/errors/assert.js';
+import { assert, must } from '../../../../src/base/errors/assert.js';
 import type { InstallSnapshot, RaftMessage } from '../../../../src/consensus/raft/messages.js';
 import {
   configurationOf,

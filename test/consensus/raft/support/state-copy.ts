@@ -2,7 +2,7 @@
  * A hand-written deep copy of the state, since structuredClone takes a hundred times as long, and a canonical form for
  * hashing, in which states that behave alike are equal. A test over every field proves both complete.
  */
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import { payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.js';
 import type { Member } from '../../../../src/consensus/raft/messages.js';
 import type { Progress } from '../../../../src/consensus/raft/progress.js';

@@ -1,5 +1,5 @@
 /** A disk whose files are arrays that a test may read and damage. It never loses data by itself. */
-import { ClusterError } from '../../../../src/errors/errors.js';
+import { ClusterError } from '../../../../src/base/errors/errors.js';
 import type { Disk, DiskFile } from '../../../../src/consensus/storage/disk.js';
 
 export interface MemoryDisk extends Disk {

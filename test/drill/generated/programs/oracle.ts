@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DrillReport, DrillResult } from '../../../../src/index.js';
-import { commandLine } from '../../../../src/platform/shell.js';
+import { commandLine } from '../../../../src/base/platform/shell.js';
 import { startCommand } from '../../../support/cli/command.js';
 import type { Checked } from '../checked.js';
 import { countsAsFailure } from '../verdicts.js';

@@ -1,5 +1,5 @@
 /** What a seed generates for `conclave drill`: a service and its test, which are programs that print what they do. */
-import { createRandom, drawChance, drawInteger } from '../../../../src/random/random.js';
+import { createRandom, drawChance, drawInteger } from '../../../../src/base/random/random.js';
 import { pick } from '../plan.js';
 
 export type ProgramPlan = ReturnType<typeof programPlanOf>;

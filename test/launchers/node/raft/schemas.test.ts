@@ -1,7 +1,7 @@
 /** The schema registry of `testStore()`, whose clients bypass the cluster's handle. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import { runAsTest, withTestStore } from '../../../support/fixtures.js';
 
 const test = suite('schemas in testStore()');

@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MachineFailures } from '../../../../src/cluster/replicas/machine-failures.js';
-import { invalid } from '../../../../src/errors/errors.js';
+import { invalid } from '../../../../src/base/errors/errors.js';
 import { UnseenFailures } from '../../../../src/launchers/node/clusters/unseen-failures.js';
 import { eventually } from '../../../support/deadline.js';
 import { asOneTest } from '../../../support/fixtures.js';

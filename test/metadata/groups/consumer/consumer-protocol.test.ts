@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import { createMetadataMachine } from '../../../../src/metadata/metadata-state-machine.js';
 import { joinBytes } from '../../../../src/consensus/state-machine/canonical-json.js';
 import { createTester, type MetadataTester } from '../../metadata-tester.js';

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../../../src/cli/command-line.js';
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import { withDataDir } from '../../../support/storage/data-dirs.js';
 import { installWithPip } from '../../../support/project/downloads.js';
 import { casesOf } from '../../../support/in-full.js';

@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { must } from '../../../../src/errors/assert.js';
+import { must } from '../../../../src/base/errors/assert.js';
 import { eventually, withDeadline } from '../../../support/deadline.js';
 import { isInFull } from '../../../support/in-full.js';
 import { readProjectFile } from '../../../support/project/repository.js';

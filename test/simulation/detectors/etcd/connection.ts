@@ -5,7 +5,7 @@
 import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
 import type { KeyRange, KvFailure, Txn } from '../../../../src/etcd/log/kv.js';
 import { watchedKeys } from '../../../../src/etcd/log/layout.js';
-import { drawChance, drawFraction, drawInteger } from '../../../../src/random/random.js';
+import { drawChance, drawFraction, drawInteger } from '../../../../src/base/random/random.js';
 import { COMPACTED, type EtcdModel, type Revision } from './etcd-model.js';
 import type { VirtualTime } from './virtual-time.js';
 

@@ -4,7 +4,7 @@
  */
 import type { EngineToHost, HostToEngine } from '../../../../src/consensus/engine.js';
 import type { PackedPayloads } from '../../../../src/consensus/raft/entries.js';
-import { drawInteger, type Random } from '../../../../src/random/random.js';
+import { drawInteger, type Random } from '../../../../src/base/random/random.js';
 import { demand } from '../finding.js';
 import type { LogWitness } from './log-witness.js';
 import { packTexts, unpackTexts } from './store-double.js';

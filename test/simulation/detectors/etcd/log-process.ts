@@ -4,7 +4,7 @@
 import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
 import { EtcdLog } from '../../../../src/etcd/log/etcd-log.js';
 import type { EtcdLogEffect } from '../../../../src/etcd/log/outbox.js';
-import { drawFraction } from '../../../../src/random/random.js';
+import { drawFraction } from '../../../../src/base/random/random.js';
 import { Finding } from '../finding.js';
 import { Connection, type NetworkFaults } from './connection.js';
 import type { EtcdModel } from './etcd-model.js';

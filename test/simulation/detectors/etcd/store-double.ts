@@ -11,7 +11,7 @@ import {
   type PackedPayloads,
 } from '../../../../src/consensus/raft/entries.js';
 import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../../src/consensus/raft/messages.js';
-import { drawInteger, type Random } from '../../../../src/random/random.js';
+import { drawInteger, type Random } from '../../../../src/base/random/random.js';
 import { demand } from '../finding.js';
 import type { LogWitness } from './log-witness.js';
 

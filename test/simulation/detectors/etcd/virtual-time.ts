@@ -1,6 +1,6 @@
 /** Planned events in virtual time. They happen one at a time, in an order that depends only on the seed. */
-import type { Random } from '../../../../src/random/random.js';
-import { drawFraction } from '../../../../src/random/random.js';
+import type { Random } from '../../../../src/base/random/random.js';
+import { drawFraction } from '../../../../src/base/random/random.js';
 import { demand } from '../finding.js';
 
 /** This many events at the same moment are an endless loop. */

@@ -1,5 +1,5 @@
 /**
- * Which operating system this is. Only `src/platform` asks: the other folders call its functions, which do the same
+ * Which operating system this is. Only `src/base/platform` asks: the other folders call its functions, which do the same
  * job on every system.
  */
 

@@ -4,14 +4,14 @@ import { connect, createServer, Server, type AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runBrokers } from '../../src/cli/up/run-brokers.js';
-import { cannotListen } from '../../src/broker/endpoints.js';
-import { listen } from '../../src/platform/listen.js';
-import { startService } from '../../src/service/service.js';
-import { codeOf } from '../../src/errors/system-errors.js';
-import { withCluster } from '../support/clusters.js';
-import { ask, metadata } from '../support/kafka/kafka-client.js';
-import { openPort } from '../support/kafka/listeners.js';
+import { runBrokers } from '../../../src/cli/up/run-brokers.js';
+import { cannotListen } from '../../../src/broker/endpoints.js';
+import { listen } from '../../../src/base/platform/listen.js';
+import { startService } from '../../../src/service/service.js';
+import { codeOf } from '../../../src/base/errors/system-errors.js';
+import { withCluster } from '../../support/clusters.js';
+import { ask, metadata } from '../../support/kafka/kafka-client.js';
+import { openPort } from '../../support/kafka/listeners.js';
 
 const test = suite('listening');
 

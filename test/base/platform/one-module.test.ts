@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listProjectFiles, listTrackedFiles, readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { listProjectFiles, listTrackedFiles, readProjectFile, repositoryRoot } from '../../support/project/repository.js';
 
 const test = suite('differences between systems');
 
-test('only src/platform and the build ask which system this is', () => {
+test('only src/base/platform and the build ask which system this is', () => {
   const others = listProjectFiles().filter((path) => /^(?:actors|src(?!\/platform\/|\/build\/))\/.*\.ts$/.test(path));
   const asking = /process\.platform|\bplatform\(\)/;
   assert.equal(

@@ -7,9 +7,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mainFile } from '../support/cli/command.js';
-import { installNode } from '../support/project/downloads.js';
-import { runProgram } from '../support/project/installed-package.js';
+import { mainFile } from '../../support/cli/command.js';
+import { installNode } from '../../support/project/downloads.js';
+import { runProgram } from '../../support/project/installed-package.js';
 
 const test = suite('proxies');
 
