@@ -31,9 +31,9 @@ import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.
 import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
 import { ClusterError } from '../src/base/errors/errors.js';
 import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.js';
-import { buffersToMove } from '../src/ports/messages.js';
+import { buffersToMove } from '../src/consensus/ports/messages.js';
 import { agedSince } from '../src/metadata/ages.js';
-import { ThreadMeter } from '../src/metrics/thread-meter.js';
+import { ThreadMeter } from '../src/consensus/metrics/thread-meter.js';
 import { createRandom } from '../src/base/random/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveExchanges } from '../src/runtime/exchange-ports.js';
@@ -41,8 +41,8 @@ import { freeMemory } from '../src/runtime/free-memory.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import type { StoreResult } from '../src/store/broker-calls.js';
-import { BrokerStore } from '../src/store/broker-store.js';
+import type { StoreResult } from '../src/metadata/store/broker-calls.js';
+import { BrokerStore } from '../src/metadata/store/broker-store.js';
 import { OffsetVersions } from '../src/metadata/groups/offset-versions.js';
 import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 

@@ -1,4 +1,4 @@
-/** The thread of one Raft node: connects the pure `RaftNode` (`src/node`) to its ports, one timer and the disk. */
+/** The thread of one Raft node: connects the pure `RaftNode` (`src/consensus/node`) to its ports, one timer and the disk. */
 import type { MessagePort } from 'node:worker_threads';
 import { must, unreachable } from '../src/base/errors/assert.js';
 import type { StoreToEngine } from '../src/consensus/engine.js';
@@ -13,12 +13,12 @@ import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/f
 import type { LinkToNode, NodeToLink } from '../src/consensus/transport/messages.js';
 import { groupByPeer } from '../src/consensus/transport/packing.js';
 import { ClusterError } from '../src/base/errors/errors.js';
-import { flattenCommit, unflattenProposal, type FlatProposal } from '../src/ports/flat-messages.js';
-import type { ClientToNode, HostToNode, LogExcerpt, NodeToStore, RaftNodeControl } from '../src/ports/messages.js';
-import { RaftNodeMeters, type RaftNodeMetrics } from '../src/metrics/raft-node-meters.js';
-import type { ClientId, NodeEffect, NodeTimer } from '../src/node/effects.js';
-import { DEFAULT_POLICIES } from '../src/node/policies.js';
-import { RaftNode } from '../src/node/raft-node.js';
+import { flattenCommit, unflattenProposal, type FlatProposal } from '../src/consensus/ports/flat-messages.js';
+import type { ClientToNode, HostToNode, LogExcerpt, NodeToStore, RaftNodeControl } from '../src/consensus/ports/messages.js';
+import { RaftNodeMeters, type RaftNodeMetrics } from '../src/consensus/metrics/raft-node-meters.js';
+import type { ClientId, NodeEffect, NodeTimer } from '../src/consensus/node/effects.js';
+import { DEFAULT_POLICIES } from '../src/consensus/node/policies.js';
+import { RaftNode } from '../src/consensus/node/raft-node.js';
 import { createRandom } from '../src/base/random/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';

@@ -18,8 +18,8 @@ import {
 } from '../src/consensus/transport/link.js';
 import type { Hello, LinkFaultSettings, LinkReport, NodeToLink } from '../src/consensus/transport/messages.js';
 import { bytesIn } from '../src/consensus/transport/packing.js';
-import { buffersToMove, type TransportLinkControl } from '../src/ports/messages.js';
-import { ThreadMeter } from '../src/metrics/thread-meter.js';
+import { buffersToMove, type TransportLinkControl } from '../src/consensus/ports/messages.js';
+import { ThreadMeter } from '../src/consensus/metrics/thread-meter.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';

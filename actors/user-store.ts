@@ -5,13 +5,13 @@
 import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.js';
 import { MachineRecord, withRecord } from '../src/consensus/state-machine/machine-record.js';
 import { must } from '../src/base/errors/assert.js';
-import { warnOfFullHeap } from '../src/metrics/heap-warning.js';
+import { warnOfFullHeap } from '../src/consensus/metrics/heap-warning.js';
 import { serveActor } from '../src/runtime/serve.js';
 import { locateSyntaxError } from '../src/runtime/syntax-error.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import { importUserModule } from '../src/runtime/user-module.js';
-import { setCurrentNodeId } from '../src/typed/node-id.js';
-import { NondeterminismCheck } from '../src/typed/nondeterminism.js';
+import { setCurrentNodeId } from '../src/definitions/node-id.js';
+import { NondeterminismCheck } from '../src/definitions/nondeterminism.js';
 import { StateStore } from './state-store.js';
 import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 

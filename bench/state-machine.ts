@@ -5,7 +5,7 @@
  * also measures an image to read from, which needs no clone since it never changes, beside the copy that a clone would
  * be.
  */
-import { encodeOperation } from '../src/store/encode-operation.js';
+import { encodeOperation } from '../src/metadata/store/encode-operation.js';
 import { decodeOperation } from '../src/metadata/operation-codec.js';
 import { refuseMalformed } from '../src/metadata/apply.js';
 import { createRandom } from '../src/base/random/random.js';

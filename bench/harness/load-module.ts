@@ -9,7 +9,7 @@ import { editDistance } from '../../src/base/input/known-names.js';
 import { exportsOf } from '../../src/base/input/module-exports.js';
 import { isObject } from '../../src/base/input/objects.js';
 import { importNatively } from '../../src/runtime/native-import.js';
-import { isDefinition } from '../../src/typed/calls/methods.js';
+import { isDefinition } from '../../src/definitions/calls/methods.js';
 import { CHECKOUT_QUERY, initialize, resolveSync } from './module-instances.js';
 import { LOAD_FIELDS } from './options.js';
 import { DefinitionWithoutLoad } from './sample-load.js';

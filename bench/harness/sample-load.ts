@@ -3,7 +3,7 @@ import { isAbsolute, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ClusterError } from '../../src/base/errors/errors.js';
 import { printableJson } from '../../src/base/text/printable.js';
-import type { StateMachineDefinition } from '../../src/typed/definition.js';
+import type { StateMachineDefinition } from '../../src/definitions/definition.js';
 
 /** In parts, since the build replaces this expression even in strings. */
 const MODULE_URL = ['import', 'meta', 'url'].join('.');

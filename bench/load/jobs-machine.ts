@@ -2,7 +2,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { must } from '../../src/base/errors/assert.js';
-import { defineStateMachine } from '../../src/typed/state-machine.js';
+import { defineStateMachine } from '../../src/definitions/state-machine.js';
 
 const jobOf = (id: number) => ({ id, owner: `user-${id}`, status: 'open', score: id % 10_007, tries: 0 });
 

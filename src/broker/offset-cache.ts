@@ -4,7 +4,7 @@
  */
 import { setNewest } from '../base/collections/recent-map.js';
 import type { TransactionPartition } from '../metadata/transactions/transaction.js';
-import type { GroupValue, StoreResult } from '../store/broker-calls.js';
+import type { GroupValue, StoreResult } from '../metadata/store/broker-calls.js';
 import type { BrokerShell } from './shell.js';
 
 const MAX_GROUPS = 1_000;

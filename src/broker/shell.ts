@@ -4,7 +4,7 @@ import type { GivenReason } from './findings/given-reasons.js';
 import type { AuthorizationConfig } from './security/access-rules.js';
 import type { GivenTopicDefaults } from './settings/topic-defaults.js';
 import type { PeerMessage } from './replication/peer-messages.js';
-import type { CallGroups, CallStore } from '../store/broker-calls.js';
+import type { CallGroups, CallStore } from '../metadata/store/broker-calls.js';
 import type { InitialIds } from '../metadata/coordinator-choice.js';
 
 export const HEARTBEATS_PER_SESSION = 4;

@@ -10,7 +10,7 @@ import type { TransactionPartition } from '../metadata/transactions/transaction.
 import type { ViewImage } from '../metadata/watching/view-image.js';
 import type { Deadlines } from './deadlines.js';
 import type { PeerEnded, PeerEndTransaction, CorrelationId } from './replication/peer-messages.js';
-import type { CallStore } from '../store/broker-calls.js';
+import type { CallStore } from '../metadata/store/broker-calls.js';
 import { agedSince } from '../metadata/ages.js';
 
 /**

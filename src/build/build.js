@@ -44,7 +44,7 @@ const launcher = (name) => `dist/src/launchers/node/${name}.js`;
 const ENTRIES = [
   'dist/src/index.js',
   'dist/src/simulation/testing.js',
-  'dist/src/typed/state-machine.js',
+  'dist/src/definitions/state-machine.js',
   ...['jest', 'node-test', 'uvu', 'testcontainers'].map(launcher),
 ];
 

@@ -3,8 +3,8 @@ import { ClusterError, invalid } from '../base/errors/errors.js';
 import { exportsOf } from '../base/input/module-exports.js';
 import { importNatively } from '../runtime/native-import.js';
 import { locateSyntaxError } from '../runtime/syntax-error.js';
-import type { StateMachineDefinition } from '../typed/definition.js';
-import { isDefinition, storedNameOf } from '../typed/calls/methods.js';
+import type { StateMachineDefinition } from '../definitions/definition.js';
+import { isDefinition, storedNameOf } from '../definitions/calls/methods.js';
 
 export interface NamedMachine {
   readonly name: string;

@@ -1,11 +1,11 @@
 /** Puts the version of a user's definition in force: at the start of a cluster, and for `upgrade()` on etcd. */
 import { toClusterError } from '../base/errors/errors.js';
 import type { Actor } from '../runtime/actor-system.js';
-import type { CallOptions } from '../store/options.js';
-import type { Proposer } from '../store/proposer.js';
-import { MAX_DELAY_MS } from '../store/start-options.js';
-import { checkDeadline, type StartDeadline } from '../store/waiting.js';
-import type { Upgrade } from '../typed/versions/versions.js';
+import type { CallOptions } from '../consensus/client/options.js';
+import type { Proposer } from '../consensus/client/proposer.js';
+import { MAX_DELAY_MS } from '../consensus/client/start-options.js';
+import { checkDeadline, type StartDeadline } from '../consensus/client/waiting.js';
+import type { Upgrade } from '../definitions/versions/versions.js';
 import type { ClusterActors } from './hosts/cluster-actors.js';
 
 type Store = Actor<ClusterActors['metadata-store']>;
@@ -54,7 +54,7 @@ export async function upgradeAtStart(
 
 async function decodeUpgrade(entry: Uint8Array): Promise<Upgrade> {
   // A static import would load the serializer of definitions with the public API.
-  const { decodeRecord } = await import('../typed/format.js');
+  const { decodeRecord } = await import('../definitions/format.js');
   return decodeRecord(entry).values[1] as Upgrade;
 }
 

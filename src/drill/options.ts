@@ -1,7 +1,7 @@
 /** Checks the options of a drill, and fills in the defaults. */
 import { invalid } from '../base/errors/errors.js';
-import { readFlag } from '../store/options.js';
-import { integer, MAX_DELAY_MS, signalOption } from '../store/start-options.js';
+import { readFlag } from '../consensus/client/options.js';
+import { integer, MAX_DELAY_MS, signalOption } from '../consensus/client/start-options.js';
 import { FAULTS } from './faults/list.js';
 import { fits } from '../base/text/wildcards.js';
 import { readChoice } from './places/places.js';

@@ -2,10 +2,10 @@
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import type { ClusterError } from '../base/errors/errors.js';
 import { throwAtCaller } from '../base/errors/user-frames.js';
-import { MachineClients, type MachineClientOptions, type MachineWatchOptions } from '../store/machine-clients.js';
-import type { CallOptions, ReadOptions } from '../store/options.js';
-import { createProposer } from '../store/proposer.js';
-import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../typed/definition.js';
+import { MachineClients, type MachineClientOptions, type MachineWatchOptions } from '../definitions/client/machine-clients.js';
+import type { CallOptions, ReadOptions } from '../consensus/client/options.js';
+import { createProposer } from '../consensus/client/proposer.js';
+import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../definitions/definition.js';
 import { resolveMachineOptions, type ConnectStateMachineOptions } from './connect-options.js';
 import { startEtcdHost, type TakeSnapshotOptions } from './etcd-host.js';
 import type { EtcdStatus } from './etcd-status.js';

@@ -2,10 +2,10 @@
  * `connectStore`: the same metadata store over a log in etcd, shared by all processes with the same prefix. Each
  * process has the whole state, applies the same entries in the same order, and serves its own callers.
  */
-import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
-import { RoutedStore } from '../store/routed-store.js';
-import type { MetadataStore } from '../store/metadata-store.js';
-import { readFlag, readOptions } from '../store/options.js';
+import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../metadata/store/consumer-groups.js';
+import { RoutedStore } from '../metadata/store/routed-store.js';
+import type { MetadataStore } from '../metadata/store/metadata-store.js';
+import { readFlag, readOptions } from '../consensus/client/options.js';
 import type { ClusterEvent } from '../cluster/events.js';
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import type { MetadataHealth } from '../metadata/queries/health.js';

@@ -3,7 +3,7 @@ import type { EngineHandle } from '../cluster/engine-handle.js';
 import { EventFeed } from '../cluster/events.js';
 import { HealthMonitor } from '../cluster/health-monitor.js';
 import type { MetadataHealth } from '../metadata/queries/health.js';
-import { readFlag, readOptions, readSignal } from '../store/options.js';
+import { readFlag, readOptions, readSignal } from '../consensus/client/options.js';
 import type { EtcdHost } from './etcd-host.js';
 import { checkStore, type EtcdStatus } from './etcd-status.js';
 

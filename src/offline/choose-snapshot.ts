@@ -4,7 +4,7 @@ import { openEnvelope } from '../consensus/state-machine/envelope.js';
 import { presentFolder } from '../consensus/storage/data-folder.js';
 import { newestSnapshot, verifySnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import { ClusterError, invalid } from '../base/errors/errors.js';
-import { executedAmong } from '../node/executed-results.js';
+import { executedAmong } from '../consensus/node/executed-results.js';
 import type { StoredCluster } from './stored-cluster.js';
 import { createStandIn, startingState } from './stored-state.js';
 import { entriesFrom, readSurvivingLog } from './surviving-log.js';

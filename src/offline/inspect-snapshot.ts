@@ -43,7 +43,7 @@ export interface SnapshotInspection {
 export async function inspectSnapshot(file: string): Promise<SnapshotInspection> {
   const path = absolutePath(file, 'file');
   // A static import would load the serializer of definitions with the public API.
-  const { versionInSnapshot } = await import('../typed/snapshots/snapshot.js');
+  const { versionInSnapshot } = await import('../definitions/snapshots/snapshot.js');
   return inspect(path, versionInSnapshot);
 }
 

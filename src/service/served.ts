@@ -17,7 +17,7 @@ import type {
   MetadataStore,
   RequestRecord,
 } from '../index.js';
-import type { StateMachineDefinition } from '../typed/definition.js';
+import type { StateMachineDefinition } from '../definitions/definition.js';
 
 /** A user's state machine. */
 export interface LoadedMachine {

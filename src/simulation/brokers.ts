@@ -5,7 +5,7 @@
  */
 import { must } from '../base/errors/assert.js';
 import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.js';
-import type { StoreToHost } from '../ports/messages.js';
+import type { StoreToHost } from '../consensus/ports/messages.js';
 import type { OperationResult } from '../metadata/operation-result.js';
 import { isFenced } from '../metadata/broker-states.js';
 import { findBroker, listBrokers } from '../metadata/image.js';

@@ -6,7 +6,7 @@ import { must } from '../base/errors/assert.js';
 import { ClusterError } from '../base/errors/errors.js';
 import { drawChance, drawInteger } from '../base/random/random.js';
 import type { StoredState } from '../consensus/raft/state.js';
-import { RaftNode } from '../node/raft-node.js';
+import { RaftNode } from '../consensus/node/raft-node.js';
 import { forgetTerm } from './checks/history.js';
 import { configurationsOnDisk } from './checks/log-checks.js';
 import { demand } from './checks/violation.js';

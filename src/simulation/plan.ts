@@ -5,7 +5,7 @@
 import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.js';
 import type { RaftLimits } from '../consensus/raft/limits.js';
 import type { FileDurability } from '../consensus/storage/storage.js';
-import { DEFAULT_POLICIES, type NodePolicies } from '../node/policies.js';
+import { DEFAULT_POLICIES, type NodePolicies } from '../consensus/node/policies.js';
 
 export interface Plan {
   readonly nodes: number;

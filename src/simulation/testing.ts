@@ -8,7 +8,7 @@ import { ClusterError, invalid } from '../base/errors/errors.js';
 import { warn } from '../base/errors/warn.js';
 import { refuseUnknown } from '../base/input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
-import { isDefinition } from '../typed/calls/methods.js';
+import { isDefinition } from '../definitions/calls/methods.js';
 import type { SimulationFailure } from './checks/violation.js';
 import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.js';

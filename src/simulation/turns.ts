@@ -3,7 +3,7 @@
  * write is being synced, and inputs queue in the meantime. A crash may happen at each effect.
  */
 import { must } from '../base/errors/assert.js';
-import type { RaftNode } from '../node/raft-node.js';
+import type { RaftNode } from '../consensus/node/raft-node.js';
 import { takeDueTimer } from './alarms.js';
 import { checkAwake, watchDelays } from './checks/delay-checks.js';
 import { checkConfiguration } from './checks/log-checks.js';

@@ -1,7 +1,7 @@
 /** The complete state of one simulation, and the trace of its events. */
 import type { Random } from '../base/random/random.js';
-import type { Log } from '../node/effects.js';
-import type { StoreToHost } from '../ports/messages.js';
+import type { Log } from '../consensus/node/effects.js';
+import type { StoreToHost } from '../consensus/ports/messages.js';
 import type { ReadResponse, RequestResponse } from '../consensus/raft/messages.js';
 import { digestText, extendDigest } from './digest.js';
 import type { EventQueue } from './event-queue.js';

@@ -8,7 +8,7 @@ import type { Broker } from '../../src/broker/broker.js';
 import { flatten, unflatten } from '../../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../../src/broker/replication/peer-messages.js';
 import { dispatch } from '../../src/broker/connection/dispatch.js';
-import type { StoreResult } from '../../src/store/broker-calls.js';
+import type { StoreResult } from '../../src/metadata/store/broker-calls.js';
 import type { Replica } from '../../src/broker/replication/replica.js';
 import type { Api } from '../../src/kafka/protocol/api.js';
 import { produce } from '../../src/kafka/protocol/schemas/records.js';

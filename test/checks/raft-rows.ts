@@ -63,9 +63,9 @@ export const CLUSTER = {
     'needs a majority': shownBy('cluster/save-snapshot', 'the metadata is saved', '.partition('),
   },
   client: {
-    'rejects what cannot be applied': shownBy('typed/client', 'calls that the running definition', '.client('),
+    'rejects what cannot be applied': shownBy('definitions/client', 'calls that the running definition', '.client('),
   },
-  watch: { 'waits for a result that differs': shownBy('typed/watch', 'it yields the present result', '.watch(') },
+  watch: { 'waits for a result that differs': shownBy('definitions/watch', 'it yields the present result', '.watch(') },
   propose: {
     'waits for a quorum': needsQuorum((cluster) =>
       cluster.propose(bytesOf({ type: 'delete_topic', data: { name: 'orders' } })),

@@ -191,7 +191,7 @@ const FAILURES: Record<Check, Failure> = {
   'liveness of a majority': knownBug,
   liveness: knownBug,
   'equal query results': userMachine('state that only a query reads', 'simulation/user-checks'),
-  upgrade: userMachine('a migrate that throws', 'typed/simulated-upgrades'),
+  upgrade: userMachine('a migrate that throws', 'definitions/simulated-upgrades'),
   assertion: knownBug,
   'invariant: a counter ends at 30': userMachine('an invariant that breaks is named'),
 };

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { describeError } from '../../src/cli/errors.js';
 import { refusalIn } from '../../src/cli/remote/remote.js';
 import { errorOf } from '../../src/etcd/log/failure-tracker.js';
-import { notInVersion } from '../../src/typed/calls/methods.js';
+import { notInVersion } from '../../src/definitions/calls/methods.js';
 
 const test = suite("the command's advice");
 const shown = (code: string, message: string, details: object): string =>

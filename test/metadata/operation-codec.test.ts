@@ -2,8 +2,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Date } from '../../src/base/time/real-time.js';
-import { encodeOperation } from '../../src/store/encode-operation.js';
-import type { EncodedCommand } from '../../src/store/write.js';
+import { encodeOperation } from '../../src/metadata/store/encode-operation.js';
+import type { EncodedCommand } from '../../src/consensus/client/write.js';
 import { decodeOperation, operationToText, type PlainOperation } from '../../src/metadata/operation-codec.js';
 import { refuseMalformed } from '../../src/metadata/apply.js';
 import { createRandom } from '../../src/base/random/random.js';

@@ -9,7 +9,7 @@ import { recover, repair, restoreSnapshot, startCluster, type Cluster } from '..
 import { backUp } from '../../src/offline/back-up.js';
 import { onWindows } from '../../src/base/platform/system.js';
 import type { Draw } from '../../src/simulation/testing.js';
-import { storedNameOf } from '../../src/typed/calls/methods.js';
+import { storedNameOf } from '../../src/definitions/calls/methods.js';
 import { codeOf } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';

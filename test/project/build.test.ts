@@ -67,7 +67,7 @@ test.before(() => {
   for (const program of ['bench/run.ts', 'bench/index.ts', 'src/simulation/command/main.ts'])
     write(program, 'export {};\n');
   write('src/simulation/testing.ts', 'export {};\n');
-  write('src/typed/state-machine.ts', 'export {};\n');
+  write('src/definitions/state-machine.ts', 'export {};\n');
   write('src/cli/main.ts', "import { two } from '../runtime/two.js';\nconsole.log(two);\n");
   write('test/first.test.ts', "import { two } from '../src/runtime/two.js';\nexport const four: number = 2 * two;\n");
   const forVitest = ['vitest', 'vitest-events', 'vitest-fixtures'];

@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { median } from '../../bench/report/figure.js';
 import { must } from '../../src/base/errors/assert.js';
-import { createMetadataStore } from '../../src/store/routed-store.js';
+import { createMetadataStore } from '../../src/metadata/store/routed-store.js';
 import { RunningCluster } from '../../src/cluster/running-cluster.js';
 import { startHost } from '../../src/cluster/start-cluster.js';
 import { ClusterError, type MetadataStore } from '../../src/index.js';

@@ -1,10 +1,10 @@
 /** Defects in what surrounds the Raft core: the node's four policies, its store, and the brokers' offset cache. */
 import type { SeededDefect } from './seeded-defect.js';
 
-const NODE = 'node/raft-node';
-const READS = 'node/pending-reads';
+const NODE = 'consensus/node/raft-node';
+const READS = 'consensus/node/pending-reads';
 const SPARE = 'consensus/transport/spare-followers';
-const STORE = 'node/node-store';
+const STORE = 'consensus/node/node-store';
 const QUIESCENCE = 'consensus/raft/quiescence';
 
 export const NODE_DEFECTS: readonly SeededDefect[] = [

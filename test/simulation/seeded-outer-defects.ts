@@ -31,7 +31,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 52,
     name: 'what a dead leader was sent is not sent to the next',
-    file: 'store/proposals',
+    file: 'consensus/client/proposals',
     text: `            this.#list.rewind();
 `,
     replacement: '',
@@ -59,7 +59,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 53,
     name: 'a write that left twice goes again under a new session',
-    file: 'store/proposals',
+    file: 'consensus/client/proposals',
     text: 'write.timesSent > 1 || write.moved',
     replacement: 'write.moved',
     detector: 'client',
@@ -110,7 +110,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 60,
     name: 'a message grows without bound',
-    file: 'store/proposals',
+    file: 'consensus/client/proposals',
     text: `            if (batch.length > 0 && bytes + length > clientLimits.maxBatchBytes)
                 break;
 `,

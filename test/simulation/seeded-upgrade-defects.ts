@@ -1,7 +1,7 @@
 /** Defects in the switch from one version of a definition to the next. */
 import type { SeededDefect } from './seeded-defect.js';
 
-const UPGRADE = { row: 101, file: 'typed/replica', detector: 'upgrades' } as const;
+const UPGRADE = { row: 101, file: 'definitions/replica', detector: 'upgrades' } as const;
 
 export const UPGRADE_DEFECTS: readonly SeededDefect[] = [
   {
@@ -25,7 +25,7 @@ export const UPGRADE_DEFECTS: readonly SeededDefect[] = [
   {
     ...UPGRADE,
     name: 'an upgrade skips the migrations in between',
-    file: 'typed/versions/versions',
+    file: 'definitions/versions/versions',
     text: 'versions.unshift(before);',
     replacement: '',
   },

@@ -10,7 +10,7 @@ import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { warningsOf } from '../support/warnings.js';
 import { readFixture, restoreFiles, type KeptFile } from './fixture.js';
-import board from '../typed/board-machine.js';
+import board from '../definitions/board-machine.js';
 
 const test = suite('a data folder of a definition');
 /** Version 1.1.0, the first with `result-hashes`. */
@@ -47,7 +47,7 @@ test('its recorded hashes still expose a changed command, and a changed migratio
 test('a command that threw with the immer of 1.2.0 succeeds in a replay, which is reported', () =>
   withDataDir(async (dataDir) => {
     restoreFiles(readFixture('board-95c717c8') as KeptFile[], dataDir);
-    const stateMachine = new URL('../typed/board-machine.js', import.meta.url);
+    const stateMachine = new URL('../definitions/board-machine.js', import.meta.url);
     const warnings = await warningsOf(() =>
       withCluster('board', { dataDir, stateMachine, proposalTimeoutMs: 60_000 }, async (cluster) => {
         assert.equal(await cluster.client(board).cards(), [{ id: 2 }]);

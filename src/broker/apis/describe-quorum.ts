@@ -4,7 +4,7 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { describeQuorum } from '../../kafka/protocol/schemas/cluster.js';
 import { CLUSTER_METADATA_TOPIC } from '../../metadata/model.js';
-import type { Quorum, QuorumNode } from '../../store/broker-calls.js';
+import type { Quorum, QuorumNode } from '../../metadata/store/broker-calls.js';
 import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, topLevelError } from './shared/handler.js';

@@ -1,6 +1,6 @@
 /** The messages between a broker's thread and the host. All of them survive structured clone. */
 import type { MessagePort } from 'node:worker_threads';
-import type { ThreadUsage } from '../../metrics/thread-meter.js';
+import type { ThreadUsage } from '../../consensus/metrics/thread-meter.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import type { LogPosition, LogTail } from './log-tails.js';
 import type { ClearedOffsets } from '../shortcuts/cleared-offsets.js';

@@ -9,7 +9,7 @@ import { ClusterError, dumpLog, inspectSnapshot, recover, repair, restoreSnapsho
 import type { LostEntries, RepairReport, SnapshotInspection } from '../../index.js';
 import { printable, printableJson } from '../../base/text/printable.js';
 import { counted } from '../../base/text/words.js';
-import { callText } from '../../typed/calls/call-text.js';
+import { callText } from '../../definitions/calls/call-text.js';
 import { countsOf } from '../up/check.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { exportText } from './export.js';

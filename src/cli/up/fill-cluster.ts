@@ -1,6 +1,6 @@
 /** Gives a started cluster the brokers, the topics and the schema registry that the command asks for. */
 import type { Cluster, MetadataStore } from '../../index.js';
-import { deadlineIn, endsBy } from '../../store/waiting.js';
+import { deadlineIn, endsBy } from '../../consensus/client/waiting.js';
 import { counted } from '../../base/text/words.js';
 import { countsOf, elapsedMs } from './check.js';
 import { remark, usageError } from '../errors.js';

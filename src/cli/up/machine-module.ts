@@ -6,7 +6,7 @@ import { importMachine } from '../../cluster/machine-name.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import { firstUserFrame } from '../../base/errors/user-frames.js';
 import type { ServedMachine } from '../../service/served.js';
-import { isDefinition } from '../../typed/calls/methods.js';
+import { isDefinition } from '../../definitions/calls/methods.js';
 import { usageError } from '../errors.js';
 import { installAdviceFor } from '../install-advice.js';
 

@@ -3,8 +3,8 @@ import { endCounts, hitsOf, leftOf } from '../../base/collections/fault-counts.j
 import type { CaughtRequest, Disturbance, FaultNotice } from '../../broker/faults/fault-messages.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import { Date } from '../../base/time/real-time.js';
-import type { Wait } from '../../store/options.js';
-import { callerDeadline, type Deadline } from '../../store/waiting.js';
+import type { Wait } from '../../consensus/client/options.js';
+import { callerDeadline, type Deadline } from '../../consensus/client/waiting.js';
 import type { DisturbedRequests } from './disturbed-requests.js';
 import type { CheckedFault } from './request-faults.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../../base/time/default-timeouts.js';

@@ -2,7 +2,7 @@
 import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Disturbance, FaultNotice, FaultReply } from '../../broker/faults/fault-messages.js';
 import { ClusterError } from '../../base/errors/errors.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import { ActiveFault, type Until } from './active-fault.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
 import { readFault } from './request-faults.js';

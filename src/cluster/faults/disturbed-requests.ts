@@ -2,7 +2,7 @@
 import type { HelperCall } from '../report/call-log.js';
 import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import type { Wait } from '../../store/options.js';
+import type { Wait } from '../../consensus/client/options.js';
 
 export interface RequestFault {
   /** Kafka's name, such as 'Produce' or 'OffsetCommit', or a list of them. Default: any. */

@@ -5,7 +5,7 @@
 import { TOPIC_NAME } from '../../broker/apis/shared/topics.js';
 import { isOffered } from '../../broker/faults/known-faults.js';
 import { warn } from '../../base/errors/warn.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import type { RequestFault } from './disturbed-requests.js';
 
 /** `fault` must be valid. `store` is called only if the cluster has brokers. */

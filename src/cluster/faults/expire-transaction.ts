@@ -2,8 +2,8 @@
 import { invalid } from '../../base/errors/errors.js';
 import { abortTransaction } from '../../kafka/client/transactions.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
-import { deadlineIn } from '../../store/waiting.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
+import { deadlineIn } from '../../consensus/client/waiting.js';
 import { withClient, type HelperContext } from '../helpers/helper-client.js';
 
 export async function expireTransaction(

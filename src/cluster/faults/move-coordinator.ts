@@ -7,9 +7,9 @@ import {
   coordinatorResource,
   type CoordinatorKind,
 } from '../../metadata/settings/resource-settings.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
-import { readOptions } from '../../store/options.js';
-import { deadlineIn } from '../../store/waiting.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
+import { readOptions } from '../../consensus/client/options.js';
+import { deadlineIn } from '../../consensus/client/waiting.js';
 import { withClient, type HelperContext } from '../helpers/helper-client.js';
 
 export interface Move {

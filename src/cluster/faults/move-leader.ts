@@ -2,8 +2,8 @@
  * `cluster.moveLeader()`: gives a partition to another in-sync replica, and waits until the running brokers know it.
  */
 import { ClusterError, invalid } from '../../base/errors/errors.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
-import type { Wait } from '../../store/options.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
+import type { Wait } from '../../consensus/client/options.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 
 /** Null: none were started, so the registered brokers that are alive can lead. */

@@ -3,8 +3,8 @@ import { createCounts } from '../../base/collections/fault-counts.js';
 import type { Disturbance } from '../../broker/faults/fault-messages.js';
 import { invalid } from '../../base/errors/errors.js';
 import { refuseUnknown } from '../../base/input/known-names.js';
-import { readFlag } from '../../store/options.js';
-import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
+import { readFlag } from '../../consensus/client/options.js';
+import { integer, MAX_DELAY_MS, textOption } from '../../consensus/client/start-options.js';
 import type { RequestFault } from './disturbed-requests.js';
 
 export interface CheckedFault {

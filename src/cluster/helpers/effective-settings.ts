@@ -2,7 +2,7 @@
 import { settingsOf } from '../../broker/apis/shared/topic-configs.js';
 import { Source } from '../../broker/settings/effective-settings.js';
 import type { TopicConfig } from '../../metadata/model.js';
-import { readFlag, readOptions } from '../../store/options.js';
+import { readFlag, readOptions } from '../../consensus/client/options.js';
 
 /** What the user has set on the brokers for all topics. */
 export interface TopicDefaults {

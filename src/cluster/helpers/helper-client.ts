@@ -11,7 +11,7 @@ import {
   type Transport,
 } from '../../kafka/client/client.js';
 import type { AskRegistry } from '../../registry/codec.js';
-import { timeoutMessage, checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
+import { timeoutMessage, checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import type { NoteCall } from '../report/call-log.js';
 
 export type WaitedFor =

@@ -8,7 +8,7 @@ import { writeJson } from '../../base/text/exact-json.js';
 import type { SentMessage } from '../../kafka/client/sending.js';
 import { unknownName } from '../../base/input/known-names.js';
 import { isPlainObject } from '../../base/input/objects.js';
-import { integer } from '../../store/start-options.js';
+import { integer } from '../../consensus/client/start-options.js';
 import { isField, PARTITIONS, readTime, textOf, type NewMessage, type TopicMessage } from './topic-messages.js';
 
 type Raw = Pick<TopicMessage, 'rawKey' | 'rawValue' | 'rawHeaders'>;

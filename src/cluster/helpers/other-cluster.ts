@@ -16,7 +16,7 @@ import { readAssignment, topicsInBytes } from '../../metadata/groups/consumer-da
 import { inputsOf } from '../../metadata/groups/streams/model.js';
 import { partitionId } from '../../metadata/model.js';
 import { performance, setTimeout } from '../../base/time/real-time.js';
-import { endsBy, remainingMs, type Deadline } from '../../store/waiting.js';
+import { endsBy, remainingMs, type Deadline } from '../../consensus/client/waiting.js';
 import { codeOf } from '../../base/errors/system-errors.js';
 import type { GroupFacts, PositionWatch, HelperContext } from './helper-client.js';
 import { askOtherRegistry } from './other-registry.js';

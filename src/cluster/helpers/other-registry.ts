@@ -2,7 +2,7 @@
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import { fetchJson } from '../../base/platform/http-client.js';
 import type { AskRegistry } from '../../registry/codec.js';
-import { remainingMs, type Deadline } from '../../store/waiting.js';
+import { remainingMs, type Deadline } from '../../consensus/client/waiting.js';
 
 export function readRegistryUrl(given: unknown): URL | null {
   if (given === undefined) return null;

@@ -1,7 +1,7 @@
 /** Connects the test helpers to the cluster in this process: without sockets, and with direct access to its brokers. */
 import { ClusterError } from '../../base/errors/errors.js';
 import { isSettled, readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
-import type { GroupApi } from '../../store/group-calls.js';
+import type { GroupApi } from '../../metadata/store/group-calls.js';
 import { REAL_CLOCK } from '../../base/time/clock.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { HelperContext } from './helper-client.js';

@@ -6,7 +6,7 @@ import { decodedJson } from '../../base/text/exact-json.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
 import type { SentMessage } from '../../kafka/client/sending.js';
 import { namesSchema, SchemaCodec, type Decoded, type Encoding } from '../../registry/codec.js';
-import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
+import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import type { HelperContext } from './helper-client.js';
 import type { PlainMessage } from './new-messages.js';
 import { shownMessage, type TopicMessage } from './topic-messages.js';

@@ -6,7 +6,7 @@ import { collectMessages, nullWithoutLeader, unlessGone, type Selection } from '
 import { findEnd, findStart } from '../../kafka/client/reading.js';
 import { choosePartitions, sendMessages, type Sending, type SentMessage } from '../../kafka/client/sending.js';
 import type { Encoding } from '../../registry/codec.js';
-import type { Deadline } from '../../store/waiting.js';
+import type { Deadline } from '../../consensus/client/waiting.js';
 import { withClient, type HelperContext } from './helper-client.js';
 import type { PlainMessage } from './new-messages.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';

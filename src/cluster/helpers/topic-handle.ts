@@ -5,9 +5,9 @@
 import { keyText, MAX_RECORDED_KEYS } from '../../broker/faults/recorded-keys.js';
 import type { NoteCall } from '../report/call-log.js';
 import { invalid } from '../../base/errors/errors.js';
-import { readFlag, readOptions, type Wait } from '../../store/options.js';
-import { integer, textOption } from '../../store/start-options.js';
-import { callerDeadline } from '../../store/waiting.js';
+import { readFlag, readOptions, type Wait } from '../../consensus/client/options.js';
+import { integer, textOption } from '../../consensus/client/start-options.js';
+import { callerDeadline } from '../../consensus/client/waiting.js';
 import type { TopicHelpers, TopicHandle } from '../cluster.js';
 import type { HelperContext } from './helper-client.js';
 import { readMessages } from './new-messages.js';

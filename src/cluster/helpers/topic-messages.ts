@@ -9,8 +9,8 @@ import type { Cursor, Selection } from '../../kafka/client/collecting.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
 import { isTopicId } from '../../metadata/topic-id.js';
 import type { UsedSchema } from '../../registry/codec.js';
-import { readFlag, readOptions, type Wait } from '../../store/options.js';
-import { integer } from '../../store/start-options.js';
+import { readFlag, readOptions, type Wait } from '../../consensus/client/options.js';
+import { integer } from '../../consensus/client/start-options.js';
 
 export interface NewMessage<Key = string | Uint8Array> {
   /** Messages with the same key go to the same partition, as with Kafka's producers. */

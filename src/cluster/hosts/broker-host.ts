@@ -10,7 +10,7 @@ import type { BrokerQueries, Listener } from '../../broker/control/host-messages
 import { wipeLogs } from '../../broker/log/checkpoints.js';
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Disturbance } from '../../broker/faults/fault-messages.js';
-import { MAX_DELAY_MS } from '../../store/start-options.js';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { BrokerInfo } from '../../metadata/model.js';
 import { createNodeDisk } from '../../consensus/storage/node-disk.js';

@@ -7,9 +7,9 @@ import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:wor
 import type { Endpoint } from '../../broker/endpoints.js';
 import type { BrokerConfig, BrokerControl, BrokerNotice } from '../../broker/control/host-messages.js';
 import type { FaultReply } from '../../broker/faults/fault-messages.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
-import { MAX_DELAY_MS } from '../../store/start-options.js';
-import { retryAfterStall } from '../../store/waiting.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
+import { retryAfterStall } from '../../consensus/client/waiting.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import { NO_RESOURCES, type BrokerInfo } from '../../metadata/model.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';

@@ -1,7 +1,7 @@
 /** The links between the brokers in this process, and the faults set on each. Faults survive a broker restart. */
 import { invalid } from '../../base/errors/errors.js';
 import { refuseUnknown } from '../../base/input/known-names.js';
-import { integer } from '../../store/start-options.js';
+import { integer } from '../../consensus/client/start-options.js';
 import type { BrokerLinkHandle } from '../cluster.js';
 
 export interface BrokerLinkFaults {

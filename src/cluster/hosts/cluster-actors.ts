@@ -10,7 +10,7 @@ import type {
   StateStoreConfig,
   StateStoreControl,
   TransportLinkControl,
-} from '../../ports/messages.js';
+} from '../../consensus/ports/messages.js';
 import type { RegistryConfig, RegistryControl } from '../../registry/host-messages.js';
 
 export interface ClusterActors {

@@ -3,7 +3,7 @@
  * if it can succeed, and leaves time for writes after one that failed.
  */
 import { ClusterError, invalid } from '../../base/errors/errors.js';
-import { remainingMs, timeoutMessage, type Deadline } from '../../store/waiting.js';
+import { remainingMs, timeoutMessage, type Deadline } from '../../consensus/client/waiting.js';
 import { performance } from '../../base/time/real-time.js';
 import { STATUS_TIMEOUT_MS } from '../metrics/gather.js';
 import type { ClusterHost } from './cluster-host.js';

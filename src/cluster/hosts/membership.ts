@@ -18,7 +18,7 @@ import {
   timeoutMessage,
   type Changes,
   type Deadline,
-} from '../../store/waiting.js';
+} from '../../consensus/client/waiting.js';
 import type { ClusterActors } from './cluster-actors.js';
 import type { ClusterStatus } from '../status.js';
 

@@ -10,8 +10,8 @@ import type { RegistryConfig, RegistryNotice, SendToRegistry } from '../../regis
 import type { Change } from '../../registry/records.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
-import { MAX_DELAY_MS } from '../../store/start-options.js';
-import { retryAfterStall } from '../../store/waiting.js';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
+import { retryAfterStall } from '../../consensus/client/waiting.js';
 import type { Until } from '../faults/active-fault.js';
 import type { DisturbedRegistry, RegistryDisturbances, RegistryFault } from '../faults/registry-disturbances.js';
 import { isLoopback } from '../options/listener-options.js';

@@ -1,8 +1,8 @@
 /** Stores the static broker settings on which the metadata depends, replacing those of the previous start. */
 import type { ResourceSettings } from '../../metadata/model.js';
 import { STATIC_SETTINGS } from '../../metadata/settings/resource-settings.js';
-import { createHostStore } from '../../store/routed-store.js';
-import { MAX_DELAY_MS } from '../../store/start-options.js';
+import { createHostStore } from '../../metadata/store/routed-store.js';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import type { ClusterHost } from './cluster-host.js';
 
 /** No timeout, since the cluster's start has its own deadline. */

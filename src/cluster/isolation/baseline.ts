@@ -2,9 +2,9 @@
 import { invalid } from '../../base/errors/errors.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { Change } from '../../registry/records.js';
-import { clientLimits } from '../../store/limits.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
-import { retryAfterStall } from '../../store/waiting.js';
+import { clientLimits } from '../../consensus/client/limits.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
+import { retryAfterStall } from '../../consensus/client/waiting.js';
 import type { Baseline, Cluster } from '../cluster.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 

@@ -1,6 +1,6 @@
 /** `cluster.clear()`: empties the cluster around the clients that are connected. Loaded by the first call. */
 import type { GroupDescription } from '../../metadata/groups/queries.js';
-import { remainingMs, type Deadline } from '../../store/waiting.js';
+import { remainingMs, type Deadline } from '../../consensus/client/waiting.js';
 import { warnOfUnmatchedGroups } from '../waits/committed.js';
 import { warnOfDepartedGroups } from '../waits/departed-groups.js';
 import { findBusyAt, isOpen } from '../waits/idle.js';

@@ -2,7 +2,7 @@
 import { ClusterError } from '../../base/errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import { timeoutMessage, deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
+import { timeoutMessage, deadlineIn, remainingMs, type Deadline } from '../../consensus/client/waiting.js';
 import type { RegistryHost } from '../hosts/registry-host.js';
 import type { ClusterParts, WatchedCluster } from '../waits/cluster-snapshot.js';
 import type { BaselineContent } from './baseline.js';

@@ -1,6 +1,6 @@
 /** What the clears and waits of one cluster remember from call to call. */
 import type { ChangedSince } from '../../metadata/queries/changed-since.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import type { ClientUses } from '../hosts/client-uses.js';
 import { CommitModes } from '../waits/commit-modes.js';
 import { applyChanges, NOTHING_KNOWN, type KnownMetadata } from '../waits/known-metadata.js';

@@ -6,7 +6,7 @@ import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
-import { deadlineIn, type Deadline } from '../../store/waiting.js';
+import { deadlineIn, type Deadline } from '../../consensus/client/waiting.js';
 import { fits } from '../../base/text/wildcards.js';
 import { watchFetches } from '../waits/consumer-positions.js';
 import type { Consumers } from '../waits/consumers.js';

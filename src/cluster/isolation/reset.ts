@@ -2,7 +2,7 @@
  * `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. `clear()` begins the
  * same way.
  */
-import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
+import { deadlineIn, remainingMs, type Deadline } from '../../consensus/client/waiting.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { Cluster, NodeHandle } from '../cluster.js';

@@ -5,10 +5,10 @@
 import type { BrokerCounts } from '../../broker/control/host-messages.js';
 import type { DirectionReport } from '../../consensus/transport/messages.js';
 import type { MetadataHealth, MetadataReason } from '../../metadata/queries/health.js';
-import type { HistogramCounts } from '../../metrics/histogram.js';
-import type { MetadataStoreMetrics } from '../../metrics/metadata-store-meters.js';
-import type { RaftNodeMetrics } from '../../metrics/raft-node-meters.js';
-import type { ThreadUsage } from '../../metrics/thread-meter.js';
+import type { HistogramCounts } from '../../consensus/metrics/histogram.js';
+import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-store-meters.js';
+import type { RaftNodeMetrics } from '../../consensus/metrics/raft-node-meters.js';
+import type { ThreadUsage } from '../../consensus/metrics/thread-meter.js';
 import type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics } from './metrics.js';
 
 export type Labels = Readonly<Record<string, string | number>>;

@@ -2,10 +2,10 @@
 import type { BrokerCounts } from '../../broker/control/host-messages.js';
 import type { DirectionReport } from '../../consensus/transport/messages.js';
 import type { MetadataHealth } from '../../metadata/queries/health.js';
-import type { MetadataStoreMetrics } from '../../metrics/metadata-store-meters.js';
-import type { RaftNodeMetrics } from '../../metrics/raft-node-meters.js';
-import type { ThreadUsage } from '../../metrics/thread-meter.js';
-import type { ClientMetrics } from '../../store/client-metrics.js';
+import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-store-meters.js';
+import type { RaftNodeMetrics } from '../../consensus/metrics/raft-node-meters.js';
+import type { ThreadUsage } from '../../consensus/metrics/thread-meter.js';
+import type { ClientMetrics } from '../../consensus/client/client-metrics.js';
 import type { LinkStatus } from '../status.js';
 
 export interface NodeMetrics {

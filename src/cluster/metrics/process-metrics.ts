@@ -1,5 +1,5 @@
 /** The resources that the host's process has used, for whatever purpose. */
-import { ThreadMeter } from '../../metrics/thread-meter.js';
+import { ThreadMeter } from '../../consensus/metrics/thread-meter.js';
 import { performance } from '../../base/time/real-time.js';
 import type { ProcessMetrics } from './metrics.js';
 

@@ -2,7 +2,7 @@
  * Formats metrics as text for Prometheus (exposition format 0.0.4, served as `text/plain; version=0.0.4`). Pure.
  * `metric-families.ts` lists the metrics.
  */
-import type { HistogramCounts } from '../../metrics/histogram.js';
+import type { HistogramCounts } from '../../consensus/metrics/histogram.js';
 import { metricFamilies, type MetricFamily } from './metric-families.js';
 import type { Labels, Sample } from './metric-samples.js';
 import type { ClusterMetrics } from './metrics.js';

@@ -15,7 +15,7 @@ import type { BrokerOptions as RunningOptions } from '../../broker/shell.js';
 import { invalid } from '../../base/errors/errors.js';
 import { warn } from '../../base/errors/warn.js';
 import { refuseUnknown } from '../../base/input/known-names.js';
-import { integer } from '../../store/start-options.js';
+import { integer } from '../../consensus/client/start-options.js';
 import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
 import {
   authorizationOption,

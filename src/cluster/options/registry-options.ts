@@ -1,7 +1,7 @@
 /** The options of a schema registry, with their defaults and checks. */
 import { invalid } from '../../base/errors/errors.js';
 import { refuseUnknown } from '../../base/input/known-names.js';
-import { integer } from '../../store/start-options.js';
+import { integer } from '../../consensus/client/start-options.js';
 import { MAX_PORT } from './listener-options.js';
 import { isObject } from '../../base/input/objects.js';
 

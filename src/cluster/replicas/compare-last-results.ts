@@ -4,7 +4,7 @@
  */
 import type { StatusSources } from '../metrics/gather.js';
 import type { NodeHost } from '../hosts/node-host.js';
-import { deadlineIn, remainingMs, type Changes } from '../../store/waiting.js';
+import { deadlineIn, remainingMs, type Changes } from '../../consensus/client/waiting.js';
 
 const TIMEOUT_MS = 1_000;
 const POLL_INTERVAL_MS = 1;

@@ -1,8 +1,8 @@
 /** The host's access to one state that a node's store captures. */
-import type { CaptureControl, CaptureForm } from '../../ports/messages.js';
+import type { CaptureControl, CaptureForm } from '../../consensus/ports/messages.js';
 import { randomUuid } from '../../base/random/random-uuid.js';
 import type { Remote } from '../../runtime/remote.js';
-import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
+import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import type { NodeHost } from '../hosts/node-host.js';
 
 export class NodeCapture {

@@ -2,7 +2,7 @@
 import { AgreedIndex } from '../../consensus/state-machine/agreed-index.js';
 import type { StateDifference } from '../../consensus/state-machine/state-difference.js';
 import { ClusterError } from '../../base/errors/errors.js';
-import { checkDeadline, type Deadline } from '../../store/waiting.js';
+import { checkDeadline, type Deadline } from '../../consensus/client/waiting.js';
 import { performance, setImmediate } from '../../base/time/real-time.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { NodeHost } from '../hosts/node-host.js';
@@ -100,7 +100,7 @@ export class Verification {
     const ofHashes = { index, groups: groups.map(idsOf), path: null };
     if (!this.#host.runsDefinition) return ofHashes;
     // Loaded only now, since other clusters do not need the serializer.
-    const states = new (await import('../../typed/snapshots/state-groups.js')).StateGroups();
+    const states = new (await import('../../definitions/snapshots/state-groups.js')).StateGroups();
     for (const group of groups) {
       const snapshot = await group[0]?.read('bytes').catch(() => undefined);
       checkDeadline(this.#options.deadline);

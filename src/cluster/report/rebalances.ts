@@ -2,8 +2,8 @@
 import type { Rebalance } from '../../broker/findings/given-reasons.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { RebalanceCause, RecordedRebalance } from '../../metadata/groups/recorded-rebalance.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
-import type { ReadOptions } from '../../store/options.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
+import type { ReadOptions } from '../../consensus/client/options.js';
 import { checkGroupId } from '../waits/group-waits.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 

@@ -1,7 +1,7 @@
 /** Adds to a wait's timeout why a client gets no further: a rejected request version, or a lost coordinator. */
 import type { RecordedError } from '../../broker/clients/client-info.js';
 import { ClusterError } from '../../base/errors/errors.js';
-import { deadlineIn, endsBy } from '../../store/waiting.js';
+import { deadlineIn, endsBy } from '../../consensus/client/waiting.js';
 import { printable } from '../../base/text/printable.js';
 import { asSentence } from '../../base/text/words.js';
 import type { BrokerSet } from '../hosts/broker-set.js';

@@ -2,8 +2,8 @@
 import type { Activity } from '../../broker/clients/activity.js';
 import type { LogRange } from '../../broker/control/broker-snapshot.js';
 import { ClusterError } from '../../base/errors/errors.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
-import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
+import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import type { Clock } from '../../base/time/clock.js';
 import type { BrokerSet, BrokerSnapshots } from '../hosts/broker-set.js';
 import type { IsolationState } from '../isolation/isolation-state.js';

@@ -6,7 +6,7 @@
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
-import type { GroupApi } from '../../store/group-calls.js';
+import type { GroupApi } from '../../metadata/store/group-calls.js';
 import type { Consumers } from './consumers.js';
 import { consumersOf, type ClusterParts } from './cluster-snapshot.js';
 import { Readers } from './readers.js';

@@ -3,7 +3,7 @@ import { ClusterError } from '../../base/errors/errors.js';
 import type { LogRange } from '../../broker/control/broker-snapshot.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
-import { remainingMs, timeoutMessage, type Deadline } from '../../store/waiting.js';
+import { remainingMs, timeoutMessage, type Deadline } from '../../consensus/client/waiting.js';
 import type { ConsumerFacts } from './consumers.js';
 import { findUnread, topicsRead } from './unread.js';
 import {

@@ -2,7 +2,7 @@
 import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from '../../cluster/faults/disturbed-requests.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import type { Moment } from '../places/moments.js';
 import type { Owns } from '../service/service.js';
 import type { RequestKind, PlaceRequests, Occurrence } from '../places/request-kinds.js';

@@ -7,7 +7,7 @@ import { createReplicatedState, type ReplicatedState } from '../../consensus/sta
 import type { ResultDifference } from '../../consensus/state-machine/result-difference.js';
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
-import { ResultCheck } from '../../node/result-check.js';
+import { ResultCheck } from '../../consensus/node/result-check.js';
 import { refuseState } from '../../offline/stored-state.js';
 import { CompactedRevision, type EtcdKeys } from './etcd-keys.js';
 import { batchFrom, listBatchesUpTo } from '../log/containing-batch.js';

@@ -4,8 +4,8 @@
  * output schema says that.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { StandardSchema } from '../../typed/definition.js';
-import { jsonSchemaOf, reachableFrom, subschemasOf, type JsonSchema } from '../../typed/calls/json-schemas.js';
+import type { StandardSchema } from '../../definitions/definition.js';
+import { jsonSchemaOf, reachableFrom, subschemasOf, type JsonSchema } from '../../definitions/calls/json-schemas.js';
 
 const SAME_VALUE = /^(allOf|anyOf|oneOf|\$ref)/;
 

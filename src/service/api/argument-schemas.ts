@@ -3,9 +3,9 @@
  * references to whole components, so every schema that is referred to becomes one.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { StandardSchema } from '../../typed/definition.js';
-import { isOptional } from '../../typed/calls/arguments.js';
-import { lenientJsonSchemaOf, reachableFrom, resolve, type JsonSchema } from '../../typed/calls/json-schemas.js';
+import type { StandardSchema } from '../../definitions/definition.js';
+import { isOptional } from '../../definitions/calls/arguments.js';
+import { lenientJsonSchemaOf, reachableFrom, resolve, type JsonSchema } from '../../definitions/calls/json-schemas.js';
 import { acceptedSchema } from './accepted-schema.js';
 
 type Declared = Readonly<Record<string, StandardSchema>>;

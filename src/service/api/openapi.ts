@@ -1,10 +1,10 @@
 /** Describes the table of operations in OpenAPI 3.1. */
 import { must } from '../../base/errors/assert.js';
 import { declaredFor, labelOf, type DeclaredArguments } from '../../base/text/call-arguments.js';
-import { schemasOf } from '../../typed/calls/arguments.js';
-import { callNamesOf } from '../../typed/calls/methods.js';
-import { resultSchemaOf } from '../../typed/calls/results.js';
-import type { StateMachineDefinition } from '../../typed/definition.js';
+import { schemasOf } from '../../definitions/calls/arguments.js';
+import { callNamesOf } from '../../definitions/calls/methods.js';
+import { resultSchemaOf } from '../../definitions/calls/results.js';
+import type { StateMachineDefinition } from '../../definitions/definition.js';
 import type { ApplicationOptions } from '../parts.js';
 import type { ErrorBody } from '../requests/error-response.js';
 import { findMovedArguments } from '../requests/named-arguments.js';

@@ -1,8 +1,8 @@
 /** Puts arguments that were passed by name in their declared order, so that the log holds only positions. */
 import { unknownName } from '../../base/input/known-names.js';
-import { schemasOf, withoutSkippedEnd } from '../../typed/calls/arguments.js';
-import { callNamesOf, versionsOf } from '../../typed/calls/methods.js';
-import type { StateMachineDefinition } from '../../typed/definition.js';
+import { schemasOf, withoutSkippedEnd } from '../../definitions/calls/arguments.js';
+import { callNamesOf, versionsOf } from '../../definitions/calls/methods.js';
+import type { StateMachineDefinition } from '../../definitions/definition.js';
 import { Refusal } from './error-response.js';
 
 export interface NamedCall {

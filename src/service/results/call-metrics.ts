@@ -1,9 +1,9 @@
 /** Counts and times the calls that arrive over HTTP, by name and outcome. */
 import { familyLines } from '../../cluster/metrics/prometheus.js';
 import { must } from '../../base/errors/assert.js';
-import { Histogram } from '../../metrics/histogram.js';
-import { callNamesOf, versionsOf } from '../../typed/calls/methods.js';
-import type { StateMachineDefinition } from '../../typed/definition.js';
+import { Histogram } from '../../consensus/metrics/histogram.js';
+import { callNamesOf, versionsOf } from '../../definitions/calls/methods.js';
+import type { StateMachineDefinition } from '../../definitions/definition.js';
 
 /** Callers choose unknown names, so a label for each would grow without a limit. */
 const UNKNOWN = '(unknown)';

@@ -3,11 +3,11 @@ import { firstUserFrame } from '../../base/errors/user-frames.js';
 import { warn } from '../../base/errors/warn.js';
 import { ClusterError } from '../../index.js';
 import { printable } from '../../base/text/printable.js';
-import { schemasOf } from '../../typed/calls/arguments.js';
-import type { StateMachineDefinition } from '../../typed/definition.js';
+import { schemasOf } from '../../definitions/calls/arguments.js';
+import type { StateMachineDefinition } from '../../definitions/definition.js';
 import { Refusal } from '../requests/error-response.js';
 import { takesNonJsonType } from '../requests/non-json-types.js';
-import { toJsonValue } from '../../typed/values/json-value.js';
+import { toJsonValue } from '../../definitions/values/json-value.js';
 
 const BUG_ERRORS = ['TypeError', 'ReferenceError'];
 const NOT_IN_JSON =

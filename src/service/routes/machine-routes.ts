@@ -1,8 +1,8 @@
 /** The routes of a user's definition: its calls, and the pages of its state. */
 import { ClusterError } from '../../index.js';
 import { readArgument } from '../../base/text/call-arguments.js';
-import { formatOf } from '../../typed/calls/methods.js';
-import type { Step } from '../../typed/state-pages.js';
+import { formatOf } from '../../definitions/calls/methods.js';
+import type { Step } from '../../definitions/state-pages.js';
 import type { CommonParts } from '../parts.js';
 import { readInteger, waitOf } from '../requests/body.js';
 import { errorBody, errorStatus, invalid, Refusal } from '../requests/error-response.js';

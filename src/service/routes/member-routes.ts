@@ -1,7 +1,7 @@
 /** The routes of Raft nodes, their log and their links. */
 import type { BrokerHandle, Cluster, LinkHandle, LogEntry, NodeHandle, Wait } from '../../index.js';
 import { readFlag, readInteger, waitOf } from '../requests/body.js';
-import { toJsonValue } from '../../typed/values/json-value.js';
+import { toJsonValue } from '../../definitions/values/json-value.js';
 import { linksBetween, partitionIn } from '../results/network-partition.js';
 import { noneFrom, Refusal } from '../requests/error-response.js';
 import type { ServiceLimits } from '../limits.js';

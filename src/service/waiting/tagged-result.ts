@@ -1,6 +1,6 @@
 /** A query's result with its tag. The tag depends on nothing else, so every process of a service computes the same. */
 import { createHash } from 'node:crypto';
-import { toJsonValue } from '../../typed/values/json-value.js';
+import { toJsonValue } from '../../definitions/values/json-value.js';
 
 export interface TaggedResult {
   /** In its JSON form. */

@@ -2,7 +2,7 @@
 import { ExceptionGuard } from '../../broker/connection/exception-guard.js';
 import { ControlledBroker } from '../../broker/control/controlled-broker.js';
 import type { BrokerOptions } from '../../broker/shell.js';
-import type { StoreResult, StoreMethod } from '../../store/broker-calls.js';
+import type { StoreResult, StoreMethod } from '../../metadata/store/broker-calls.js';
 import type { AlterIsr } from '../../metadata/operations.js';
 import { drawChance, drawFraction } from '../../base/random/random.js';
 import { schedule } from '../event-queue.js';

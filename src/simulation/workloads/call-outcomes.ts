@@ -1,6 +1,6 @@
 /** The outcomes of a definition's simulated calls. A throw is a regular result, so a mistake could pass unnoticed. */
 import { userFramesOf } from '../../base/errors/user-frames.js';
-import type { Failure, Outcome } from '../../typed/format.js';
+import type { Failure, Outcome } from '../../definitions/format.js';
 
 export interface CommandCounts {
   readonly successes: number;

@@ -1,5 +1,5 @@
 /** The options of `simulate()` for a defined state machine. Types only. */
-import type { ArgumentsOf, StateMachineDefinition } from '../../typed/definition.js';
+import type { ArgumentsOf, StateMachineDefinition } from '../../definitions/definition.js';
 import type { SimulatedCall } from './user-calls.js';
 import type { Draw } from './user-options.js';
 import type { CommittedCall } from './user-postconditions.js';

@@ -1,7 +1,7 @@
 /** Applies a definition's `args` to simulated calls, on the caller's side. A refusal counts as a throw. */
-import { findRefusal } from '../../typed/calls/arguments.js';
-import type { ArgumentOptions } from '../../typed/definition.js';
-import { decodeRecord } from '../../typed/format.js';
+import { findRefusal } from '../../definitions/calls/arguments.js';
+import type { ArgumentOptions } from '../../definitions/definition.js';
+import { decodeRecord } from '../../definitions/format.js';
 import type { CallOutcomes } from './call-outcomes.js';
 
 /** A simulated client must send something in place of a refused call. Every real call is longer than this one byte. */

@@ -1,6 +1,6 @@
 /** A definition's simulated calls as data, and as text. */
 import { inspect } from 'node:util';
-import { decodeRecord, decodeValue, encodeCall, type Outcome } from '../../typed/format.js';
+import { decodeRecord, decodeValue, encodeCall, type Outcome } from '../../definitions/format.js';
 
 /** A command with its `this.index` and `this.now`, or the switch to another version. */
 export type SimulatedCall = { readonly index: number; readonly now: number } & (

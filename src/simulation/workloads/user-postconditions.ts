@@ -1,7 +1,7 @@
 /** A definition's postconditions: conditions on one committed call, with the states before and after it. */
 import { invalid } from '../../base/errors/errors.js';
-import type { ArgumentsOf, Replica } from '../../typed/definition.js';
-import { decodeValue, type Failure, type Outcome } from '../../typed/format.js';
+import type { ArgumentsOf, Replica } from '../../definitions/definition.js';
+import { decodeValue, type Failure, type Outcome } from '../../definitions/format.js';
 import { describeFailure, Violation } from '../checks/violation.js';
 import { decodeCall, describeCall, describeOutcome, describeState } from './user-calls.js';
 import { listInvariants, problemOf, type Warn } from './user-options.js';

@@ -46,7 +46,7 @@ const till = (version: string): string =>
 const gauge = (name: string, spin = ''): string =>
   write(
     `${name}.mjs`,
-    `import { defineStateMachine } from '${new URL('../../../src/typed/state-machine.js', import.meta.url).href}';
+    `import { defineStateMachine } from '${new URL('../../../src/definitions/state-machine.js', import.meta.url).href}';
     export default defineStateMachine({
       name: 'gauge',
       state: () => ({ level: 0n }),
@@ -58,7 +58,7 @@ const gauge = (name: string, spin = ''): string =>
 test('a detached definition in TypeScript may log, and down leaves its snapshot', async () => {
   const module = write(
     'notes.mts',
-    `import { defineStateMachine } from '${fileURLToPath(new URL('../../../src/typed/state-machine.js', import.meta.url))}';
+    `import { defineStateMachine } from '${fileURLToPath(new URL('../../../src/definitions/state-machine.js', import.meta.url))}';
     console.log('loaded');
     process.send?.('ready');
     export default defineStateMachine({

@@ -11,7 +11,7 @@ import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
 import { unflatten, type FlatFrame } from '../../../src/consensus/transport/flat-frames.js';
 import type { LinkConfig } from '../../../src/consensus/transport/link-state.js';
 import type { NodeToLink } from '../../../src/consensus/transport/messages.js';
-import type { RaftNodeConfig, StateStoreConfig } from '../../../src/ports/messages.js';
+import type { RaftNodeConfig, StateStoreConfig } from '../../../src/consensus/ports/messages.js';
 import { leaderAndFollowers, withCluster } from '../../support/clusters.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';

@@ -12,7 +12,7 @@ import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
 import { readSnapshotContent } from '../../../src/consensus/storage/snapshot-files.js';
 import { ClusterError } from '../../../src/base/errors/errors.js';
 import { receiveSnapshot } from '../../../src/offline/receive-snapshot.js';
-import { deadlineIn } from '../../../src/store/waiting.js';
+import { deadlineIn } from '../../../src/consensus/client/waiting.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('live backup');

@@ -175,7 +175,7 @@ test('a node that does not answer has only the series that shows it as down', ()
 });
 
 test('the page on metrics lists each of them', () => {
-  const page = readProjectFile('src/metrics/README.md') ?? '';
+  const page = readProjectFile('src/consensus/metrics/README.md') ?? '';
   const told = [...page.matchAll(/^\| `((?:conclave|process)_[a-z_]+)`/gm)].map((row) => row[1]);
   assert.equal(told, [...typeOf.keys()]);
 });

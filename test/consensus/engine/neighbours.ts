@@ -7,7 +7,7 @@ import { must } from '../../../src/base/errors/assert.js';
 import type { EngineToHost, EngineToStore, HostToEngine, StoreToEngine } from '../../../src/consensus/engine.js';
 import { EntryKind, packPayloads, payloadAt, payloadBytes } from '../../../src/consensus/raft/entries.js';
 import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../src/consensus/raft/messages.js';
-import { unflattenCommit, type FlatCommit } from '../../../src/ports/flat-messages.js';
+import { unflattenCommit, type FlatCommit } from '../../../src/consensus/ports/flat-messages.js';
 import { eventually } from '../../support/deadline.js';
 import type { RunningEngine } from './ground.js';
 

@@ -7,7 +7,7 @@ import type { Configuration } from '../../../src/consensus/raft/messages.js';
 import type { RaftStatus } from '../../../src/consensus/raft/status.js';
 import { createFilesInMemory } from '../../../src/consensus/storage/node-memory.js';
 import { PROTOCOL_VERSION, type Hello } from '../../../src/consensus/transport/messages.js';
-import type { RaftNodeControl } from '../../../src/ports/messages.js';
+import type { RaftNodeControl } from '../../../src/consensus/ports/messages.js';
 import { createActorSystem, nextInstance, type Actor } from '../../../src/runtime/actor-system.js';
 import { eventually } from '../../support/deadline.js';
 import { engineContract } from './contract.js';

@@ -1,7 +1,7 @@
 /** All proposals of the controller fit into one operation each, however many brokers and members there are. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientLimits } from '../../../src/store/limits.js';
+import { clientLimits } from '../../../src/consensus/client/limits.js';
 import { createController } from '../../../src/metadata/controller/controller.js';
 import {
   MAX_GROUP_MEMBERS,

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientLimits } from '../../../src/store/limits.js';
+import { clientLimits } from '../../../src/consensus/client/limits.js';
 import type { OperationResult } from '../../../src/metadata/operation-result.js';
 import { OPERATION_TYPES } from '../../../src/metadata/apply.js';
 import { createNewestMachine } from '../newest-machine.js';

@@ -16,7 +16,7 @@ import { startingState, type OwnMachine } from '../../../src/offline/stored-stat
 import { changesDisk, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
 import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.js';
 import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
-import { defineText, entriesOf, textOf } from '../../node/driven-store.js';
+import { defineText, entriesOf, textOf } from '../../consensus/node/driven-store.js';
 
 export interface NodeFiles {
   /**

@@ -7,7 +7,7 @@ import { recover } from '../../../src/offline/recover.js';
 import { repair } from '../../../src/offline/repair.js';
 import { readStoredState } from '../../../src/offline/stored-state.js';
 import { verifyFolder } from '../../../src/offline/verify-folder.js';
-import { textOf } from '../../node/driven-store.js';
+import { textOf } from '../../consensus/node/driven-store.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { ownMachine, writeCluster } from './data-folder.js';
 

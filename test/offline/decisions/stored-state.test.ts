@@ -7,7 +7,7 @@ import { ResultFile } from '../../../src/consensus/storage/result-file.js';
 import type { ClusterError } from '../../../src/base/errors/errors.js';
 import { createStandIn, readState, type ReplayOptions } from '../../../src/offline/stored-state.js';
 import { createListMachine } from '../../consensus/state-machine/replicated-tester.js';
-import { DrivenStore, textOf } from '../../node/driven-store.js';
+import { DrivenStore, textOf } from '../../consensus/node/driven-store.js';
 import { folderOf, ownMachine, type DataFolder } from './data-folder.js';
 
 const test = suite('stored state');

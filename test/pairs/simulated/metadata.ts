@@ -3,8 +3,8 @@ import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
 import { createController } from '../../../src/metadata/controller/controller.js';
 import { decodeOperation } from '../../../src/metadata/operation-codec.js';
 import { SimulatedMetadata, type Proposed } from '../../../src/simulation/replication/simulated-metadata.js';
-import { createMetadataStore } from '../../../src/store/routed-store.js';
-import type { Router } from '../../../src/store/router.js';
+import { createMetadataStore } from '../../../src/metadata/store/routed-store.js';
+import type { Router } from '../../../src/consensus/client/router.js';
 import type { VirtualTime } from './time.js';
 import { Publisher } from '../../../src/metadata/watching/publisher.js';
 

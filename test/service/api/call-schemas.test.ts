@@ -8,10 +8,10 @@ import * as v from 'valibot';
 import { z } from 'zod';
 import { callsDocument, openApiDocument } from '../../../src/service/api/openapi.js';
 import { takesNonJsonType } from '../../../src/service/requests/non-json-types.js';
-import { findProblem } from '../../../src/typed/calls/arguments.js';
-import { findResultProblem } from '../../../src/typed/calls/results.js';
-import type { StandardSchema, StateMachineDefinition } from '../../../src/typed/definition.js';
-import { defineStateMachine } from '../../../src/typed/state-machine.js';
+import { findProblem } from '../../../src/definitions/calls/arguments.js';
+import { findResultProblem } from '../../../src/definitions/calls/results.js';
+import type { StandardSchema, StateMachineDefinition } from '../../../src/definitions/definition.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.js';
 
 const test = suite('the schemas of calls');
 const BODY = '#/paths/~1v1~1calls~1add/post/requestBody/content/application~1json/schema';

@@ -6,7 +6,7 @@ import { OPERATIONS } from '../../../src/service/api/operations.js';
 import type { ActorRow } from '../../../src/service/results/actors.js';
 import type { ServedMachine } from '../../../src/service/served.js';
 import { startService, type Service } from '../../../src/service/service.js';
-import type { StatePage } from '../../../src/typed/state-pages.js';
+import type { StatePage } from '../../../src/definitions/state-pages.js';
 import bank from '../../support/machines/bank-machine.js';
 import { withCluster } from '../../support/clusters.js';
 import { ask, codeIn, servableOf, withService, type Answer } from '../../support/service/service.js';

@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { connectStateMachine, type ConnectedStateMachine } from '../../../src/index.js';
 import { describeChangedArguments, findMovedArguments } from '../../../src/service/requests/named-arguments.js';
 import type { Service } from '../../../src/service/service.js';
-import { defineStateMachine } from '../../../src/typed/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.js';
 import { withCluster } from '../../support/clusters.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { seats, seats2, SEATS_MODULE } from '../../support/machines/seats-machine.js';

@@ -2,12 +2,12 @@
  * The client's writes while leaders change: uncommitted writes are lost with their leader, answers arrive late,
  * sessions are forgotten, deadlines pass, and calls are aborted. At the end, one leader stays.
  */
-import { clientLimits } from '../../../src/store/limits.js';
-import { AbortWatch } from '../../../src/store/call.js';
-import { Caller } from '../../../src/store/call-sites.js';
-import { neverSent } from '../../../src/store/outcomes.js';
-import { Proposals } from '../../../src/store/proposals.js';
-import type { Writer } from '../../../src/store/write.js';
+import { clientLimits } from '../../../src/consensus/client/limits.js';
+import { AbortWatch } from '../../../src/consensus/client/call.js';
+import { Caller } from '../../../src/consensus/client/call-sites.js';
+import { neverSent } from '../../../src/consensus/client/outcomes.js';
+import { Proposals } from '../../../src/consensus/client/proposals.js';
+import type { Writer } from '../../../src/consensus/client/write.js';
 import { ClusterError } from '../../../src/base/errors/errors.js';
 import type { HostToEngine } from '../../../src/consensus/engine.js';
 import { payloadBytes, type PackedPayloads } from '../../../src/consensus/raft/entries.js';
@@ -15,7 +15,7 @@ import { createRandom, drawChance, drawInteger, type Random } from '../../../src
 import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
 import type { Result } from '../../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { ManualClock } from '../../store/manual-clock.js';
+import { ManualClock } from '../../consensus/client/manual-clock.js';
 import { demand } from './finding.js';
 import { encodeCommand, Recorder } from './recorder.js';
 

@@ -8,8 +8,8 @@ import { DEFINED, type DefinedMachine } from '../../../src/consensus/state-machi
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { demand } from '../../../src/simulation/checks/violation.js';
 import type { Workload } from '../../../src/simulation/workloads/workload.js';
-import type { Replica } from '../../../src/typed/definition.js';
-import { decodeValue, encodeCall } from '../../../src/typed/format.js';
+import type { Replica } from '../../../src/definitions/definition.js';
+import { decodeValue, encodeCall } from '../../../src/definitions/format.js';
 import { v1, v2, v3 } from '../../support/machines/till.js';
 
 const UPGRADE_RATE = 0.03;

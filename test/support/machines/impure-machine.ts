@@ -1,6 +1,6 @@
 /** A definition whose commands read the clock and random sources. `?silent` in its URL turns the warning off. */
 import { randomBytes } from 'node:crypto';
-import { defineStateMachine } from '../../../src/typed/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.js';
 
 const { random } = Math;
 const LoadedDate = Date;

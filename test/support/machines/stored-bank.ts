@@ -11,7 +11,7 @@ import { repositoryRoot } from '../project/repository.js';
 import type { FolderFixture } from '../../upgrade/fixture.js';
 import { everyValue } from './every-value.js';
 
-const text = gunzipSync(readFileSync(new URL('test/typed/format-1.json.gz', repositoryRoot))).toString();
+const text = gunzipSync(readFileSync(new URL('test/definitions/format-1.json.gz', repositoryRoot))).toString();
 const fixture = JSON.parse(text) as Pick<FolderFixture, 'files'> & { keys: [key: string, base64: string][] };
 
 export const storedFiles: FolderFixture['files'] = fixture.files;

@@ -1,7 +1,7 @@
 /** The result of a change of the metadata, with Kafka's error code. */
 import type { ErrorValue } from '../../../base/errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
-import type { StoreResult } from '../../../store/broker-calls.js';
+import type { StoreResult } from '../../../metadata/store/broker-calls.js';
 
 export interface Outcome {
   readonly errorCode: ErrorNumber;

@@ -3,7 +3,7 @@ import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import { listPartitionsOf } from '../../../metadata/image.js';
 import type { ViewImage } from '../../../metadata/watching/view-image.js';
 import type { Broker } from '../../broker.js';
-import type { StoreResult } from '../../../store/broker-calls.js';
+import type { StoreResult } from '../../../metadata/store/broker-calls.js';
 import type { Outcome } from './outcome.js';
 
 export const MAX_REQUEST_PARTITIONS = 10_000;

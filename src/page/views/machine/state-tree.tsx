@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useEffect, useState } from 'preact/hooks';
 import type { DashboardState } from '../../../service/live/dashboard-state.js';
-import type { StatePage, StateRow, Step } from '../../../typed/state-pages.js';
+import type { StatePage, StateRow, Step } from '../../../definitions/state-pages.js';
 import { SelectField } from '../../components/fields.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';

@@ -1,7 +1,7 @@
 /** Draws a valid value for one argument. Its JSON Schema gives the shape, and its own schema judges the result. */
-import { findProblem, isOptional, keysOf, validateCopy } from '../../../typed/calls/arguments.js';
-import { lenientJsonSchemaOf } from '../../../typed/calls/json-schemas.js';
-import type { StandardSchema } from '../../../typed/definition.js';
+import { findProblem, isOptional, keysOf, validateCopy } from '../../../definitions/calls/arguments.js';
+import { lenientJsonSchemaOf } from '../../../definitions/calls/json-schemas.js';
+import type { StandardSchema } from '../../../definitions/definition.js';
 import type { Draw } from '../user-options.js';
 import type { Schema } from './schema.js';
 import { ValueBuilder } from './value-builder.js';

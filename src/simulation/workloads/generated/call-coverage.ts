@@ -2,7 +2,7 @@
 import { isMap, isSet } from 'node:util/types';
 import { isPlainObject } from '../../../base/input/objects.js';
 import { asSentence } from '../../../base/text/words.js';
-import { hasItems, itemsOf } from '../../../typed/values/items.js';
+import { hasItems, itemsOf } from '../../../definitions/values/items.js';
 import type { CommandCounts } from '../call-outcomes.js';
 import { describeCall, describeState, type CommandCall } from '../user-calls.js';
 import type { ArgumentValues } from './argument-values.js';

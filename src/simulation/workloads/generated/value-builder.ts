@@ -1,5 +1,5 @@
 /** Builds a value in the shape of a JSON Schema. It need not be valid, since the schema may lack some checks. */
-import { resolve } from '../../../typed/calls/json-schemas.js';
+import { resolve } from '../../../definitions/calls/json-schemas.js';
 import type { Draw } from '../user-options.js';
 import type { Schema } from './schema.js';
 import type { ChooseScalar } from './value-pool.js';

@@ -1,0 +1,142 @@
+/**
+ * A node between its start and its end, as seen by the host: its two data ports, and its latest report on its
+ * leadership.
+ */
+import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import type { Read, ReadLane, ReadLink } from './reads.js';
+import type { SubscriptionLink } from '../../metadata/store/subscriptions.js';
+import type { HostToEngine, ParkedRead, ReadBatch } from '../engine.js';
+import { flattenProposal, unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
+import {
+  buffersToMove,
+  type ClientToNode,
+  type HostToStore,
+  type NodeToHost,
+  type StoreToHost,
+} from '../ports/messages.js';
+
+type Leadership = Extract<NodeToHost, { readonly kind: 'leadership' }>['leadership'];
+
+/** The target of writes: a leading node, and the admission that it has opened. */
+export interface Target {
+  readonly nodeId: number;
+  readonly admission: number;
+  post(message: HostToEngine): void;
+}
+
+export class AttachedNode implements ReadLink, SubscriptionLink {
+  attached = true;
+  readonly reads: ReadLink['reads'] = { linearizable: new Map(), local: new Map() };
+  readonly parked = new Map<string, Read>();
+  readonly id: number;
+  readonly instanceId: number;
+  readonly #nodePort: MessagePort;
+  readonly #storePort: MessagePort;
+  #leadership: Leadership | null = null;
+  /** Remains the same object while the same admission of the same term is open. */
+  #target: Target | null = null;
+
+  constructor(id: number, instanceId: number, nodePort: MessagePort, storePort: MessagePort) {
+    this.id = id;
+    this.instanceId = instanceId;
+    this.#nodePort = nodePort;
+    this.#storePort = storePort;
+  }
+
+  get leads(): boolean {
+    return this.#leadership?.role === 'leader';
+  }
+
+  get term(): number {
+    return this.#leadership?.term ?? 0;
+  }
+
+  get committedInTerm(): boolean {
+    return this.#leadership?.committedInTerm ?? false;
+  }
+
+  update(leadership: Leadership): void {
+    const { term, admission } = leadership;
+    const unchanged = this.leads && this.term === term && this.#target?.admission === admission;
+    this.#leadership = leadership;
+    if (admission === null) {
+      this.#target = null;
+    } else if (!unchanged) {
+      this.#target = {
+        nodeId: this.id,
+        admission,
+        post: (message) => this.#postToNode(message),
+      };
+    }
+  }
+
+  /** The target of writes while this node leads. Null if it accepts none now. */
+  target(): Target | null {
+    return this.#target;
+  }
+
+  postReads(batch: ReadBatch, { local, toController }: ReadLane): void {
+    if (local) this.postToStore({ kind: 'query', batch });
+    else this.#postToNode({ kind: 'read', batch, toController });
+  }
+
+  requestStatus(): void {
+    this.#postToNode({ kind: 'status' });
+  }
+
+  forgetReads(reads: readonly ParkedRead[]): void {
+    this.#storePort.postMessage({ kind: 'forget', reads } satisfies HostToStore);
+  }
+
+  askForMore(read: ParkedRead): void {
+    this.postToStore({ kind: 'more', read });
+  }
+
+  postToStore(message: HostToStore): void {
+    this.#storePort.postMessage(message);
+  }
+
+  /** Responses that have arrived but are not handled yet. Closing the port would lose them. */
+  *takeRemainingResults(): Generator<StoreToHost> {
+    for (;;) {
+      const received = receiveMessageOnPort(this.#storePort);
+      if (received === undefined) return;
+      yield unflattenAnswers(received.message as StoreToHost | FlatAnswers);
+    }
+  }
+
+  close(): void {
+    this.attached = false;
+    this.#nodePort.close();
+    this.#storePort.close();
+  }
+
+  #postToNode(message: ClientToNode): void {
+    this.#nodePort.postMessage(
+      flattenProposal(message),
+      message.kind === 'propose' ? buffersToMove([message.payloads.data]) : [],
+    );
+  }
+}
+
+type EventKind = 'leadership' | 'configuration' | 'peer' | 'status';
+type InstanceEvent<Kind extends EventKind = EventKind> = Extract<NodeToHost, { readonly kind: Kind }>;
+type Listener<Kind extends EventKind> = (id: number, event: InstanceEvent<Kind>) => void;
+
+/** Passes on what the nodes report about themselves on their data ports to listeners in the host's thread. */
+export class NodeEvent {
+  readonly #listeners: { readonly [Kind in EventKind]: Listener<Kind>[] } = {
+    leadership: [],
+    configuration: [],
+    peer: [],
+    status: [],
+  };
+
+  on<Kind extends EventKind>(kind: Kind, listener: Listener<Kind>): void {
+    this.#listeners[kind].push(listener);
+  }
+
+  publish(id: number, event: InstanceEvent): void {
+    for (const listener of this.#listeners[event.kind]) listener(id, event as never);
+  }
+}

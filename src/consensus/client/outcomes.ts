@@ -1,0 +1,121 @@
+/** The errors that end a call without a response, with the same wording for writes and reads. */
+import type { StateMachineError } from '../state-machine/state-machine.js';
+import { ClusterError, invalid, toClusterError, type ErrorValue } from '../../base/errors/errors.js';
+import { asSentence } from '../../base/text/words.js';
+import type { Interruption, TimedCall } from './call.js';
+import type { Write } from './write.js';
+import { ADVICE, type MajorityFault } from '../../base/errors/advice.js';
+import { parseGeneratedRequestId } from '../state-machine/request-id.js';
+
+/** The write was sent, and may take effect now or later. Only a retry with the same request id reveals which. */
+export function outcomeUnknown(write: Write, cause: Interruption): ClusterError {
+  const requestId = write.options.requestId ?? write.session.requestId(write.sequence);
+  return new ClusterError(
+    'OutcomeUnknown',
+    `The write was sent, but no response arrived (${cause}). ${ADVICE.requestId}`,
+    {
+      requestId,
+      cause,
+    },
+  );
+}
+
+/** The state machine no longer knows the write, or the one that its request id names. */
+export function forgotten(write: Write): ClusterError {
+  const { requestId } = write.options;
+  if (requestId === undefined || parseGeneratedRequestId(requestId) === undefined)
+    return outcomeUnknown(write, 'Timeout');
+  const message =
+    'The request id has the form UUID:NUMBER of a generated id, but names no write that is still known, so this attempt was not run. ' +
+    'If the id is your own, choose another form. If it came from an error, read the state to learn the outcome.';
+  return new ClusterError('OutcomeUnknown', message, { requestId, cause: 'Timeout', reason: 'unknownGeneratedId' });
+}
+
+export function otherOperation({ options: { requestId } }: Write): ClusterError {
+  const message =
+    'The request id belongs to another operation. That one has had its effect, or was rejected, so this one needs a new id. ' +
+    'A retry needs the same name and arguments, with their fields in the same order.';
+  return invalid(message, { requestId, reason: 'reusedRequestId' });
+}
+
+/** For reads, and for writes that were never sent: they have no effect. `problem`: why nothing could be done. */
+export function neverSent(cause: Interruption, leader: number | null, problem: ErrorValue | null): ClusterError {
+  switch (cause) {
+    case 'Timeout':
+      if (problem !== null) return toClusterError(problem);
+      return leader === null
+        ? new ClusterError('NoLeader', 'Timed out waiting for a leader.')
+        : new ClusterError('Timeout', `Timed out before the call could complete. Node ${leader} was the leader.`);
+    case 'Aborted':
+      return new ClusterError('Aborted', 'The call was aborted by its signal.');
+    case 'Stopped':
+      return stopped();
+  }
+}
+
+export function notLeader(nodeId: number, leader: number | null): ClusterError {
+  return new ClusterError('NotLeader', `Node ${nodeId} is not the leader.`, { leader });
+}
+
+export function stopped(): ClusterError {
+  return new ClusterError('Stopped', 'The cluster or the store is stopped.');
+}
+
+export function leaderLostForGood(): ClusterError {
+  return new ClusterError('NoLeader', 'A majority of the voters is permanently lost.', { permanent: true });
+}
+
+/** `ended`: the error that the call would have without this explanation. Its code and details stay. */
+export function machineFailed(
+  failure: StateMachineError,
+  ended = new ClusterError('NoLeader', ''),
+  nodeId?: number,
+): ClusterError {
+  const { message, method, index, cause } = failure;
+  const effect =
+    nodeId === undefined
+      ? 'That has ended a majority of the nodes. Fix the state machine, and start them again.'
+      : `That has ended node ${nodeId}.`;
+  const text = `${asSentence(message)} ${effect}`;
+  return new ClusterError(ended.code, text, { ...ended.details, method, index }, { cause });
+}
+
+/** `method`: undefined for a watch. */
+export function queryCrashed(method: string | undefined, replica: string, cause: Error): ClusterError {
+  const what = method === undefined ? 'The watched query' : `The query ${method}()`;
+  const message = `${what} has crashed ${replica}: ${asSentence(cause.message)} Check its code and its arguments, since repeating it may crash another replica.`;
+  return new ClusterError('InvalidArgument', message, { reason: 'queryCrashed' }, { cause });
+}
+
+/** What a timeout's error gains if faults keep the Raft nodes from their majority. */
+export interface LostMajority {
+  readonly message: string;
+  /** Absent if the majority is only slow. */
+  readonly details?: { readonly reason: 'lostMajority'; readonly faults: readonly MajorityFault[] };
+}
+
+interface TimeoutCauses {
+  readonly call: TimedCall | undefined;
+  /** What holds up the user's state machine. */
+  readonly stall: string | null | undefined;
+  readonly lostMajority: LostMajority | null | undefined;
+}
+
+/** Adds sentences to the error of a call that has timed out. Its code and details stay. */
+export function withTimeoutCauses(error: ClusterError, { call, stall, lostMajority }: TimeoutCauses): ClusterError {
+  const sentences = [
+    stall,
+    asSentence(error.message),
+    call && `The timeout was ${Math.round(call.deadline - call.calledAtMs)} ms.`,
+    call?.method !== undefined && `The call was ${call.method.replace(/\(.*/, '')}().`,
+    lostMajority?.message,
+  ];
+  return new ClusterError(error.code, sentences.filter(Boolean).join(' '), {
+    ...error.details,
+    ...lostMajority?.details,
+  });
+}
+
+export function overloaded(what: string): ClusterError {
+  return new ClusterError('Overloaded', `Too many ${what} are pending.`);
+}

@@ -1,0 +1,347 @@
+/**
+ * Sends the writes of a host to the leader: in call order, in few messages, and within a window that grows again with
+ * each answer. When the leader changes, the new one first receives all unanswered writes again. Their envelopes make a
+ * second arrival harmless (thesis 6.3).
+ *
+ * A write that was never sent ends with `Timeout`, `NoLeader`, `NotLeader`, `Aborted` or `Stopped`, all of which
+ * promise that it had no effect. A write that was sent ends with its answer or with `OutcomeUnknown`.
+ */
+import { assert, must } from '../../base/errors/assert.js';
+import type { ClusterError } from '../../base/errors/errors.js';
+import { packPayloads, payloadAt, type PackedPayloads } from '../raft/entries.js';
+import type { ResultRun } from '../state-machine/result-runs.js';
+import { openEnvelope, sealEnvelope, sealOpening } from '../state-machine/envelope.js';
+import { uuidOfSession } from '../state-machine/request-id.js';
+import type { StateMachineError } from '../state-machine/state-machine.js';
+import { BatchPacer, type PacerHost } from './batch-pacer.js';
+import type { AbortWatch, Interruption, TimedCall } from './call.js';
+import { ResultMeter, FailureCounts } from './client-metrics.js';
+import { clientLimits } from './limits.js';
+import { forgotten, machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
+import type { Target } from './attached-node.js';
+import {
+  SendWindow,
+  StoreSession,
+  WriteList,
+  nobody,
+  openingOptions,
+  Write,
+  type EncodedCommand,
+  type Settlement,
+  type Writer,
+  type PendingWriteOptions,
+} from './write.js';
+
+export type Trace = (details: object, message: string) => void;
+
+/** Adds the reason to the error of a write whose outcome is unknown. */
+export type Explain = (error: ClusterError) => ClusterError;
+
+export interface ProposalsHost extends PacerHost {
+  readonly trace?: Trace | undefined;
+  readonly aborts: AbortWatch;
+  /** Null: none known. */
+  leaderId(): number | null;
+  /** The error for a call that was not sent in time. */
+  neverSent(cause: Interruption, call: TimedCall): ClusterError;
+  /** Adds what is known about the cause of a timeout. */
+  explainTimeout?(error: ClusterError, call: TimedCall): ClusterError;
+}
+
+export class Proposals {
+  /** Refusals by the state machine do not count as failures. */
+  readonly failures = new FailureCounts();
+  readonly answers = new ResultMeter();
+  readonly #host: ProposalsHost;
+  readonly #list = new WriteList();
+  readonly #window = new SendWindow();
+  readonly #pacer: BatchPacer;
+  /** The sessions with a pending write. */
+  readonly #sessions = new Map<string, StoreSession<Write>>();
+  /**
+   * Writes that were sent to the current target and have settled as `OutcomeUnknown`. They use credit until they are
+   * answered.
+   */
+  readonly #expired = new Set<Write>();
+  /** The latest write, if it is deferrable. */
+  #deferrable: Write | null = null;
+  /** The highest index of any answer. */
+  #knownIndex = 0;
+  #target: Target | null = null;
+  /** Counts the changes of target. 0 before the first target. */
+  #targetNumber = 0;
+
+  constructor(host: ProposalsHost) {
+    this.#host = host;
+    this.#pacer = new BatchPacer(host);
+  }
+
+  get idle(): boolean {
+    return this.#window.empty;
+  }
+
+  get pending(): number {
+    return this.#list.operations;
+  }
+
+  submit(writer: Writer, command: EncodedCommand, options: PendingWriteOptions, settlement: Settlement): void {
+    const { caller } = settlement;
+    const bytes = this.#list.bytes + command.bytes.length;
+    if (this.#list.operations >= clientLimits.maxPendingOperations || bytes > clientLimits.maxPendingBytes) {
+      caller.reject(this.failures.counted(overloaded('writes')));
+    } else if (writer.nodeId !== null && writer.nodeId !== this.#target?.nodeId) {
+      caller.reject(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
+    } else {
+      const write = this.#append(writer, command, options, settlement);
+      this.#deferrable = command.isDeferrable === true ? write : null;
+      if (options.signal !== undefined) this.#host.aborts.add(options.signal, write);
+      this.#host.scheduleFlush();
+    }
+  }
+
+  /** Sends waiting writes, as far as the window and the pacer allow. */
+  flush(): void {
+    const target = this.#target;
+    if (target === null) return;
+    while (
+      this.#list.cursor !== null &&
+      this.#window.hasRoom &&
+      this.#pacer.admit(this.#window.batches, this.#expired.size > 0)
+    ) {
+      // Only into an empty window: a deferred batch must leave room for the one that ends its wait.
+      const isDeferrable = this.#window.empty && this.#list.cursor === this.#deferrable;
+      const batch = this.#takeBatch(target);
+      if (batch.length === 0) return;
+      target.post({ kind: 'propose', admission: target.admission, payloads: packPayloads(batch), isDeferrable });
+    }
+  }
+
+  /** Call this when the leader or its admission has changed. `target` is null if there is no leader. */
+  retarget(target: Target | null): void {
+    this.#target = target;
+    if (target !== null) {
+      this.#targetNumber += 1;
+      this.#window.reset(this.#targetNumber);
+      for (const write of this.#expired) this.#forget(write);
+      this.#expired.clear();
+      this.#list.rewind();
+    }
+    this.#list.visit((write) => {
+      const nodeId = write.writer.nodeId;
+      if (nodeId === null || nodeId === target?.nodeId || write.timesSent > 0 || write.opensSession) return;
+      this.#fail(write, notLeader(nodeId, this.#host.leaderId()));
+    });
+    this.#host.scheduleFlush();
+  }
+
+  /** Call this when a node's threads have ended. Writes that are bound to this node will get no response. */
+  nodeEnded(nodeId: number, crash: StateMachineError | null): void {
+    this.#list.visit((write) => {
+      if (write.writer.nodeId !== nodeId || write.timesSent === 0 || write.opensSession) return;
+      this.#expire(write, 'Stopped', (ended) => (crash === null ? ended : machineFailed(crash, ended, nodeId)));
+    });
+  }
+
+  answered(runs: readonly ResultRun[]): void {
+    for (const run of runs) this.#takeRun(run);
+    if (this.#list.cursor !== null) this.#host.scheduleFlush();
+  }
+
+  /** Undoes this send. Writes that were never sent before fail, and the others are sent again. */
+  refused(payloads: PackedPayloads, error: ClusterError): void {
+    for (let position = 0; position < payloads.count; position += 1) {
+      const { session, sequence } = must(openEnvelope(payloadAt(payloads, position)), 'sealed here');
+      const write = this.#sessions.get(session)?.pending.get(sequence);
+      if (write === undefined || write.settled) continue;
+      assert(write.timesSent > 0, 'only a sent write is refused');
+      write.timesSent -= 1;
+      if (write.timesSent === 0 && !write.opensSession) this.#fail(write, error);
+    }
+  }
+
+  interrupt(write: Write, cause: Interruption): void {
+    if (write.opensSession || write.settled) return;
+    if (write.timesSent === 0) this.#fail(write, this.#host.neverSent(cause, write.options));
+    else if (cause !== 'Timeout') this.#expire(write, cause);
+    else this.#expire(write, cause, (error) => this.#host.explainTimeout?.(error, write.options) ?? error);
+  }
+
+  /** Ends the writes that are due. Returns the earliest deadline left. */
+  endDue(now: number): number {
+    let earliest = Number.POSITIVE_INFINITY;
+    this.#list.visit((write) => {
+      if (write.deadline <= now) this.interrupt(write, 'Timeout');
+      else if (write.deadline < earliest) earliest = write.deadline;
+    });
+    return earliest;
+  }
+
+  /** Ends all writes, since no response can arrive any more. `certain`: the error for writes that were never sent. */
+  endAll(certain: () => ClusterError, explain?: Explain): void {
+    this.#list.visit((write) => {
+      if (write.opensSession) this.#settle(write);
+      else if (write.timesSent === 0) this.#fail(write, certain());
+      else this.#expire(write, 'Stopped', explain);
+    });
+    assert(this.#list.cursor === null, 'no write is left to be sent');
+  }
+
+  close(): void {
+    this.#pacer.close();
+  }
+
+  #append(writer: Writer, command: EncodedCommand, options: PendingWriteOptions, settlement: Settlement): Write {
+    const session = this.#openSession(writer);
+    const lowestUnanswered = session.lowestUnanswered();
+    const sequence = session.takeSequence();
+    const { fingerprint, bytes } = command;
+    const { requestId } = options;
+    const payload = sealEnvelope({ session: session.id, sequence, lowestUnanswered, fingerprint, requestId }, bytes);
+    return this.#link(new Write(this, { writer, session, sequence, payload }, options, settlement));
+  }
+
+  /**
+   * Returns the writer's session, and opens one if necessary. The opening entry is placed directly before the first
+   * write, since everything is sent and resent in order. It goes to any leader, even for a writer bound to one node,
+   * since a retry under a request id needs the session there.
+   */
+  #openSession(writer: Writer): StoreSession<Write> {
+    if (writer.session !== null && !writer.session.exhausted) return writer.session;
+    const session = new StoreSession<Write>();
+    writer.session = session;
+    const payload = sealOpening(session.id, this.#knownIndex);
+    const position = { writer, session, sequence: session.takeSequence(), payload };
+    this.#link(new Write(this, position, openingOptions, nobody));
+    return session;
+  }
+
+  #link(write: Write): Write {
+    if (write.session.pending.size === 0) this.#sessions.set(write.session.id, write.session);
+    write.session.pending.add(write.sequence, write);
+    this.#list.append(write);
+    return write;
+  }
+
+  #takeBatch(target: Target): Uint8Array[] {
+    const batch: Uint8Array[] = [];
+    const sent = this.#window.openBatch();
+    let bytes = 0;
+    let write = this.#list.cursor;
+    while (write !== null && this.#window.hasRoom) {
+      assert(!write.settled, 'a settled write is never sent again');
+      const length = write.payload.length;
+      if (batch.length > 0 && bytes + length > clientLimits.maxBatchBytes) break;
+      const nodeId = write.writer.nodeId;
+      if (nodeId === null || nodeId === target.nodeId || write.opensSession) {
+        write.batch = sent;
+        write.timesSent += 1;
+        this.#window.take(sent, length);
+        bytes += length;
+        batch.push(write.payload);
+        this.#host.trace?.({ ...traceFieldsOf(write), to: target.nodeId }, 'proposal sent');
+      }
+      write = write.next;
+    }
+    this.#list.cursor = write;
+    return batch;
+  }
+
+  #takeRun({ session, firstSequence, firstIndex, results, refusal }: ResultRun): void {
+    this.#knownIndex = Math.max(this.#knownIndex, firstIndex + results.length - 1);
+    const pending = this.#sessions.get(session)?.pending;
+    if (pending === undefined || results.length === 0) return;
+    const sampled = pending.get(firstSequence + this.answers.answer(results.length));
+    if (sampled?.settled === false && !sampled.opensSession) this.answers.sample(sampled.options.calledAtMs);
+    for (let position = 0; position < results.length; position += 1) {
+      const write = pending.get(firstSequence + position);
+      if (write !== undefined) this.#take(write, firstIndex + position, results[position], refusal);
+    }
+  }
+
+  #take(write: Write, index: number, result: unknown, refusal: ResultRun['refusal']): void {
+    assert(write.timesSent > 0, 'only a sent write gets a result');
+    this.#host.trace?.({ ...traceFieldsOf(write), index }, 'result received');
+    this.#window.giveBack(write.batch, write.payload.length);
+    if (write.settled) {
+      this.#expired.delete(write);
+      this.#forget(write);
+      return;
+    }
+    if (refusal === 'unknownSession') this.#sessionLost(write);
+    else if (refusal === 'forgotten') this.#fail(write, forgotten(write));
+    else {
+      this.#settle(write);
+      write.caller.settle(refusal === null ? write.form(index, result, write) : otherOperation(write));
+    }
+  }
+
+  /**
+   * A session was evicted, or refused because it may have been. Its writes that were sent once had no effect, and are
+   * sent again in order under a new session. Those that were sent twice may have taken effect the first time.
+   */
+  #sessionLost(refused: Write): void {
+    if (refused.writer.session === refused.session) refused.writer.session = null;
+    for (const write of refused.session.pending.items()) {
+      if (write.settled) continue;
+      if (write.opensSession) this.#settle(write);
+      else if (write.timesSent > 1 || write.moved) this.#expire(write, 'Timeout');
+      else this.#move(write);
+    }
+    this.#forget(refused);
+    this.#expired.delete(refused);
+    this.#host.scheduleFlush();
+  }
+
+  /** Replaces a write with a new one in the writer's current session, which takes over its promise. */
+  #move(write: Write): void {
+    assert(write.timesSent <= 1 && !write.moved, 'only a write that has had no effect moves to another session');
+    this.#detach(write);
+    if (write.timesSent > 0) this.#expired.add(write);
+    else this.#forget(write);
+    const { command, fingerprint } = must(openEnvelope(write.payload), 'sealed here');
+    const moved = this.#append(write.writer, { bytes: command, fingerprint }, write.options, write);
+    moved.moved = true;
+    if (moved.signal !== undefined) this.#host.aborts.add(moved.signal, moved);
+  }
+
+  #expire(write: Write, cause: Interruption, explain?: Explain): void {
+    this.#detach(write);
+    write.session.addUnknown(write.sequence);
+    if (this.#window.holds(write.batch)) this.#expired.add(write);
+    else this.#forget(write);
+    const error = outcomeUnknown(write, cause);
+    write.caller.reject(this.failures.counted(explain?.(error) ?? error));
+  }
+
+  #fail(write: Write, error: ClusterError): void {
+    assert(
+      write.timesSent === 0 || error.code === 'OutcomeUnknown',
+      'no error promises that a sent write had no effect',
+    );
+    this.#settle(write);
+    write.caller.reject(this.failures.counted(error));
+  }
+
+  #settle(write: Write): void {
+    this.#detach(write);
+    this.#forget(write);
+  }
+
+  /** Stops resending the write. Only its response can still find it. */
+  #detach(write: Write): void {
+    assert(!write.settled, 'a write settles once');
+    write.settled = true;
+    this.#list.remove(write);
+    if (write.signal !== undefined) this.#host.aborts.remove(write.signal, write);
+  }
+
+  #forget(write: Write): void {
+    const { pending, id } = write.session;
+    pending.delete(write.sequence);
+    if (pending.size === 0) this.#sessions.delete(id);
+  }
+}
+
+function traceFieldsOf({ session, sequence, options }: Write): object {
+  return { session: uuidOfSession(session.id), sequence, requestId: options.requestId };
+}

@@ -1,0 +1,387 @@
+/**
+ * The host's connection to every node: owns the data ports to their raft-nodes and metadata-stores, knows the leader,
+ * and sends writes and reads there. It never relays messages between actors. One router serves all stores of a cluster.
+ * The thread of each broker has a router of its own.
+ */
+import type { MessagePort } from 'node:worker_threads';
+import type { ParkedRead } from '../engine.js';
+import type { StateMachineError } from '../state-machine/state-machine.js';
+import { assert } from '../../base/errors/assert.js';
+import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../../base/errors/errors.js';
+import { isControllerRequest } from '../../metadata/controller-requests.js';
+import { unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
+import type { NodeToHost, StoreToHost } from '../ports/messages.js';
+import { unpackResults } from '../../metadata/store/packed-results.js';
+import type { Encoding } from '../../metadata/store/encode-operation.js';
+import { REAL_CLOCK, type Clock } from '../../base/time/clock.js';
+import { nextTick, performance, setImmediate } from '../../base/time/real-time.js';
+import {
+  AbortWatch,
+  type ResultForm,
+  type CallLimits,
+  type Interruption,
+  type TimedCall,
+  DeadlineWatch,
+} from './call.js';
+import { Caller, type CallSites, type OnSuccess } from './call-sites.js';
+import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
+import {
+  leaderLostForGood,
+  machineFailed,
+  neverSent,
+  queryCrashed,
+  stopped,
+  withTimeoutCauses,
+  type LostMajority,
+} from './outcomes.js';
+import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
+import type { CallArguments } from './options.js';
+import { Proposals, type Explain, type Trace } from './proposals.js';
+import { Reads } from './reads.js';
+import type { Read, ReadLane, ReadLink } from './reads.js';
+import { Subscriptions } from '../../metadata/store/subscriptions.js';
+import { Views } from '../../metadata/store/view-feed.js';
+import { Watches } from '../../metadata/store/watches.js';
+import type { EncodedCommand, Write, Writer } from './write.js';
+import { INDEX_REQUEST } from '../engine.js';
+
+export interface RouterOptions extends Encoding {
+  /** The deadline of calls without their own. */
+  readonly proposalTimeoutMs: number;
+  /** Names a method of the user's state machine that has not returned, if there is one. */
+  readonly describeStall?: () => string | null;
+  /** Names the faults that leave the Raft nodes without a majority, if there are any. */
+  readonly describeLostMajority?: (timeoutMs?: number) => LostMajority | null;
+  /** The failure of the user's state machine that has ended this node, if any. */
+  readonly crashOf?: (nodeId: number) => StateMachineError | null;
+  /** Absent in a broker, whose errors no user sees. */
+  readonly callSites?: CallSites;
+  readonly onWritten?: OnSuccess;
+  /** Absent unless the log level is `trace`. */
+  readonly trace?: Trace | undefined;
+}
+
+export interface Leader {
+  readonly id: number;
+  readonly term: number;
+  readonly committedInTerm: boolean;
+}
+
+export class Router {
+  readonly options: RouterOptions;
+  readonly event = new NodeEvent();
+  readonly watches: Watches;
+  readonly views: Views;
+  /** Why nothing can be written or confirmed now, if the engine reports it. */
+  problem: ErrorValue | null = null;
+  /** Sentences that a test fixture adds to refusals, by their code. */
+  readonly advice = new Map<ErrorCode, (error: ClusterError) => string | undefined>();
+  /** The number of writes that were called so far. */
+  writeCount = 0;
+  readonly #links = new Map<number, AttachedNode>();
+  readonly #aborts = new AbortWatch();
+  readonly #proposals: Proposals;
+  readonly #reads: Reads;
+  readonly #subscriptions: Subscriptions;
+  readonly #deadlines: DeadlineWatch;
+  #leaderLink: AttachedNode | null = null;
+  #target: Target | null = null;
+  #flushScheduled = false;
+  /** The number of watches whose starting index is not known yet. Later writes wait for it. */
+  #beginnings = 0;
+  #ended: 'stopped' | 'leaderLost' | null = null;
+  #stopReason = stopped;
+  #machineError: StateMachineError | null = null;
+
+  /** `clock` paces the batches. Deadlines always use real time. */
+  constructor(options: RouterOptions, clock: Clock = REAL_CLOCK) {
+    this.options = options;
+    const host = {
+      clock,
+      aborts: this.#aborts,
+      leaderId: () => this.#leaderLink?.id ?? null,
+      neverSent: (cause: Interruption, call: TimedCall) => this.neverSent(cause, call),
+      explainTimeout: (error: ClusterError, call: TimedCall) => this.explainTimeout(error, call),
+      trace: options.trace,
+      route: (lane: ReadLane) => this.#route(lane),
+      scheduleFlush: () => this.#scheduleFlush(),
+    };
+    this.#proposals = new Proposals(host);
+    this.#reads = new Reads(host);
+    this.#deadlines = new DeadlineWatch((now) => {
+      return Math.min(this.#proposals.endDue(now), this.#reads.endDue(now), this.views.endDue(now));
+    });
+    this.#subscriptions = new Subscriptions({ leader: () => this.#leaderLink, links: () => this.#links.values() });
+    const subscribing = { aborts: this.#aborts, subscriptions: this.#subscriptions };
+    this.watches = new Watches({
+      ...subscribing,
+      checkNotLost: () => this.checkNotLost(),
+      now: (signal) => this.#now(signal),
+    });
+    this.views = new Views({
+      ...subscribing,
+      watchDeadline: (deadline) => this.#deadlines.add(deadline),
+    });
+  }
+
+  /** Whether the router was stopped without a failure. */
+  get hasStoppedCleanly(): boolean {
+    return this.#ended === 'stopped' && this.#stopReason === stopped;
+  }
+
+  /** From now on only pending calls keep the process alive. */
+  unref(): void {
+    this.#deadlines.unref();
+  }
+
+  /** Attaches a node's new incarnation, which replaces the previous one. */
+  attachNode(id: number, instanceId: number, nodePort: MessagePort, storePort: MessagePort): void {
+    const before = this.#links.get(id);
+    assert(instanceId >= (before?.instanceId ?? 0), 'no earlier run of a node replaces a later one');
+    if (before !== undefined) this.#detach(before);
+    const link = new AttachedNode(id, instanceId, nodePort, storePort);
+    if (this.#ended === 'stopped') {
+      link.close();
+      return;
+    }
+    this.#links.set(id, link);
+    nodePort.on('message', (message: NodeToHost) => {
+      if (link.attached) this.#receiveFromNode(link, message);
+    });
+    storePort.on('message', (posted: StoreToHost | FlatAnswers) => {
+      if (link.attached) this.#receiveFromStore(link, unflattenAnswers(posted));
+    });
+    nodePort.on('close', () => this.#detach(link));
+    this.#scheduleFlush();
+  }
+
+  /** Call this when that incarnation's threads have ended. The responses that they sent are still handled. */
+  detachNode(id: number, instanceId: number): void {
+    const link = this.#links.get(id);
+    if (link?.instanceId === instanceId) this.#detach(link);
+  }
+
+  /** Call it before the node is detached, which would send the query on to crash the next one. `replica`: its name. */
+  failCrashedRead(id: number, read: ParkedRead, replica: string, cause: Error): void {
+    const link = this.#links.get(id);
+    if (link !== undefined) this.#reads.failSent(link, read, ({ method }) => queryCrashed(method, replica, cause));
+  }
+
+  /** A majority of the voters is lost with their logs. No call can ever succeed, so none waits. */
+  setPermanentlyLost(lost: boolean): void {
+    if (this.#ended === 'stopped') return;
+    if (lost === (this.#ended === 'leaderLost')) return;
+    this.#ended = lost ? 'leaderLost' : null;
+    if (!lost) return;
+    this.#proposals.endAll(leaderLostForGood);
+    this.#reads.endAll(leaderLostForGood, false);
+    this.watches.failAll(leaderLostForGood());
+  }
+
+  /** A failure of the user's state machine has left no majority running. Calls fail at once, until null is set. */
+  setMachineError(error: StateMachineError | null): void {
+    this.#machineError = error;
+    if (error === null || this.#ended !== null) return;
+    this.#proposals.endAll(
+      () => machineFailed(error),
+      (ended) => machineFailed(error, ended),
+    );
+    this.#reads.endAll(() => machineFailed(error), false);
+  }
+
+  /** Throws `NoLeader`, marked as permanent, once a majority is lost for good. */
+  checkNotLost(): void {
+    if (this.#ended === 'leaderLost') throw leaderLostForGood();
+  }
+
+  /** The leader in the highest known term. */
+  leader(): Leader | null {
+    const link = this.#leaderLink;
+    return link === null ? null : { id: link.id, term: link.term, committedInTerm: link.committedInTerm };
+  }
+
+  /** Settles with the value that `form` makes of the response, or rejects with a ClusterError. */
+  propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: ResultForm<Write>): Promise<unknown> {
+    const caller = new Caller(this.options.callSites?.capture(call.calledAtMs), this.options.onWritten);
+    this.writeCount += 1;
+    const refusal = this.#refusal(call, false);
+    if (refusal === null) {
+      this.#proposals.submit(writer, command, call, { form, caller });
+      this.#deadlines.add(call.deadline);
+    } else caller.reject(refusal);
+    return caller.promise;
+  }
+
+  /** `nodeId`: only this node is asked. */
+  read(nodeId: number | null, request: unknown, call: CallArguments, form: ResultForm<Read>): Promise<unknown> {
+    const { calledAtMs, method, deadline, signal, local } = call;
+    const caller = new Caller(this.options.callSites?.capture(calledAtMs));
+    const refusal = this.#refusal(call, local);
+    if (refusal === null) {
+      const lane = this.#reads.laneOf({ nodeId, local, toController: isControllerRequest(request) });
+      this.#reads.submit(lane, request, { calledAtMs, method, deadline, signal, form, caller });
+      this.#deadlines.add(deadline);
+    } else caller.reject(refusal);
+    return caller.promise;
+  }
+
+  /** An index up to which a linearizable read has seen everything. */
+  currentIndex(nodeId: number | null, call: CallLimits): Promise<number> {
+    const read = { ...call, calledAtMs: performance.now(), requestId: undefined, local: false };
+    return this.read(nodeId, INDEX_REQUEST, read, (index) => index) as Promise<number>;
+  }
+
+  /** The leader responds through `event`. Does nothing while there is none. */
+  requestLeaderStatus(): void {
+    this.#leaderLink?.requestStatus();
+  }
+
+  /** The error for calls that were not sent, or have no effect. */
+  neverSent(cause: Interruption, call?: TimedCall): ClusterError {
+    const error = neverSent(cause, this.#leaderLink?.id ?? null, this.problem);
+    return cause === 'Timeout' ? this.explainTimeout(error, call) : error;
+  }
+
+  explainTimeout(error: ClusterError, call?: TimedCall): ClusterError {
+    const { describeStall, describeLostMajority } = this.options;
+    const lostMajority = describeLostMajority?.(call && call.deadline - call.calledAtMs);
+    return withTimeoutCauses(error, { call, stall: describeStall?.(), lostMajority });
+  }
+
+  withAdvice(error: ClusterError): ClusterError {
+    const advice = this.advice.get(error.code)?.(error);
+    return advice === undefined ? error : new ClusterError(error.code, `${error.message} ${advice}`, error.details);
+  }
+
+  metrics(): ClientMetrics {
+    return readClientMetrics(this.#proposals, this.#reads);
+  }
+
+  /** Settles every call and closes every port. `reason`: the error of later calls. */
+  stop(reason = stopped, explain?: Explain): void {
+    if (this.#ended === 'stopped') return;
+    this.#ended = 'stopped';
+    this.#stopReason = reason;
+    this.watches.stop();
+    this.views.closeAll();
+    this.#proposals.endAll(reason, explain);
+    this.#reads.endAll(reason, true);
+    assert(this.#proposals.pending === 0 && this.#reads.pending === 0, 'a stop settles every call');
+    this.#proposals.close();
+    this.#reads.close();
+    this.#deadlines.close();
+    for (const link of this.#links.values()) link.close();
+    this.#links.clear();
+    this.#leaderLink = null;
+    this.#target = null;
+  }
+
+  #refusal(call: CallArguments, local: boolean): ClusterError | null {
+    if (this.#ended === 'stopped') return this.withAdvice(this.#stopReason());
+    if (call.signal?.aborted === true) return this.neverSent('Aborted');
+    if (local) return null;
+    if (this.#ended === 'leaderLost') return leaderLostForGood();
+    return this.#machineError && machineFailed(this.#machineError);
+  }
+
+  #route(lane: ReadLane): ReadLink | null {
+    if (lane.nodeId !== null) return this.#links.get(lane.nodeId) ?? null;
+    if (this.#leaderLink !== null || !lane.local) return this.#leaderLink;
+    for (const link of this.#links.values()) return link;
+    return null;
+  }
+
+  /**
+   * Batches all calls of the current turn, and never waits longer. If nothing is in flight, that means until all
+   * promises have run. Otherwise it lasts until the messages that have arrived are handled, since their answers cause
+   * further calls.
+   */
+  #scheduleFlush(): void {
+    if (this.#flushScheduled) return;
+    this.#flushScheduled = true;
+    if (this.#proposals.idle) nextTick(this.#flush);
+    else setImmediate(this.#flush);
+  }
+
+  readonly #flush = (): void => {
+    this.#flushScheduled = false;
+    if (this.#ended === 'stopped') return;
+    if (this.#beginnings === 0) this.#proposals.flush();
+    this.#reads.flush();
+  };
+
+  #receiveFromNode(link: AttachedNode, message: NodeToHost): void {
+    switch (message.kind) {
+      case 'leadership':
+        link.update(message.leadership);
+        this.#followLeader();
+        this.event.publish(link.id, message);
+        return;
+      case 'configuration':
+      case 'peer':
+      case 'status':
+        this.event.publish(link.id, message);
+        return;
+      case 'readsRefused':
+        this.#reads.refused(link, message.batches);
+        return;
+      case 'problem':
+        this.problem = message.problem;
+        return;
+      case 'proposalsRefused':
+        this.#proposals.refused(message.payloads, toClusterError(message.error));
+        return;
+      default:
+        this.#reads.received(link, message);
+    }
+  }
+
+  #receiveFromStore(link: AttachedNode, message: StoreToHost): void {
+    if (message.kind === 'packedAnswers') this.#receiveFromStore(link, unpackResults(message));
+    else if (message.kind === 'answers') this.#proposals.answered(message.runs);
+    else if (message.kind === 'readAnswers' || message.kind === 'parkedAnswers') this.#reads.received(link, message);
+    else if (message.kind === 'answerPiece') this.#reads.receivedPiece(link, message);
+    else this.#subscriptions.received(message);
+  }
+
+  /** Resolves with the current index. No write is sent until it is known, so that later writes have a higher index. */
+  async #now(signal: AbortSignal | undefined): Promise<number> {
+    this.#beginnings += 1;
+    try {
+      return await this.currentIndex(null, { deadline: Number.POSITIVE_INFINITY, signal });
+    } finally {
+      this.#beginnings -= 1;
+      this.#scheduleFlush();
+    }
+  }
+
+  #followLeader(): void {
+    const leader = this.#findLeader();
+    this.#leaderLink = leader;
+    this.#reads.leaderChanged();
+    this.#subscriptions.reroute();
+    const target = leader === null ? null : leader.target();
+    if (target === this.#target) return;
+    this.#target = target;
+    this.#proposals.retarget(target);
+  }
+
+  #findLeader(): AttachedNode | null {
+    let leader: AttachedNode | null = null;
+    for (const link of this.#links.values()) {
+      assert(!link.leads || link.term !== leader?.term, 'a term has at most one leader');
+      if (link.leads && link.term > (leader?.term ?? 0)) leader = link;
+    }
+    return leader;
+  }
+
+  #detach(link: AttachedNode): void {
+    if (!link.attached) return;
+    for (const message of link.takeRemainingResults()) this.#receiveFromStore(link, message);
+    link.close();
+    this.#links.delete(link.id);
+    this.#followLeader();
+    this.#proposals.nodeEnded(link.id, this.options.crashOf?.(link.id) ?? null);
+    this.#reads.linkEnded(link);
+  }
+}

@@ -1,0 +1,452 @@
+/**
+ * A node's store without its thread: applies what the engine commits, responds to the writes and reads of the host and
+ * the brokers, runs the controller, and takes and restores snapshots. Its effects are calls of a `StoreShell`, so that
+ * a result leaves before the work that follows it, such as a snapshot.
+ */
+import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../engine.js';
+import type { HostToStore, StoreInput, StoreToHost } from '../ports/messages.js';
+import { unreachable } from '../../base/errors/assert.js';
+import { toClusterError } from '../../base/errors/errors.js';
+import type { Publisher } from '../../metadata/watching/publisher.js';
+import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
+import { halveRuns, payloadBytes, type EntryRun } from '../raft/entries.js';
+import type { SnapshotRead, SnapshotWrite } from '../raft/messages.js';
+import type { ResultDifference } from '../state-machine/result-difference.js';
+import { toResultRuns, type ResultRun } from '../state-machine/result-runs.js';
+import { ControllerHolder } from '../state-machine/controller-holder.js';
+import type { ReplicatedState } from '../state-machine/exactly-once.js';
+import type { HostedController, Moment } from '../state-machine/hosted-controller.js';
+import { ReadQueue, type ReadQueueOptions } from '../state-machine/read-queue.js';
+import type { HostedStateMachine } from '../state-machine/state-machine.js';
+import {
+  adviseOnDifference,
+  DIVERGED_SNAPSHOT,
+  refuseSnapshot,
+} from '../state-machine/snapshot-not-saved.js';
+import { WatchedQueries } from '../state-machine/watched-queries.js';
+import type { SnapshotStore } from '../storage/snapshot-store.js';
+import type { ClientId } from './effects.js';
+import { ResultCheck } from './result-check.js';
+import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
+import type { StoreShell, StoreTimer } from './store-shell.js';
+import { WriteTracer } from './write-tracer.js';
+import type { ResultFile } from '../storage/result-file.js';
+import { ReplayCheck } from './replay-check.js';
+import { StateCaptures } from './state-captures.js';
+
+export const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
+/**
+ * More entries are requested once this share of the window has been applied, since a request for every batch would cost
+ * the node a turn.
+ */
+const PULL_AGAIN_SHARE = 1 / 4;
+/** How long after an entry of another process a snapshot waits for the hash of its result. */
+const LATE_HASHES_MS = 1_000;
+
+/** Sends a message to the host or to one broker. */
+export type Post = (message: StoreToHost) => void;
+
+/** A state machine, and the parts that only the metadata has. */
+export interface Hosted {
+  readonly machine: HostedStateMachine;
+  readonly controller: HostedController | null;
+  /** The rules version that this store must activate, or null if there is none. */
+  readonly pendingRules: () => number | null;
+  readonly publish: (appliedIndex: number, post: Post) => Publisher | null;
+  /** A larger batch is applied and answered in two halves. At least 1. */
+  readonly maxUnsplitEntries: number;
+}
+
+export interface NodeStoreOptions extends Hosted {
+  /** Wraps `machine`, and has restored the newest snapshot of `snapshotStore`. */
+  readonly state: Pick<ReplicatedState, 'appliedIndex' | 'appliedTerm' | 'applyRuns' | 'capture' | 'restore'>;
+  readonly snapshotStore: SnapshotStore;
+  readonly snapshotTarget: SnapshotTarget;
+  /** A snapshot is due after this many applied entries. */
+  readonly snapshotEntries: number;
+  /** The default timeout of calls. */
+  readonly callTimeoutMs: number;
+  /** The maximum size of committed entries in flight to this store. */
+  readonly pullWindowBytes: number;
+  readonly postHost: Post;
+  /** Whether results are compared with those of the other processes of a shared log. */
+  readonly checksResults?: boolean;
+  /** True: only a caller begins a snapshot, so that this store's state does not replace that of a service. */
+  readonly snapshotsOnlyOnRequest?: boolean | undefined;
+  /** Where a definition's results are recorded, so that a replay can be compared with them. */
+  readonly resultFile?: ResultFile | undefined;
+  readonly isTracing: boolean;
+  readonly meters?: MetadataStoreMeters;
+}
+
+type Committed = Extract<EngineToStore, { kind: 'committed' }>;
+
+/** The host or a broker. */
+interface Client {
+  readonly post: Post;
+  readonly reads: ReadQueue;
+}
+
+export class NodeStore {
+  readonly snapshots: SnapshotKeeping;
+  readonly captures: StateCaptures;
+  readonly #shell: StoreShell;
+  readonly #host: Client;
+  /** Keyed by the incarnation of the broker's thread. */
+  readonly #brokers = new Map<number, Client>();
+  /** The sessions of brokers. All others belong to the host. */
+  readonly #sessions = new Map<string, Client>();
+  readonly #machine: HostedStateMachine;
+  readonly #state: NodeStoreOptions['state'];
+  readonly #meters: MetadataStoreMeters | undefined;
+  readonly #tracer: WriteTracer | null;
+  readonly #resultCheck: ResultCheck | null;
+  readonly #replayCheck: ReplayCheck | null;
+  readonly #snapshotsOnlyOnRequest: boolean;
+  readonly #pullAgainBytes: number;
+  readonly #maxUnsplitEntries: number;
+  /** Null for a custom state machine, which has no controller. */
+  readonly #controllerHolder: ControllerHolder | null;
+  /** Publishes changes of the metadata. Null for a custom state machine, whose watches repeat a query instead. */
+  readonly #publisher: Publisher | null;
+  /** Chunks of the snapshot being received. */
+  #received: Uint8Array[] = [];
+  /** Null unless the state machine is a definition. */
+  readonly #watchedQueries: WatchedQueries | null;
+  readonly #readQueues = new Set<ReadQueue>();
+  /** Serves the reads that other processes forward to the controller on this node. */
+  readonly #forwarded: ReadQueue;
+  /** The size of applied entries that were not requested again yet. */
+  #consumedBytes = 0;
+  /** The first chunk of a snapshot whose results are not all compared yet, and until when hashes may still come. */
+  #heldChunk: Extract<StoreToEngine, { kind: 'snapshotChunk' }> | null = null;
+  #hashesDueAt = 0;
+
+  constructor(shell: StoreShell, options: NodeStoreOptions) {
+    const { state, controller, meters } = options;
+    this.#shell = shell;
+    this.#machine = options.machine;
+    this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, options.pendingRules);
+    this.#state = state;
+    this.captures = new StateCaptures(state, options.machine);
+    const watching = { machine: options.machine, appliedIndex: () => state.appliedIndex, now: () => shell.now() };
+    this.#watchedQueries = options.machine.definition === undefined ? null : new WatchedQueries(watching);
+    this.#meters = meters;
+    this.#tracer = options.isTracing ? new WriteTracer(shell.log) : null;
+    this.#resultCheck = options.checksResults === true ? this.#openResultCheck() : null;
+    this.#replayCheck = this.#openReplayCheck(options.resultFile);
+    this.#snapshotsOnlyOnRequest = options.snapshotsOnlyOnRequest === true;
+    this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
+    this.#maxUnsplitEntries = options.maxUnsplitEntries;
+    this.snapshots = new SnapshotKeeping({
+      shell,
+      store: options.snapshotStore,
+      target: options.snapshotTarget,
+      snapshotEntries: options.snapshotEntries,
+      callTimeoutMs: options.callTimeoutMs,
+      appliedIndex: () => state.appliedIndex,
+      capture: () => state.capture(),
+      kept: (index, tookMs) => {
+        meters?.saved(tookMs);
+        shell.log('debug', 'snapshot kept', { index, tookMs });
+        shell.postNode({ kind: 'snapshotDurable', index });
+      },
+    });
+    this.#host = this.#openClient(options.postHost);
+    this.#publisher = options.publish(state.appliedIndex, options.postHost);
+    this.#forwarded = this.#openReadQueue((message) => shell.postNode(message));
+    shell.postNode({ kind: 'pull', bytes: options.pullWindowBytes, appliedIndex: state.appliedIndex });
+  }
+
+  get resultDifference(): ResultDifference | null {
+    return this.#resultCheck?.difference ?? null;
+  }
+
+  areRulesInForce(): boolean {
+    return this.#controllerHolder?.areRulesInForce() !== false;
+  }
+
+  stop(): void {
+    for (const readQueue of this.#readQueues) readQueue.stop();
+    this.snapshots.stop();
+  }
+
+  timerFired(timer: StoreTimer): void {
+    if (timer === 'controller') this.#control();
+    else if (timer === 'lateHashes') this.#sendHeldChunk(true);
+    else this.snapshots.timerFired(timer);
+  }
+
+  receiveFromNode(message: StoreInput): void {
+    switch (message.kind) {
+      case 'committed':
+        this.#applyCommitted(message);
+        return;
+      case 'resultHashes':
+        this.#resultCheck?.acknowledged(message.hashes, this.#state.appliedIndex);
+        this.#sendHeldChunk(false);
+        return;
+      case 'stateAccepted':
+        this.#resultCheck?.accept(message.index);
+        this.snapshots.setDivergence(null);
+        return;
+      case 'snapshotSaved':
+        this.snapshots.savedInSharedLog(message.index, message.bytes);
+        if (message.isOwn && this.resultDifference !== null) this.#shell.warn('diverged snapshot', DIVERGED_SNAPSHOT);
+        return;
+      case 'snapshotFailed':
+        this.snapshots.failedInSharedLog(toClusterError(message.error));
+        return;
+      case 'reads':
+        this.#read(this.#host.reads, message);
+        return;
+      case 'forwardedReads':
+        this.#read(this.#forwarded, message);
+        return;
+      case 'brokerReads':
+        this.#read(this.#brokers.get(message.broker)?.reads, message);
+        return;
+      case 'brokerSession': {
+        const broker = this.#brokers.get(message.broker);
+        if (broker !== undefined) this.#sessions.set(message.session, broker);
+        return;
+      }
+      case 'detachBroker':
+        this.#detachBroker(message.broker);
+        return;
+      case 'leadership':
+        if (this.#controllerHolder?.update(message.leadership, this.#moment()) === true) this.#retryParked();
+        this.#control();
+        return;
+      case 'snapshotRead':
+        this.#readChunk(message.read);
+        return;
+      case 'snapshotWrite':
+        this.#receiveChunk(message.write);
+        return;
+      default:
+        unreachable(message);
+    }
+  }
+
+  /** A snapshot begins only after the last part, since the log in etcd is read and trimmed by whole batches. */
+  #applyCommitted(committed: Committed): void {
+    for (const part of this.#partsOf(committed)) {
+      for (const runs of this.captures.split(part)) {
+        this.captures.captureDue();
+        this.#apply(runs, committed);
+      }
+    }
+    if (this.#resultCheck !== null && !committed.answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
+    this.snapshots.applied(bytesOf(committed.runs));
+  }
+
+  /**
+   * A snapshot would keep a start with the right code from replaying these entries. The replay must end first, since
+   * only a late result may show what an early command has changed.
+   */
+  #isReplayInDoubt(replayEnd: number): boolean {
+    const isCompared = this.#machine.definition !== undefined && (this.#replayCheck ?? this.#resultCheck) !== null;
+    return (isCompared && this.#state.appliedIndex < replayEnd) || this.#replayCheck?.hasDiffered === true;
+  }
+
+  #mustSuspendSnapshots(replayEnd: number): boolean {
+    return this.#snapshotsOnlyOnRequest || this.#isReplayInDoubt(replayEnd);
+  }
+
+  /**
+   * Callers that wait for their results tend to gather in one batch, so that only one thread at a time would work. With
+   * two halves, they prepare their next writes while the second half is applied.
+   */
+  #partsOf({ runs, answer }: Committed): (readonly EntryRun[])[] {
+    const entries = runs.reduce((sum, { count }) => sum + count, 0);
+    return answer && entries > this.#maxUnsplitEntries ? halveRuns(runs) : [runs];
+  }
+
+  #apply(runs: readonly EntryRun[], { answer, replayEnd }: Committed): void {
+    const before = this.#state.appliedIndex;
+    const results = this.#state.applyRuns(runs);
+    this.#tracer?.entries('entry applied', runs);
+    // Before responding, so that the hashes are kept even if the caller closes at once.
+    this.#resultCheck?.applied(runs, results, answer);
+    this.#replayCheck?.applied(runs, results, answer, replayEnd);
+    // Publish before responding, so that views have reached a response's index by the time it arrives.
+    this.#publisher?.applied(this.#state.appliedIndex);
+    if (answer && results.length > 0) {
+      this.#tracer?.resultsSent(results);
+      this.#postResults(toResultRuns(results));
+    }
+    this.#pullAgain(bytesOf(runs));
+    this.snapshots.suspend(this.#mustSuspendSnapshots(replayEnd));
+    // A replay is no write, so that a start with the wrong code does not make its state permanent.
+    const writeIndex = this.#machine.definition?.lastWriteIndex() ?? 0;
+    if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
+    for (const readQueue of this.#readQueues) readQueue.applied();
+    this.#control();
+  }
+
+  #pullAgain(appliedBytes: number): void {
+    this.#consumedBytes += appliedBytes;
+    if (this.#consumedBytes < this.#pullAgainBytes) return;
+    this.#shell.postNode({ kind: 'pull', bytes: this.#consumedBytes, appliedIndex: this.#state.appliedIndex });
+    this.#consumedBytes = 0;
+  }
+
+  #openReplayCheck(file: ResultFile | undefined): ReplayCheck | null {
+    const { definition } = this.#machine;
+    if (file === undefined || definition === undefined) return null;
+    return new ReplayCheck({
+      file,
+      definition,
+      warn: (...warning) => this.#shell.warn(...warning),
+    });
+  }
+
+  #openResultCheck(): ResultCheck {
+    return new ResultCheck({
+      definition: this.#machine.definition,
+      publish: (hashes) => this.#shell.postNode({ kind: 'resultHashes', hashes }),
+      found: (difference) => {
+        this.snapshots.setDivergence(refuseSnapshot(difference));
+        this.#shell.warn('result difference', adviseOnDifference(difference));
+      },
+    });
+  }
+
+  // ------------------------------------------------------------ clients
+
+  attachBroker(broker: number, post: Post): void {
+    this.#brokers.set(broker, this.#openClient(post));
+  }
+
+  /** Ignores a broker that was detached, whose closed port may still deliver what it had queued. */
+  receiveFromClient(message: HostToStore, from: ClientId): void {
+    const client = from === null ? this.#host : this.#brokers.get(from);
+    if (client === undefined) return;
+    if (message.kind === 'query') client.reads.answerLocal(message.batch);
+    else if (message.kind === 'forget') client.reads.forget(message.reads);
+    else if (message.kind === 'more') client.reads.continue(message.read);
+    else this.#publisher?.receive(message, client.post);
+  }
+
+  #openClient(post: Post): Client {
+    const reads = this.#openReadQueue(post, {
+      answer: (request) => this.#machine.queryInPieces?.(request) ?? null,
+      post,
+    });
+    return { post, reads };
+  }
+
+  #detachBroker(instanceId: number): void {
+    const broker = this.#brokers.get(instanceId);
+    if (broker === undefined) return;
+    this.#brokers.delete(instanceId);
+    this.#readQueues.delete(broker.reads);
+    this.#publisher?.unsubscribeAll(broker.post);
+    for (const [session, client] of this.#sessions) if (client === broker) this.#sessions.delete(session);
+  }
+
+  /** The read queue is undefined if the broker has ended. Its last heartbeat must then not unfence it. */
+  #read(
+    readQueue: ReadQueue | undefined,
+    { index, batch }: { readonly index: number; readonly batch: ReadBatch },
+  ): void {
+    if (readQueue === undefined) return;
+    this.#controllerHolder?.onRequests(batch.requests, this.#moment());
+    readQueue.wait(index, batch);
+    this.#control();
+  }
+
+  #postResults(all: readonly ResultRun[]): void {
+    const byClient = new Map<Client, ResultRun[]>();
+    for (const run of all) {
+      const client = this.#sessions.get(run.session) ?? this.#host;
+      const runs = byClient.get(client);
+      if (runs === undefined) byClient.set(client, [run]);
+      else runs.push(run);
+    }
+    for (const [{ post }, runs] of byClient) post({ kind: 'answers', runs });
+  }
+
+  // ------------------------------------------------------------ the controller
+
+  #control(): void {
+    if (this.#controllerHolder === null) return;
+    const moment = this.#moment();
+    const proposal = this.#controllerHolder.takeProposal(moment, this.#state.appliedTerm);
+    if (proposal !== null) this.#shell.postNode(proposal);
+    const wakeUpAt = this.#controllerHolder.nextWakeUp(moment);
+    if (wakeUpAt === Number.POSITIVE_INFINITY) this.#shell.stopTimer('controller');
+    else this.#shell.startTimer('controller', wakeUpAt - moment.now);
+  }
+
+  #moment(): Moment {
+    return { now: this.#shell.now(), unixMs: this.#shell.unixMs(), appliedIndex: this.#state.appliedIndex };
+  }
+
+  // ------------------------------------------------------------ snapshots
+
+  /** Hashes follow their entries, so without a wait a state could be saved just before it is known to have diverged. */
+  #readChunk(read: SnapshotRead): void {
+    this.#heldChunk = { kind: 'snapshotChunk', to: read.to, ...this.snapshots.read(read) };
+    if (!this.#sendHeldChunk(false))
+      this.#shell.startTimer('lateHashes', Math.max(0, this.#hashesDueAt - this.#shell.now()));
+  }
+
+  /** Returns false if it must still wait. */
+  #sendHeldChunk(isOverdue: boolean): boolean {
+    const chunk = this.#heldChunk;
+    if (chunk === null) return true;
+    if (isOverdue) this.#resultCheck?.stopAwaiting(chunk.index);
+    if (this.#resultCheck?.awaitsHashes(chunk.index) === true) return false;
+    this.#heldChunk = null;
+    this.#shell.postNode(chunk);
+    return true;
+  }
+
+  /** Changes nothing before the last chunk, so that an interrupted transfer leaves the old state. */
+  #receiveChunk({ snapshot, offset, bytes, done }: SnapshotWrite): void {
+    if (offset === 0) this.#received = [];
+    this.#received.push(bytes);
+    if (!done) return;
+    const chunks = this.#received;
+    this.#received = [];
+    // An older snapshot than the applied state contains nothing new.
+    const isNew = snapshot.index > this.#state.appliedIndex;
+    const ok = !isNew || this.#state.restore(Buffer.concat(chunks), snapshot, endNode);
+    if (isNew && ok) {
+      this.#meters?.received();
+      this.#resultCheck?.restored(snapshot.index);
+      this.#shell.log('info', 'snapshot received', { index: snapshot.index, term: snapshot.term });
+      this.#publisher?.restored(snapshot.index);
+      this.snapshots.keepReceived({ description: snapshot, received: true, serialize: () => chunks });
+    }
+    this.#shell.postNode({ kind: 'snapshotRestored', index: snapshot.index, ok });
+    this.#retryParked();
+  }
+
+  #retryParked(): void {
+    for (const readQueue of this.#readQueues) readQueue.retryParked();
+  }
+
+  #openReadQueue(post: (message: AnsweredReads) => void, inPieces?: ReadQueueOptions['inPieces']): ReadQueue {
+    const readQueue = new ReadQueue({
+      ...(inPieces === undefined ? {} : { inPieces }),
+      machine: this.#watchedQueries ?? this.#machine,
+      answerControl: (request) => this.#controllerHolder?.answer(request, this.#moment()),
+      appliedIndex: () => this.#state.appliedIndex,
+      post,
+    });
+    this.#readQueues.add(readQueue);
+    return readQueue;
+  }
+}
+
+/** The leader would send the same snapshot again and again, and the user's `restore` would never take it. */
+function endNode(error: Error): never {
+  throw error;
+}
+
+function bytesOf(runs: readonly EntryRun[]): number {
+  return runs.reduce((sum, run) => sum + payloadBytes(run), 0);
+}

@@ -1,0 +1,370 @@
+/**
+ * Writes a node's snapshots when the pacer or a caller asks for them: one slice at a time between the messages of its
+ * thread, with pauses. The snapshot store keeps it, and the state machine defines its content.
+ */
+import type { SnapshotRead } from '../raft/messages.js';
+import { FAILED_SNAPSHOT, SnapshotNotSaved } from '../state-machine/snapshot-not-saved.js';
+import { isStorageFailure } from '../storage/disk.js';
+import type { NewSnapshot, SnapshotPart, SnapshotStore } from '../storage/snapshot-store.js';
+import { must } from '../../base/errors/assert.js';
+import type { ClusterError } from '../../base/errors/errors.js';
+import { SnapshotPacer } from './snapshot-pacer.js';
+import type { SnapshotTimer, StoreShell } from './store-shell.js';
+import { ADVICE } from '../../base/errors/advice.js';
+
+/** Under load, a snapshot uses a third of its thread. */
+const PAUSE_PER_SLICE = 2;
+/** A step that blocks the thread for this share of the calls' timeout gets a warning. */
+const WARNED_SHARE_OF_TIMEOUT = 1 / 2;
+const UNSAVED_WRITES =
+  'The state machine could not save a snapshot of its last writes, and tries again as long as it runs. Nothing is ' +
+  'lost, but until then a start replays them, so do not change the results of their commands without a new version.';
+const UNTRIMMED_LOG =
+  'A snapshot could not be saved, and is tried again later. Nothing is lost, but until then the log grows, and a ' +
+  'start takes longer.';
+
+/** Where a snapshot outlives the process. */
+export type SnapshotTarget =
+  | { readonly kind: 'none' }
+  /** All `nodes` share the CPU time of one process. */
+  | { readonly kind: 'folder'; readonly nodes: number }
+  /** The engine saves it in a log that processes share. `jitter`: from [0, 1), and different in each process. */
+  | { readonly kind: 'sharedLog'; readonly jitter: number };
+
+interface TargetTraits {
+  readonly outlivesProcess: boolean;
+  /** Whether a snapshot counts as saved only once the engine has put it into the shared log. */
+  readonly isShared: boolean;
+  /** The number of stores that write their snapshots at the same time. */
+  readonly nodes: number;
+  readonly jitter: number;
+}
+
+function traitsOf(target: SnapshotTarget): TargetTraits {
+  switch (target.kind) {
+    case 'none':
+      return { outlivesProcess: false, isShared: false, nodes: 1, jitter: 0 };
+    case 'folder':
+      return { outlivesProcess: true, isShared: false, nodes: target.nodes, jitter: 0 };
+    case 'sharedLog':
+      return { outlivesProcess: true, isShared: true, nodes: 1, jitter: target.jitter };
+  }
+}
+
+/** Why a snapshot is taken: to trim the log, to shorten the replay of a definition's writes, or for `take()`. */
+type SnapshotReason = 'log' | 'writes' | 'caller';
+/** `failure`: null unless a caller's snapshot has failed. */
+type Ended = (failure: ClusterError | null) => void;
+
+export interface SnapshotKeepingOptions {
+  readonly shell: StoreShell;
+  readonly store: SnapshotStore;
+  readonly target: SnapshotTarget;
+  /** A snapshot is due after this many applied entries. */
+  readonly snapshotEntries: number;
+  /** The default timeout of the calls that wait while a step of a snapshot runs. */
+  readonly callTimeoutMs: number;
+  readonly appliedIndex: () => number;
+  readonly capture: () => NewSnapshot;
+  /** Called when a snapshot is durable. `tookMs` is the time spent on it. */
+  readonly kept: (index: number, tookMs: number) => void;
+}
+
+export class SnapshotKeeping {
+  readonly #options: SnapshotKeepingOptions;
+  readonly #target: TargetTraits;
+  /** The snapshot being written, and the callers that wait for it. */
+  #keeping: Generator<void, void, void> | null = null;
+  #ended: Ended[] = [];
+  #reason: SnapshotReason = 'log';
+  /** The time spent on the latest snapshot, from its capture on. */
+  #keepingMs = 0;
+  #appliedAtSlice = 0;
+  readonly #pacer: SnapshotPacer;
+  #isStopped = false;
+  #isSuspended = false;
+  #refusal: ClusterError | null = null;
+  /** When the pacer's timer fires. */
+  #wakeUpAt = Number.POSITIVE_INFINITY;
+  /** The newest snapshot in the shared log, the one that the engine was asked to save, and the callers that wait. */
+  #sharedIndex = 0;
+  #submittedIndex = 0;
+  #waitingForShared: ((failure: ClusterError | null) => void)[] = [];
+
+  constructor(options: SnapshotKeepingOptions) {
+    this.#options = options;
+    this.#target = traitsOf(options.target);
+    this.#pacer = new SnapshotPacer(options.snapshotEntries, this.#target.jitter);
+  }
+
+  /** Records a definition's command that is no replay. `isAnswered`: this store has sent its result. */
+  written(index: number, isAnswered: boolean): void {
+    const { shell } = this.#options;
+    if (!this.#target.outlivesProcess || !this.#savesWrites) return;
+    this.#pacer.written(index, isAnswered || !this.#target.isShared, shell.now());
+    this.#schedule();
+  }
+
+  /** `refusal`: for the callers of a store whose state differs from the acknowledged one. Null: it does not. */
+  setDivergence(refusal: ClusterError | null): void {
+    this.#refusal = refusal;
+    this.#submittedIndex = 0;
+    this.#options.shell.postNode({ kind: 'divergence', isDiverged: refusal !== null });
+    if (refusal !== null) for (const wake of this.#waitingForShared.splice(0)) wake(refusal);
+    this.#schedule();
+  }
+
+  /** While it is suspended, only `take()` begins a snapshot. */
+  suspend(isSuspended: boolean): void {
+    if (isSuspended === this.#isSuspended) return;
+    this.#isSuspended = isSuspended;
+    this.#schedule();
+  }
+
+  /** Called when any process has saved a snapshot in the shared log. */
+  savedInSharedLog(index: number, bytes: number): void {
+    this.#sharedIndex = index;
+    this.#pacer.saved(index);
+    this.#pacer.spentBytes(bytes, this.#options.shell.now());
+    this.#schedule();
+    for (const wake of this.#waitingForShared.splice(0)) wake(null);
+  }
+
+  /** An etcd that does not respond may do so again before the callers' deadlines. */
+  failedInSharedLog(error: ClusterError): void {
+    const isRefused = error.code !== 'NoLeader';
+    if (this.#waitingForShared.length === 0) this.#warnOfFailure(error, isRefused);
+    else if (isRefused) for (const wake of this.#waitingForShared.splice(0)) wake(error);
+  }
+
+  /** Resolves once a saved snapshot covers the writes so far. If the disk fails, it only warns. */
+  async saveWrites(): Promise<void> {
+    const { store } = this.#options;
+    const wanted = this.#pacer.lastUnsavedIndex;
+    if (!this.#savesWrites || wanted === 0) return;
+    if (this.#target.isShared) {
+      await this.take(wanted);
+      return;
+    }
+    if (this.#keeping !== null) await this.#requested('writes');
+    if (!this.#isStopped && store.index < wanted) await this.#requested('writes');
+  }
+
+  /** Records that this many more bytes were applied. */
+  applied(bytes: number): void {
+    this.#pacer.applied(bytes);
+    this.#beginIfDue();
+  }
+
+  /** Resolves with the index of a snapshot that covers `wanted`, and takes one if there is none. */
+  async take(wanted = this.#options.appliedIndex()): Promise<number> {
+    const { store } = this.#options;
+    if (this.#target.isShared && this.#sharedIndex >= wanted) return this.#sharedIndex;
+    while ((store.storedIndex ?? store.index) < wanted) {
+      const failure = await this.#requested('caller');
+      if (failure !== null) throw new SnapshotNotSaved(failure);
+    }
+    return this.#target.isShared ? this.#share(wanted) : store.index;
+  }
+
+  /** Resolves once the shared log has the newest snapshot that was taken here, or a later one. A refusal only warns. */
+  async saveTaken(): Promise<void> {
+    if (!this.#savesWrites) return;
+    await this.#share(this.#options.store.index).catch((error: unknown) => {
+      if (!(error instanceof SnapshotNotSaved)) throw error;
+      this.#warnOfFailure(error, this.#savesWrites);
+    });
+  }
+
+  async #share(wanted: number): Promise<number> {
+    if (this.#refusal !== null) throw new SnapshotNotSaved(this.#refusal);
+    this.#submit(wanted);
+    while (this.#sharedIndex < wanted) {
+      const failure = await new Promise<ClusterError | null>((resolve) => this.#waitingForShared.push(resolve));
+      if (failure !== null) throw new SnapshotNotSaved(failure);
+    }
+    return this.#sharedIndex;
+  }
+
+  /** Begins a snapshot unless one is being written. `ended` is called when that one is durable or abandoned. */
+  request(ended: Ended, reason: SnapshotReason = 'log'): void {
+    this.#ended.push(ended);
+    if (this.#keeping === null) this.#begin(reason);
+  }
+
+  #requested(reason: SnapshotReason): Promise<ClusterError | null> {
+    return new Promise((resolve) => this.request(resolve, reason));
+  }
+
+  timerFired(timer: SnapshotTimer): void {
+    if (timer === 'snapshotSlice') this.#writeSlice();
+    else this.#wakeUp();
+  }
+
+  /** A snapshot that is kept as a captured state is encoded only now, which also counts for the cooldown. */
+  read(read: SnapshotRead): SnapshotPart {
+    const { shell, store } = this.#options;
+    const startedAt = shell.now();
+    const part = store.read(read);
+    const tookMs = this.#endStep(startedAt);
+    if (tookMs > 0) this.#pacer.coolDown(tookMs, shell.now());
+    this.#pacer.spentTime(tookMs);
+    this.#schedule();
+    return part;
+  }
+
+  /** Stores a received snapshot at once, and abandons the one being written. */
+  keepReceived(snapshot: NewSnapshot): void {
+    this.#end();
+    for (const keeping = this.#options.store.keep(snapshot); keeping.next().done !== true;);
+    this.#pacer.saved(snapshot.description.index);
+    this.#schedule();
+  }
+
+  stop(): void {
+    this.#pacer.endCooldown();
+    this.#isStopped = true;
+    this.#schedule();
+    this.#end();
+    this.#options.store.close();
+  }
+
+  get #savesWrites(): boolean {
+    return !this.#isStopped && !this.#isSuspended && this.#refusal === null;
+  }
+
+  #beginIfDue(): void {
+    const { appliedIndex, store } = this.#options;
+    if (this.#isSuspended || this.#keeping !== null) return;
+    if (this.#pacer.isDueForLog(appliedIndex() - store.index)) this.#begin('log');
+  }
+
+  /** The writes wait for a snapshot that is being written or saved, which may cover them. */
+  #schedule(): void {
+    const { shell } = this.#options;
+    const mayBegin = this.#savesWrites && this.#keeping === null && this.#submittedIndex <= this.#sharedIndex;
+    const at = Math.min(this.#pacer.cooldownEndsAt, mayBegin ? this.#pacer.writesDueAt : Number.POSITIVE_INFINITY);
+    if (at === this.#wakeUpAt) return;
+    this.#wakeUpAt = at;
+    if (at === Number.POSITIVE_INFINITY) shell.stopTimer('snapshotPacer');
+    else shell.startTimer('snapshotPacer', Math.max(0, at - shell.now()));
+  }
+
+  #wakeUp(): void {
+    const isForWrites = this.#wakeUpAt < this.#pacer.cooldownEndsAt;
+    this.#wakeUpAt = Number.POSITIVE_INFINITY;
+    if (isForWrites) {
+      const wanted = this.#pacer.lastUnsavedIndex;
+      if (this.#target.isShared) this.#ended.push(() => this.#savesWrites && this.#submit(wanted));
+      this.#begin('writes');
+    } else {
+      this.#pacer.endCooldown();
+      this.#beginIfDue();
+    }
+    this.#schedule();
+  }
+
+  /** Asks the engine to save the newest snapshot, unless that of another process covers `index` first. */
+  #submit(index: number): void {
+    this.#submittedIndex = Math.max(this.#submittedIndex, index);
+    this.#options.shell.postNode({ kind: 'saveSnapshot', index: this.#submittedIndex });
+    this.#schedule();
+  }
+
+  #begin(reason: SnapshotReason): void {
+    this.#keepingMs = 0;
+    this.#reason = reason;
+    const { shell, store, capture } = this.#options;
+    const startedAt = shell.now();
+    this.#pacer.beginSnapshot(reason === 'writes', startedAt);
+    this.#keeping = store.keep({
+      ...capture(),
+      requested: this.#ended.length > 0,
+      isOptional: reason !== 'caller',
+      trimsLog: reason === 'log',
+    });
+    this.#schedule();
+    this.#writeSlice(startedAt);
+  }
+
+  #writeSlice(startedAt = this.#options.shell.now()): void {
+    const { shell, store, kept } = this.#options;
+    const done = this.#step();
+    if (done === null) return;
+    const tookMs = this.#endStep(startedAt);
+    this.#keepingMs += tookMs;
+    // The last step mostly waits for the disk, which takes no CPU time from the other nodes.
+    this.#pacer.spentTime(done ? tookMs : this.#target.nodes * tookMs);
+    if (!done) {
+      this.#scheduleSlice(tookMs);
+      return;
+    }
+    kept(store.index, this.#keepingMs);
+    if (!this.#target.isShared) this.#pacer.saved(store.index);
+    this.#pacer.coolDown(this.#keepingMs, shell.now());
+    this.#end();
+    this.#schedule();
+  }
+
+  /** Returns whether the snapshot is complete. Null if it has failed. */
+  #step(): boolean | null {
+    try {
+      return must(this.#keeping, 'a snapshot being written').next().done === true;
+    } catch (error) {
+      if (!isStorageFailure(error)) throw error;
+      const isForLog = this.#reason === 'log';
+      this.#warnOfFailure(error, isForLog);
+      this.#pacer.failed(isForLog, this.#options.shell.now());
+      this.#end(this.#reason === 'caller' ? error : null);
+      this.#schedule();
+      return null;
+    }
+  }
+
+  #warnOfFailure({ message }: Error, isForLog: boolean): void {
+    const { shell } = this.#options;
+    if (this.#pacer.lastUnsavedIndex > 0) shell.warn(FAILED_SNAPSHOT, `${UNSAVED_WRITES} Cause: ${message}`);
+    else if (isForLog) shell.warn(FAILED_SNAPSHOT, `${UNTRIMMED_LOG} Cause: ${message}`);
+  }
+
+  /** Returns the duration of a step, during which the thread was blocked. */
+  #endStep(startedAt: number): number {
+    const { shell, callTimeoutMs } = this.#options;
+    const tookMs = shell.now() - startedAt;
+    if (tookMs >= WARNED_SHARE_OF_TIMEOUT * callTimeoutMs) {
+      shell.warn(
+        'slow snapshot',
+        `A snapshot blocked the state machine for ${Math.round(tookMs)} ms, and calls time out after ${callTimeoutMs} ms. ` +
+          ADVICE.proposalTimeout,
+      );
+    }
+    return tookMs;
+  }
+
+  /**
+   * Messages that arrived during a slice go first. While entries wait to be applied, the next slice waits too: all
+   * nodes of a machine write snapshots at the same time, and writes have priority.
+   */
+  #scheduleSlice(tookMs: number): void {
+    const { shell } = this.#options;
+    const keeping = this.#keeping;
+    const appliedIndex = this.#options.appliedIndex();
+    const isIdle = this.#appliedAtSlice === appliedIndex;
+    this.#appliedAtSlice = appliedIndex;
+    if (isIdle) {
+      shell.afterMessages(() => {
+        if (this.#keeping === keeping) this.#writeSlice();
+      });
+    } else shell.startTimer('snapshotSlice', PAUSE_PER_SLICE * tookMs);
+  }
+
+  /** Abandons an unfinished snapshot. */
+  #end(failure: ClusterError | null = null): void {
+    this.#options.shell.stopTimer('snapshotSlice');
+    this.#keeping?.return();
+    this.#keeping = null;
+    const ended = this.#ended;
+    this.#ended = [];
+    for (const resolve of ended) resolve(failure);
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * The states that a store has captured for the host, to compare or to save them. The host fetches one slice at a time,
+ * so writes continue in between.
+ */
+import { lastIndexOf, splitRuns, type EntryRun } from '../raft/entries.js';
+import type { SnapshotDescription } from '../raft/messages.js';
+import { AgreedIndex } from '../state-machine/agreed-index.js';
+import { digestInSlices } from '../state-machine/digest.js';
+import type { ReplicatedState } from '../state-machine/exactly-once.js';
+import type { CapturedState, HostedStateMachine } from '../state-machine/state-machine.js';
+import { must } from '../../base/errors/assert.js';
+import type { CaptureControl, CaptureForm, CaptureProgress } from '../ports/messages.js';
+
+export class StateCaptures implements CaptureControl {
+  readonly #state: Pick<ReplicatedState, 'appliedIndex' | 'capture'>;
+  readonly #machine: HostedStateMachine;
+  readonly #planned = new Map<string, AgreedIndex>();
+  readonly #captured = new Map<string, Record<CaptureForm, Iterator<Uint8Array>>>();
+
+  constructor(state: Pick<ReplicatedState, 'appliedIndex' | 'capture'>, machine: HostedStateMachine) {
+    this.#state = state;
+    this.#machine = machine;
+  }
+
+  captureSnapshot(id: string): SnapshotDescription {
+    const captured = this.#state.capture();
+    this.#keep(id, captured);
+    return captured.description;
+  }
+
+  plan(id: string, agreedIndex: SharedArrayBuffer): void {
+    this.#planned.set(id, new AgreedIndex(agreedIndex));
+    this.captureDue();
+  }
+
+  progress(id: string): CaptureProgress {
+    this.captureDue();
+    return { appliedIndex: this.#state.appliedIndex, isCaptured: this.#captured.has(id) };
+  }
+
+  nextSlice(id: string, form: CaptureForm): Uint8Array | null {
+    const slice = must(this.#captured.get(id), 'a captured state')[form].next();
+    return slice.done === true ? null : slice.value;
+  }
+
+  release(id: string): void {
+    this.#planned.delete(id);
+    this.#captured.delete(id);
+  }
+
+  /** Splits entries that are about to be applied at each agreed index. Call `captureDue` before each part. */
+  split(runs: readonly EntryRun[]): (readonly EntryRun[])[] {
+    for (const agreed of this.#planned.values()) {
+      const lastIndex = lastIndexOf(must(runs.at(-1), 'a run'));
+      const index = agreed.raise(lastIndex);
+      if (index !== null && must(runs[0], 'a run').firstIndex <= index && index < lastIndex)
+        return splitRuns(runs, index).flatMap((part) => this.split(part));
+    }
+    return [runs];
+  }
+
+  captureDue(): void {
+    for (const [id, agreed] of this.#planned) {
+      const { appliedIndex } = this.#state;
+      if (agreed.raise(appliedIndex) !== appliedIndex) continue;
+      this.#planned.delete(id);
+      this.#keep(id, this.#machine.capture());
+    }
+  }
+
+  #keep(id: string, captured: CapturedState): void {
+    this.#captured.set(id, {
+      bytes: captured.serialize()[Symbol.iterator](),
+      hash: digestInSlices(captured.serialize()),
+    });
+  }
+}

@@ -1,0 +1,245 @@
+/**
+ * The messages between the host, a Raft node and its metadata store, one section for each port, and the rule for
+ * transferring bytes. All messages survive structured clone, and every typed array owns its buffer. Each incarnation of
+ * an actor gets new ports, so a port identifies the incarnations at both ends, and messages for one that has ended are
+ * discarded.
+ */
+import type { MessagePort } from 'node:worker_threads';
+import type {
+  AnsweredReads,
+  EngineControl,
+  EngineToHost,
+  EngineToStore,
+  HostToEngine,
+  ParkedResults,
+  ParkedRead,
+  PostedPiece,
+  ReadBatch,
+} from '../engine.js';
+import type { CopiedEntry } from '../raft/copy-entries.js';
+import type { RaftLimits } from '../raft/limits.js';
+import type {
+  Configuration,
+  Member,
+  MembershipChange,
+  RefusalReason,
+  SnapshotDescription,
+} from '../raft/messages.js';
+import type { RaftStatus } from '../raft/status.js';
+import type { ResultDifference } from '../state-machine/result-difference.js';
+import type { ResultRun } from '../state-machine/result-runs.js';
+import type { NodeFiles } from '../storage/storage.js';
+import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from '../transport/messages.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
+import type { StoreToSubscriber, SubscriberToStore } from '../../metadata/watching/messages.js';
+import type { PackedRecords } from '../../metadata/watching/packed-records.js';
+import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
+import type { RaftNodeMetrics } from '../metrics/raft-node-meters.js';
+import type { ThreadUsage } from '../metrics/thread-meter.js';
+
+/** Copying a smaller buffer costs less than moving it. */
+const MIN_MOVED_BYTES = 12 * 1024;
+
+/**
+ * The transfer list of a message whose bytes the sender no longer needs. Large buffers are moved, since a copy makes
+ * both threads touch fresh memory. A message may contain the same buffer more than once.
+ */
+export function buffersToMove(bytes: readonly ArrayBufferView[]): ArrayBuffer[] {
+  const buffers = new Set<ArrayBuffer>();
+  for (const { byteLength, buffer } of bytes) if (byteLength >= MIN_MOVED_BYTES) buffers.add(buffer as ArrayBuffer);
+  return [...buffers];
+}
+
+// ---------------------------------------------------------------- host and raft-node
+
+/** A client of a node is the host or a broker. Each has its own ports, which carry the same messages. */
+export type ClientToNode = HostToEngine | { readonly kind: 'status' };
+
+/** `broker`: the incarnation of a broker's thread. */
+export type HostToNode =
+  | ClientToNode
+  | {
+      readonly kind: 'attachBroker';
+      readonly broker: number;
+      readonly nodePort: MessagePort;
+      readonly storePort: MessagePort;
+    }
+  /** Reads of this broker that are still unanswered are dropped, before any later message of the host has an effect. */
+  | { readonly kind: 'detachBroker'; readonly broker: number };
+
+export type NodeToHost =
+  | EngineToHost
+  | { readonly kind: 'status'; readonly status: RaftStatus }
+  | { readonly kind: 'configuration'; readonly configuration: Configuration }
+  /** The link to that node's current incarnation was connected, or has been lost. */
+  | { readonly kind: 'peer'; readonly peer: Member; readonly connected: boolean };
+
+// ---------------------------------------------------------------- raft-node and metadata-store
+
+/** A broker's port reaches the store through the node, so that it arrives before the broker's reads and writes. */
+export type NodeToStore =
+  | StoreInput
+  | { readonly kind: 'attachBroker'; readonly broker: number; readonly port: MessagePort };
+
+export type StoreInput =
+  | EngineToStore
+  | { readonly kind: 'detachBroker'; readonly broker: number }
+  /** The results of this session's writes go to that broker. */
+  | { readonly kind: 'brokerSession'; readonly broker: number; readonly session: string }
+  | { readonly kind: 'brokerReads'; readonly broker: number; readonly index: number; readonly batch: ReadBatch };
+
+// ---------------------------------------------------------------- host and metadata-store
+
+export type HostToStore =
+  /** Local reads, answered from whatever this store has applied. */
+  | { readonly kind: 'query'; readonly batch: ReadBatch }
+  /** Nobody waits for these reads any more. */
+  | { readonly kind: 'forget'; readonly reads: readonly ParkedRead[] }
+  /** Asks for the next piece of this read's answer. */
+  | { readonly kind: 'more'; readonly read: ParkedRead }
+  | SubscriberToStore;
+
+export type StoreToHost = ListedResults | PackedResults | ParkedResults | PostedPiece | StoreToSubscriber;
+
+export type ListedResults =
+  | { readonly kind: 'answers'; readonly runs: readonly ResultRun[] }
+  | Exclude<AnsweredReads, ParkedResults>;
+
+/** See `metadata/store/packed-results.ts`. `frame`: the message with its arrays emptied. */
+export interface PackedResults {
+  readonly kind: 'packedAnswers';
+  readonly frame: ListedResults;
+  readonly records: PackedRecords;
+}
+
+// ---------------------------------------------------------------- configurations of actors
+
+export interface RaftNodeConfig {
+  readonly hello: Hello;
+  readonly files: NodeFiles;
+  /** The configuration in force before the first entry. Empty for a node that joins later. */
+  readonly bootstrap: Configuration;
+  readonly limits: RaftLimits;
+  readonly electionTimeoutMs: number;
+  readonly heartbeatIntervalMs: number;
+  /** Seeds the jitter of timers. */
+  readonly seed: number;
+}
+
+export interface StateStoreConfig {
+  /** The module of the user's own state machine. Null: the metadata state machine. */
+  readonly stateMachine: string | null;
+  /** The memory of the `MachineRecord` of the user's state machine. */
+  readonly record?: SharedArrayBuffer;
+  /** Null: the thread keeps nothing, since everything is stored elsewhere. */
+  readonly files: NodeFiles | null;
+  /** The configuration in force before the first entry. */
+  readonly bootstrap: Configuration;
+  /** Takes a snapshot after this many applied entries. */
+  readonly snapshotEntries: number;
+  /** The number of nodes that share the process. */
+  readonly nodes: number;
+  /** The default timeout of calls. */
+  readonly proposalTimeoutMs: number;
+  readonly brokerSessionTimeoutMs: number;
+  /** The brokers that the cluster has started with. */
+  readonly initialBrokerIds?: Uint32Array;
+  /** The memory of the cluster's `OffsetVersions`. */
+  readonly offsetVersions?: SharedArrayBuffer;
+  /**
+   * Other processes apply the same log, and may run an older program. So this store does not put new rules in force by
+   * itself.
+   */
+  readonly keepsRules?: true;
+  /** The option `compareResults` of a user's state machine. */
+  readonly checksResults?: boolean;
+  /** See `NodeStoreOptions`. */
+  readonly snapshotsOnlyOnRequest?: boolean | undefined;
+}
+
+// ---------------------------------------------------------------- control planes (comlink)
+
+export interface RaftNodeControl extends EngineControl<RaftStatus> {
+  metrics(): RaftNodeMetrics;
+  campaign(): void;
+  /** A leader sends its commit index now, and a follower passes its committed entries to its store now. */
+  flushCommits(): void;
+  /**
+   * Whether an idle leader may quiesce (send fewer heartbeats), and a busy one may let followers that the quorum does
+   * not need wait. Initially true.
+   */
+  allowQuiescence(isAllowed: boolean): void;
+  /** Entries `from` to `to` of the log in memory, as far as they exist. */
+  entries(from: number, to: number): LogExcerpt;
+  changeMembership(change: MembershipChange): Promise<RefusalReason | null>;
+  transferLeadership(to: number): Promise<RefusalReason | null>;
+  /** Adds a link to `peer` with its port, and replaces an earlier one. */
+  attachLink(peer: number, port: MessagePort): void;
+  detachLink(peer: number): void;
+}
+
+export interface LogExcerpt {
+  readonly commitIndex: number;
+  readonly entries: readonly CopiedEntry[];
+}
+
+/** A captured state is read as its bytes, or as their hash. */
+export type CaptureForm = 'bytes' | 'hash';
+
+export interface CaptureProgress {
+  readonly appliedIndex: number;
+  readonly isCaptured: boolean;
+}
+
+/** The host chooses the id of each capture, and must release it. */
+export interface CaptureControl {
+  /** Captures the whole state now, with its sessions and request ids. */
+  captureSnapshot(id: string): SnapshotDescription;
+  /** Captures the state machine's own state once it reaches an `AgreedIndex`. */
+  plan(id: string, agreedIndex: SharedArrayBuffer): void;
+  progress(id: string): CaptureProgress;
+  /** Null after the last slice. */
+  nextSlice(id: string, form: CaptureForm): Uint8Array | null;
+  release(id: string): void;
+}
+
+export interface StateStoreControl {
+  readonly captures: CaptureControl;
+  resultDifference(): ResultDifference | null;
+  appliedIndex(): number;
+  /** Whether the rules in force are those that a leader here would put in force. */
+  areRulesInForce(): boolean;
+  /** The version in force of a user's definition. Null for other state machines. */
+  version(): number | null;
+  /** See `DefinedMachine.lacksVersion`. */
+  lacksVersion(): boolean;
+  /** See `DefinedMachine.prepareUpgrade`. Other state machines need no entry. */
+  prepareUpgrade(isShared: boolean): { readonly entry: Uint8Array | null } | { readonly error: ErrorValue };
+  metrics(): MetadataStoreMetrics;
+  /** Takes a snapshot of the current state. Resolves with its index once it is durable. */
+  takeSnapshot(): Promise<number>;
+  /** Takes a snapshot if a definition has writes that no saved snapshot covers. */
+  saveWrites(): Promise<void>;
+  /** Only on etcd: saves the newest snapshot that this store has taken. */
+  saveTaken(): Promise<void>;
+  /** Does not wait. `appliedIndex`: the last entry in the state. */
+  dump(withState: boolean): { readonly appliedIndex: number; readonly stateHash: string; readonly state?: unknown };
+  stop(): void;
+}
+
+export interface TransportLinkControl {
+  /** Attaches a new incarnation of the node at one end: its port, and the hello that it must send. */
+  attach(expected: Hello, port: MessagePort): void;
+  /** `from`: limits the cut to the direction that starts at this node. */
+  cut(from: number | null): void;
+  heal(): void;
+  setFaults(faults: LinkFaultSettings, from: number | null): void;
+  setRegionDelay(delayMs: number): void;
+  status(): LinkReport;
+  metrics(): {
+    readonly report: LinkReport;
+    readonly directions: readonly DirectionReport[];
+    readonly thread: ThreadUsage;
+  };
+  stop(): void;
+}

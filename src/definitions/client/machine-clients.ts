@@ -1,0 +1,228 @@
+/** The typed clients of a defined state machine. Each method call becomes a proposal or a query with bytes. */
+import { ClusterError, invalid, messageOf } from '../../base/errors/errors.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
+import { isObject } from '../../base/input/objects.js';
+import { performance } from '../../base/time/real-time.js';
+import { findRefusals, type RefusalsByVersion } from '../calls/arguments.js';
+import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../definition.js';
+import type { Description, Failure, Format, FormatVersion } from '../format.js';
+import { createMethods, formatOf, handlersOf, notInVersion, queriesOf } from '../calls/methods.js';
+import { copyValue, rootPath } from '../values/values.js';
+import { Caller, CallSites } from '../../consensus/client/call-sites.js';
+import { readOptions, readSignal, type CallOptions, type ReadOptions } from '../../consensus/client/options.js';
+import type { NodeOption, Proposer } from '../../consensus/client/proposer.js';
+import { watchQuery } from './query-watch.js';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
+
+/** They apply to every call of the client, so a `requestId` needs a client of its own. */
+export interface MachineClientOptions extends CallOptions, ReadOptions, NodeOption {
+  /** The clock that commands and queries see as `this.now`, or a fixed time. Default: `Date.now`. */
+  now?: number | (() => number);
+}
+
+export interface MachineWatchOptions extends Pick<MachineClientOptions, 'now'> {
+  /** Ends the watch, without an error. */
+  signal?: AbortSignal;
+}
+
+type Clock = NonNullable<MachineClientOptions['now']>;
+
+interface Client {
+  readonly format: Format;
+  readonly entryFormat: FormatVersion | undefined;
+  readonly options: Omit<MachineClientOptions, 'now'>;
+}
+
+const NOT_DEFINED =
+  'client() needs a stateMachine whose default export comes from defineStateMachine(). Otherwise use propose() and query().';
+
+export class MachineClients {
+  readonly #proposer: Proposer;
+  readonly #entryFormat: FormatVersion | undefined;
+  readonly #callSites = new CallSites();
+  /** The definition that the replicas run. A command that it lacks would end them, so it must not reach the log. */
+  #running: Description | null = null;
+  /** The calls that wait for that description, in the order in which they must be sent. */
+  readonly #waiting = new Set<(running: Description) => void>();
+
+  /** `entryFormat`: by default the newest. */
+  constructor(proposer: Proposer, entryFormat?: FormatVersion) {
+    this.#proposer = proposer;
+    this.#entryFormat = entryFormat;
+  }
+
+  create<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    given?: MachineClientOptions,
+  ): StateMachineClient<Definition> {
+    const handlers = handlersOf(definition);
+    const { now = callerTime, ...options }: MachineClientOptions = readOptions(given, ['node', 'now']);
+    const client = { format: formatOf(definition), entryFormat: this.#entryFormat, options };
+    const call = async (name: string, args: unknown[]): Promise<unknown> => {
+      const bytes = encode(client, name, args, now);
+      const refusals = this.#checkArguments(definition, name, args, options.requestId);
+      const isQuery = Object.hasOwn(definition.queries, name);
+      // An upgrade may have added the command.
+      if (!isQuery && this.#running?.commands.includes(name) === false) this.#running = null;
+      const running = this.#running ?? (await this.#describe(client, name));
+      checkName(running, definition);
+      throwIfRefused(refusals, running.version, options.requestId);
+      if (isQuery) return await this.#query(client, name, bytes);
+      // A retry gets its stored result even after an upgrade has removed its command. Without one, the log refuses it.
+      const mayBeRetry = options.requestId !== undefined && (definition.version ?? 1) < running.version;
+      const isHarmless = mayBeRetry && running.recorded?.includes(name) === false;
+      if (running.commands.includes(name) || isHarmless) return await this.#command(client, name, bytes);
+      throw invalid(describeUnknownCommand(running, name), { reason: 'notInVersion' });
+    };
+    const methods = createMethods(handlers, (name, args) => {
+      const caller = new Caller(this.#callSites.capture(performance.now()));
+      caller.settle(call(name, args));
+      return caller.promise;
+    });
+    return methods as StateMachineClient<Definition>;
+  }
+
+  watch<Definition extends StateMachineDefinition>(
+    definition: Definition,
+    given?: MachineWatchOptions,
+  ): StateMachineWatcher<Definition> {
+    const queries = queriesOf(definition);
+    const options: MachineWatchOptions = readOptions(given, ['now']);
+    refuseUnknown(options, ['now', 'signal'], 'option');
+    const signal = readSignal(options.signal);
+    const { now = callerTime } = options;
+    const client = { format: formatOf(definition), entryFormat: this.#entryFormat, options: {} };
+    const prepare = async (name: string, args: unknown[], until: AbortSignal): Promise<void> => {
+      const refusals = this.#checkArguments(definition, name, args);
+      const patient = { ...client, options: { signal: until, timeoutMs: MAX_DELAY_MS } };
+      const running = this.#running ?? (await this.#describe(patient, 'watch'));
+      checkName(running, definition);
+      throwIfRefused(refusals, running.version);
+    };
+    const methods = createMethods(queries, (name, givenArgs) => {
+      const args = copyArguments(givenArgs);
+      const decode = (outcome: unknown): unknown => toResult(client.format, name, outcome);
+      const query = {
+        prepare: (until: AbortSignal) => prepare(name, args, until),
+        encode: () => encode(client, name, args, now),
+        decode,
+      };
+      return watchQuery(this.#proposer.router, query, signal);
+    });
+    return methods as StateMachineWatcher<Definition>;
+  }
+
+  /** Throws a refusal at once, unless it depends on the version in force, which the call then reads again. */
+  #checkArguments(
+    definition: StateMachineDefinition,
+    name: string,
+    args: unknown[],
+    requestId?: string,
+  ): RefusalsByVersion | null {
+    const refusals = findRefusals(definition, this.#running?.version ?? 1, name, args);
+    if (refusals?.size === 1) throwIfRefused(refusals, definition.version ?? 1, requestId);
+    if (refusals !== null) this.#running = null;
+    return refusals;
+  }
+
+  async #query({ format, options }: Client, query: string, request: Uint8Array): Promise<unknown> {
+    return toResult(format, query, await this.#proposer.query(request, options, query));
+  }
+
+  async #command({ format, options }: Client, command: string, entry: Uint8Array): Promise<unknown> {
+    const { index, result } = await this.#proposer.propose(entry, options, format.withoutTime(entry), command);
+    if (typeof result === 'string') return format.decodeValue(result);
+    const request = format.encodeCall(format.BuiltInQuery.framesAt, [index]);
+    // The command's error matters more than a failure to get its frames.
+    const frames = await this.#proposer.query(request, { ...options, consistency: 'local' }).catch(() => undefined);
+    throw toError(
+      format,
+      { ...(result as Failure), ...(typeof frames === 'string' && { frames }) },
+      { command, index },
+    );
+  }
+
+  /**
+   * Each call asks with its own options, and the first response serves them all. A local read would not move on from a
+   * paused leader, so it is only used for a named node, which may be in a minority.
+   */
+  #describe({ format, options }: Client, method: string): Promise<Description> {
+    const request = format.encodeCall(format.BuiltInQuery.describe, []);
+    return new Promise((resolve, reject) => {
+      this.#waiting.add(resolve);
+      this.#proposer
+        .query(request, options.node === undefined ? options : { ...options, consistency: 'local' }, method)
+        .then((response) => this.#onDescription(response))
+        .catch(reject)
+        .finally(() => this.#waiting.delete(resolve));
+    });
+  }
+
+  #onDescription(response: unknown): void {
+    if (!isObject(response) || !Array.isArray(response['commands'])) throw invalid(NOT_DEFINED);
+    this.#running = response as unknown as Description;
+    for (const resolve of this.#waiting) resolve(this.#running);
+    this.#waiting.clear();
+  }
+}
+
+/** A watch encodes its arguments for each run, and must not follow the caller's later changes of them. */
+function copyArguments(args: unknown[]): unknown[] {
+  try {
+    return copyValue(args, rootPath('arguments')) as unknown[];
+  } catch {
+    // The first `next()` rejects with the reason.
+    return args;
+  }
+}
+
+function checkName(running: Description, { name }: StateMachineDefinition): void {
+  if (running.name !== name)
+    throw invalid(`This client is for the state machine "${name}", but "${running.name}" is running.`);
+}
+
+/** A client that lacks the version in force applies its newest one. */
+function throwIfRefused(refusals: RefusalsByVersion | null, version: number, requestId?: string): void {
+  if (refusals === null) return;
+  const refusal = refusals.has(version) ? refusals.get(version) : refusals.values().next().value;
+  if (!refusal) return;
+  // The schemas may have changed since that attempt.
+  const retry = requestId === undefined ? '' : ' An earlier attempt with this request id may have taken effect.';
+  throw invalid(refusal.message + retry, { reason: 'refusedArguments', argument: refusal.argument });
+}
+
+function toResult(format: Format, query: string, outcome: unknown): unknown {
+  if (typeof outcome === 'string') return format.decodeValue(outcome);
+  throw toError(format, outcome as Failure, { query });
+}
+
+function describeUnknownCommand(running: Description, command: string): string {
+  if (running.limitedBy !== 'definition') return notInVersion(running, 'command', command);
+  return `The running definition of "${running.name}" has no command "${command}". Is its module out of date?`;
+}
+
+/** A test's fake clock counts, so that the test can let a lease expire. */
+function callerTime(): number {
+  return globalThis.Date.now();
+}
+
+function encode({ format, entryFormat }: Client, name: string, args: unknown[], clock: Clock): Uint8Array {
+  const now = typeof clock === 'function' ? clock() : clock;
+  if (!Number.isFinite(now)) throw invalid('now must be a number of milliseconds, or a function that returns one.');
+  try {
+    return format.encodeCall(name, args, now, entryFormat);
+  } catch (error) {
+    throw invalid(`Cannot call ${name}(): ${messageOf(error)}`);
+  }
+}
+
+function toError(
+  format: Format,
+  { frames = '', fields, ...failure }: Failure,
+  details: ClusterError['details'],
+): ClusterError {
+  const { name, message } = failure;
+  const others = fields === undefined ? {} : format.decodeValue(fields);
+  const cause = Object.assign(new Error(message), others, failure, { stack: `${name}: ${message}\n${frames}` });
+  return new ClusterError('InvalidArgument', message, details, { cause });
+}

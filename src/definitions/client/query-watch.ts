@@ -1,0 +1,75 @@
+/**
+ * The caller's side of `watch()`: the results of one query, as they change. It reads only while a `next()` waits, so a
+ * slow reader skips to the newest result. Each read is linearizable, so no result is older than the last.
+ */
+import type { WatchRequest, WatchResponse } from '../../consensus/state-machine/watched-queries.js';
+import { throwAtCaller } from '../../base/errors/user-frames.js';
+import { performance } from '../../base/time/real-time.js';
+import type { ResultForm } from '../../consensus/client/call.js';
+import { REPEAT_READ } from '../../consensus/client/reads.js';
+import type { Router } from '../../consensus/client/router.js';
+
+export interface WatchedQuery<Result> {
+  /** Rejects if the query cannot be sent. */
+  prepare(signal: AbortSignal): Promise<unknown>;
+  /** The query's request, with the caller's present time. */
+  encode(): Uint8Array;
+  /** Throws the error of a failed query. */
+  decode(outcome: unknown): Result;
+}
+
+interface IndexedOutcome {
+  readonly index: number;
+  readonly outcome: unknown;
+}
+
+const DONE = { value: undefined, done: true } as const;
+
+const unlessDeferred: ResultForm = (index, posted) => {
+  const response = posted as WatchResponse;
+  return response.isDeferred ? REPEAT_READ : { index, outcome: response.result };
+};
+
+/** It ends without an error at an abort, and at a clean stop. */
+export function watchQuery<Result>(
+  router: Router,
+  query: WatchedQuery<Result>,
+  given: AbortSignal | undefined,
+): AsyncIterableIterator<Result> {
+  const returned = new AbortController();
+  const signal = given === undefined ? returned.signal : AbortSignal.any([given, returned.signal]);
+
+  function read(request: WatchRequest): Promise<IndexedOutcome> {
+    const call = { calledAtMs: performance.now(), deadline: Infinity, signal, requestId: undefined, local: false };
+    return router.read(null, request, call, unlessDeferred) as Promise<IndexedOutcome>;
+  }
+
+  async function* listResults(): AsyncGenerator<Result, undefined> {
+    try {
+      await query.prepare(signal);
+      for (let last: unknown; ;) {
+        const { index, outcome } = await read({ watch: 'query', request: query.encode() });
+        // Equal results have equal encodings, which are strings.
+        if (outcome !== last) yield query.decode(outcome);
+        last = outcome;
+        await read({ watch: 'wait', index });
+      }
+    } catch (error) {
+      if (!signal.aborted && !router.hasStoppedCleanly) throwAtCaller(error);
+    }
+  }
+
+  const results = listResults();
+  return {
+    next: () => results.next(),
+    // A generator's own `return()` would wait for the pending `next()`.
+    async return() {
+      returned.abort();
+      await results.return(undefined);
+      return DONE;
+    },
+    [Symbol.asyncIterator]() {
+      return this;
+    },
+  };
+}

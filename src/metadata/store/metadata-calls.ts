@@ -1,0 +1,332 @@
+/**
+ * Sends operations and queries on the metadata through a router. Arguments are read once, in one place. So every call
+ * settles, whatever its arguments are, and nothing malformed reaches the log. `metadata-store.ts` has the named
+ * methods.
+ */
+import { AssertionError } from '../../base/errors/assert.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
+import { ClusterError, invalid, toClusterError } from '../../base/errors/errors.js';
+import { isObject } from '../../base/input/objects.js';
+import type { OperationResult } from '../operation-result.js';
+import type { TopicInfo } from '../model.js';
+import type { PlainOperation } from '../operation-codec.js';
+import type { ConditionalType, OperationType } from '../operations.js';
+import type { ControllerRequestType, QueryType } from '../queries/queries.js';
+import { Date } from '../../base/time/real-time.js';
+import type { ResultForm, Call } from '../../consensus/client/call.js';
+import { withCondition } from './conditions.js';
+import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';
+import { METHOD_FORMS } from './method-forms.js';
+import type { MetadataView } from './metadata-view.js';
+import { readCallArguments, readFlag, readWatchOptions, unreadable } from '../../consensus/client/options.js';
+import { outcomeUnknown, stopped } from '../../consensus/client/outcomes.js';
+import { pick, plainCopy } from './arguments.js';
+import { OPERATION, OPERATIONS, QUERIES, type Shape } from './known-arguments.js';
+import type { Read } from '../../consensus/client/reads.js';
+import type { Router } from '../../consensus/client/router.js';
+import { withStaleRecordCheck } from './stale-records.js';
+import { StoreViews } from './store-views.js';
+import type { Holding } from './store-views.js';
+import type { Watch } from './watch.js';
+import type { Write, Writer } from '../../consensus/client/write.js';
+import { isMisplaced } from '../../consensus/client/misplaced-argument.js';
+
+/** The result for one topic of several. */
+export type TopicResult = { name: string; topic: TopicInfo } | { name: string; error: ClusterError };
+
+/** Returns the value that a call resolves with, or the error that it rejects with. */
+type ValueOf = (index: number, result: unknown) => unknown;
+
+const valueAlone: ValueOf = (_index, result) => {
+  const answer = result as OperationResult;
+  return 'error' in answer ? toClusterError(answer.error) : answer.value;
+};
+const valueWithIndex: ValueOf = (index, result) => {
+  const answer = result as OperationResult;
+  return 'error' in answer ? toClusterError(answer.error) : { index, value: answer.value };
+};
+
+const noValue: ValueOf = (_index, result) => {
+  const answer = result as OperationResult;
+  return 'error' in answer ? toClusterError(answer.error) : undefined;
+};
+const listOrEmpty: ValueOf = (index, result) => valueAlone(index, result) ?? [];
+
+const topicResults: ValueOf = (_index, result) => {
+  const answer = result as OperationResult;
+  if ('error' in answer) return toClusterError(answer.error);
+  const results = answer.value as readonly ({ name: string } & ({ topic: TopicInfo } | { error: ErrorValue }))[];
+  return results.map((each): TopicResult => {
+    const { name } = each;
+    return 'error' in each ? { name, error: toClusterError(each.error) } : { name, topic: each.topic };
+  });
+};
+
+/** A read that follows a write. */
+export interface Sequel {
+  readonly query: { readonly type: QueryType; readonly [field: string]: unknown };
+  /** The error for the caller if the write has succeeded but the read has not. */
+  readonly failed: (error: ClusterError) => ClusterError;
+}
+
+/** If the wait is interrupted, the caller must repeat the request to get its result. */
+function holdWrites(router: Router): Holding<Write> {
+  return {
+    held: ({ session, sequence }) => session.addUnknown(sequence),
+    released: ({ session, sequence }) => session.dropUnknown(sequence),
+    errorOf(write, cause) {
+      const error = outcomeUnknown(write, cause);
+      return cause === 'Timeout' ? router.explainTimeout(error, write.options) : error;
+    },
+  };
+}
+
+interface Forms<Asked extends Call> {
+  readonly valueAlone: ResultForm<Asked>;
+  readonly valueWithIndex: ResultForm<Asked>;
+  readonly noValue: ResultForm<Asked>;
+  readonly listOrEmpty: ResultForm<Asked>;
+  readonly topicResults: ResultForm<Asked>;
+}
+
+/** How a method reads its options and shapes its result. */
+interface Method {
+  /** See `METHOD_FORMS`. */
+  readonly usage: string | undefined;
+  readonly form: keyof Forms<Call>;
+  /** See `readCallArguments`. */
+  readonly more?: readonly string[];
+}
+
+const CONDITION_OPTIONS = ['expect'];
+
+export class MetadataCalls {
+  readonly #router: Router;
+  readonly #encoding: Encoding;
+  readonly #writer: Writer;
+  readonly #views: StoreViews;
+  readonly #writeForms: Forms<Write>;
+  readonly #readForms: Forms<Read>;
+  #closed = false;
+
+  constructor(router: Router, nodeId: number | null, encoding: Encoding = router.options) {
+    this.#router = router;
+    this.#encoding = encoding;
+    this.#writer = { nodeId, session: null };
+    this.#views = new StoreViews(router, nodeId);
+    this.#writeForms = this.#forms(holdWrites(router));
+    this.#readForms = this.#forms<Read>({
+      held: () => undefined,
+      released: () => undefined,
+      errorOf: (read, cause) => router.neverSent(cause, read),
+    });
+  }
+
+  /**
+   * `data` reads the caller's arguments, so it may throw anything. The same holds for the next four methods. Shape the
+   * result with `form`: a `then` would let the results of later writes overtake it.
+   */
+  write<Value>(
+    type: OperationType,
+    data: () => object,
+    options: unknown,
+    form: keyof Forms<Call> = 'valueAlone',
+  ): Promise<Value> {
+    return this.#submit(() => copyData(type, data()), options, { usage: METHOD_FORMS[type], form });
+  }
+
+  /** A write that takes the option `expect`. */
+  writeIfExpected<Value>(
+    type: ConditionalType,
+    data: () => object,
+    options: unknown,
+    form: keyof Forms<Call> = 'valueAlone',
+  ): Promise<Value> {
+    const operation = (): CopiedOperation => {
+      const copied = copyData(type, data());
+      const expect = (options as { readonly expect?: unknown } | undefined)?.expect;
+      return expect === undefined ? copied : { ...copied, plain: withCondition(copied.plain, expect) };
+    };
+    return this.#submit(operation, options, { usage: METHOD_FORMS[type], form, more: CONDITION_OPTIONS });
+  }
+
+  createTopics(data: () => object, options: unknown): Promise<TopicResult[]> {
+    return this.#writeOrValidate('create_topics', data, options, 'topicResults');
+  }
+
+  alterTopicConfigs(data: () => object, options: unknown): Promise<TopicInfo> {
+    return this.#writeOrValidate('alter_topic_configs', data, options, 'valueAlone');
+  }
+
+  /** `more`: see `readCallArguments`. */
+  read<Value>(
+    type: QueryType | ControllerRequestType,
+    fields: () => object,
+    options: unknown,
+    more: readonly string[] = [],
+  ): Promise<Value> {
+    return this.#ask(() => ({ ...fields(), type }), options, { usage: METHOD_FORMS[type], form: 'valueAlone', more });
+  }
+
+  /**
+   * Writes, and then reads the eventual result, with one deadline and one signal. `sequel` receives the written data
+   * and the write's result.
+   */
+  writeThenRead<Value>(
+    type: OperationType,
+    data: () => object,
+    sequel: (data: never, written: never) => Sequel,
+    options: unknown,
+  ): Promise<Value> {
+    try {
+      const call = readCallArguments(options, this.#router.options.proposalTimeoutMs, [], METHOD_FORMS[type]);
+      const plainData = plainCopy(data(), OPERATIONS[type]);
+      const command = encodeOperation({ type, data: plainData }, this.#encoding);
+      if (this.#closed) throw stopped();
+      return this.#router.propose(this.#writer, command, call, this.#writeForms.valueAlone).then((written) => {
+        const { query, failed } = sequel(plainData as never, written as never);
+        return this.#router
+          .read(this.#writer.nodeId, query, { ...call, local: false }, this.#readForms.valueAlone)
+          .catch((error: unknown) => {
+            throw error instanceof ClusterError ? failed(error) : error;
+          });
+      }) as Promise<Value>;
+    } catch (thrown) {
+      return refuse(thrown, METHOD_FORMS[type]);
+    }
+  }
+
+  propose(operation: () => unknown, options: unknown): Promise<{ index: number; value: unknown }> {
+    return this.#submit(() => copyOperation(operation()), options, {
+      usage: 'propose({ type, data })',
+      form: 'valueWithIndex',
+    });
+  }
+
+  query(query: () => unknown, options: unknown): Promise<{ index: number; value: unknown }> {
+    return this.#ask(query, options, { usage: 'query({ type })', form: 'valueWithIndex' });
+  }
+
+  watch(options: unknown): Watch {
+    const { fromIndex, signal } = readWatchOptions(options);
+    if (this.#closed) throw stopped();
+    return this.#router.watches.open({ store: this, nodeId: this.#writer.nodeId, fromIndex, signal });
+  }
+
+  view(options: unknown): Promise<MetadataView> {
+    return this.#views.open(options);
+  }
+
+  drawPlacementSeed(): number {
+    return drawPlacementSeed(this.#router.options.random);
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#router.watches.endAllOf(this);
+    this.#views.close();
+  }
+
+  /**
+   * A call with `validateOnly` becomes a linearizable read of the state that the write would change. Sent as an
+   * operation, it would give the same result, but every node would store and sync a useless log entry.
+   */
+  #writeOrValidate<Value>(
+    type: OperationType,
+    data: () => object,
+    options: unknown,
+    form: keyof Forms<Call>,
+  ): Promise<Value> {
+    const operation = (): CopiedOperation => copyData(type, data());
+    const method = { usage: METHOD_FORMS[type], form, more: ['validateOnly'] };
+    try {
+      if (!readFlag(options, 'validateOnly')) return this.#submit(operation, options, method);
+    } catch (thrown) {
+      return refuse(thrown, method.usage);
+    }
+    const validate = (): object => ({ type: 'validate', operation: { ...operation().plain, timestamp: Date.now() } });
+    return this.#ask(validate, options, method);
+  }
+
+  #forms<Asked extends Call>(holding: Holding<Asked>): Forms<Asked> {
+    const form = (valueOf: ValueOf): ResultForm<Asked> => {
+      return (index, result, call) => {
+        const found = valueOf(index, result);
+        const value = found instanceof ClusterError ? this.#router.withAdvice(found) : found;
+        return this.#views.settle({ index, call, value }, holding);
+      };
+    };
+    return {
+      valueAlone: form(valueAlone),
+      valueWithIndex: form(valueWithIndex),
+      noValue: form(noValue),
+      listOrEmpty: form(listOrEmpty),
+      topicResults: form(topicResults),
+    };
+  }
+
+  #submit<Value>(read: () => CopiedOperation, o: unknown, { usage, form, more }: Method): Promise<Value> {
+    try {
+      const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
+      const { plain, givenType, givenData } = read();
+      const command = encodeOperation(plain, this.#encoding);
+      if (this.#closed) throw stopped();
+      const checkedForm = withStaleRecordCheck(this.#writeForms[form], givenType, givenData);
+      return this.#router.propose(this.#writer, command, call, checkedForm) as Promise<Value>;
+    } catch (thrown) {
+      return refuse(thrown, usage);
+    }
+  }
+
+  #ask<Value>(query: () => unknown, o: unknown, { usage, form, more }: Method): Promise<Value> {
+    try {
+      const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
+      const request = plainQuery(query());
+      if (this.#closed) throw stopped();
+      return this.#router.read(this.#writer.nodeId, request, call, this.#readForms[form]) as Promise<Value>;
+    } catch (thrown) {
+      return refuse(thrown, usage);
+    }
+  }
+}
+
+/** An unknown type is passed on, and the state machine refuses it. */
+function shapeIn(shapes: Readonly<Record<string, Shape>>, type: unknown): Shape | null {
+  return typeof type === 'string' && Object.hasOwn(shapes, type) ? (shapes[type] ?? null) : null;
+}
+
+interface CopiedOperation {
+  readonly plain: PlainOperation;
+  /** The type of the write itself, even if it has a condition. */
+  readonly givenType: unknown;
+  /** The caller's own object, which still has the fields that the copy omits. */
+  readonly givenData: unknown;
+}
+
+function copyData(type: OperationType, givenData: object): CopiedOperation {
+  return { plain: { type, data: plainCopy(givenData, OPERATIONS[type]) }, givenType: type, givenData };
+}
+
+function copyOperation(given: unknown): CopiedOperation {
+  const { data, ...operation } = pick(given, OPERATION);
+  const copy = plainCopy(operation) as PlainOperation;
+  const plain = Object.assign(copy, { data: plainCopy(data, shapeIn(OPERATIONS, copy.type)) });
+  if (copy.type === 'conditional_write' && isObject(plain.data))
+    plain.data['operation'] = copyOperation(plain.data['operation']).plain;
+  return { plain, givenType: copy.type, givenData: data };
+}
+
+function plainQuery(given: unknown): unknown {
+  const query = { ...(given as Readonly<Record<string, unknown>> | undefined) };
+  if (query['type'] === 'validate') query['operation'] = copyOperation(query['operation']).plain;
+  return plainCopy(query, shapeIn(QUERIES, query['type']));
+}
+
+/** `usage` is shown if the arguments are in the wrong places. */
+function refuse(thrown: unknown, usage: string | undefined): Promise<never> {
+  // A bug in this program, not in the caller's.
+  if (thrown instanceof AssertionError) throw thrown;
+  const error = unreadable(thrown);
+  if (usage === undefined || !isMisplaced(error)) return Promise.reject(error);
+  return Promise.reject(invalid(`${error.message} Call it as ${usage}.`, error.details));
+}

@@ -1,0 +1,128 @@
+/**
+ * `store.view()`: a copy of the metadata in the caller's own thread, kept up to date. `view-feed.ts` creates the image,
+ * which all views of a host share. The results of a store's calls wait here until its views have caught up.
+ */
+import { ClusterError } from '../../base/errors/errors.js';
+import { warnOnce } from '../../base/errors/warn.js';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
+import type { CallLimits, Interruption } from '../../consensus/client/call.js';
+import { readCallArguments, readLogIndex, unreadable } from '../../consensus/client/options.js';
+import type { Wait } from '../../consensus/client/options.js';
+import type { Router } from '../../consensus/client/router.js';
+import type { ViewFeed } from './view-feed.js';
+
+/**
+ * A local copy of the metadata, never older than any result that its store has returned. Reads are synchronous and send
+ * no message. Results are frozen, and a record, an array or the image stays the same object until it changes. Once the
+ * view is closed, or its store or cluster has ended, everything but `close` throws `Stopped`, so that an outdated copy
+ * is never mistaken for a current one.
+ */
+export interface MetadataView extends Disposable {
+  /** The log index up to which the view is complete. */
+  readonly index: number;
+  /** For comparisons: the same object until something changes. */
+  readonly image: object;
+  getBroker(id: number): Readonly<BrokerInfo> | undefined;
+  /** Sorted by id. */
+  listBrokers(): readonly Readonly<BrokerInfo>[];
+  getTopic(name: string): Readonly<TopicInfo> | undefined;
+  /** Sorted by name. */
+  listTopics(): readonly Readonly<TopicInfo>[];
+  getPartition(topic: string, partition: number): Readonly<PartitionInfo> | undefined;
+  /** Sorted by number. Empty for an unknown topic. */
+  listPartitions(topic: string): readonly Readonly<PartitionInfo>[];
+  /** Resolves once the view has reached `index`. Rejects with `Timeout`, `NoLeader`, `Aborted` or `Stopped`. */
+  waitForIndex(index: number, o?: Wait): Promise<void>;
+  /** May be called more than once. */
+  close(): void;
+}
+
+export interface OpenViewOptions {
+  readonly router: Router;
+  readonly nodeId: number | null;
+  /** The view no longer reads this feed. */
+  closed(feed: ViewFeed): void;
+}
+
+export class OpenView implements MetadataView {
+  readonly #options: OpenViewOptions;
+  /** Null: the view is closed. */
+  #feed: ViewFeed | null;
+
+  constructor(options: OpenViewOptions) {
+    this.#options = options;
+    this.#feed = options.router.views.join(this, options.nodeId);
+  }
+
+  /** Throws `Stopped` if the view is closed. */
+  get feed(): ViewFeed {
+    if (this.#feed === null) throw new ClusterError('Stopped', 'The view, its store or its cluster is closed.');
+    return this.#feed;
+  }
+
+  get index(): number {
+    return this.feed.index;
+  }
+
+  get image(): object {
+    return this.feed.image;
+  }
+
+  getBroker(id: number): Readonly<BrokerInfo> | undefined {
+    if (typeof id === 'string')
+      warnOnce(
+        "view.getBroker() got a string, and finds no broker, since a broker's id is a number. For the key of an event, pass Number(event.key).",
+      );
+    return this.feed.image.brokers.get(id);
+  }
+
+  listBrokers(): readonly Readonly<BrokerInfo>[] {
+    return this.feed.image.listBrokers();
+  }
+
+  getTopic(name: string): Readonly<TopicInfo> | undefined {
+    return this.feed.image.findTopic(name)?.info;
+  }
+
+  listTopics(): readonly Readonly<TopicInfo>[] {
+    return this.feed.image.listTopics();
+  }
+
+  getPartition(topic: string, partition: number): Readonly<PartitionInfo> | undefined {
+    return this.feed.image.findPartition(topic, partition);
+  }
+
+  listPartitions(topic: string): readonly Readonly<PartitionInfo>[] {
+    return this.feed.image.listPartitions(topic);
+  }
+
+  async waitForIndex(index: number, o?: Wait): Promise<void> {
+    const { router } = this.#options;
+    let options: CallLimits;
+    try {
+      readLogIndex(index, 'index');
+      options = readCallArguments(o, router.options.proposalTimeoutMs);
+    } catch (thrown) {
+      throw unreadable(thrown);
+    }
+    await this.reach(index, options);
+  }
+
+  reach(index: number, { deadline, signal }: CallLimits): Promise<void> {
+    const errorOf = (cause: Interruption): ClusterError => this.#options.router.neverSent(cause);
+    return this.feed.waitForIndex({ index, waiter: this, deadline, signal, errorOf });
+  }
+
+  close(): void {
+    const feed = this.#feed;
+    if (feed === null) return;
+    this.#feed = null;
+    feed.endWaits(this, 'Stopped');
+    this.#options.router.views.leave(this);
+    this.#options.closed(feed);
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+}

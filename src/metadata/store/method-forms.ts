@@ -1,0 +1,53 @@
+/** The methods of the store by their operation or query, so that an error can name the call and show its arguments. */
+import type { OperationType } from '../operations.js';
+import type { ControllerRequestType, QueryType } from '../queries/queries.js';
+
+export type CallType = OperationType | QueryType | ControllerRequestType;
+
+/** Without the last argument, which is the options. */
+export const METHOD_FORMS: Readonly<Partial<Record<CallType, string>>> = {
+  register_broker: 'registerBroker({ id, addr })',
+  unregister_broker: 'unregisterBroker(id)',
+  update_broker: 'updateBroker(id, change)',
+  broker_heartbeat: 'heartbeat(beat)',
+  create_topic: 'createTopic(name, { partitions, replicationFactor, config })',
+  create_topics: 'createTopics([{ name, partitions, replicationFactor }])',
+  delete_topic: 'deleteTopic(name)',
+  update_topic: 'updateTopic(name, { config })',
+  alter_topic_configs: 'alterTopicConfigs(name, changes)',
+  allocate_partitions: 'allocatePartitions(topic, partitions, replicationFactor)',
+  create_partition: 'createPartition(partition)',
+  batch_create_partitions: 'createPartitions(partitions)',
+  update_partition: 'updatePartition(topic, partition, change)',
+  update_leader: 'updateLeader(topic, partition, leader, leaderEpoch)',
+  update_isr: 'updateIsr(topic, partition, isr)',
+  update_replica_list: 'updateReplicas(topic, partition, replicas)',
+  add_partitions: 'addPartitions(topic, total)',
+  alter_isr: 'alterIsr(change)',
+  elect_leaders: 'electLeaders(kind, partitions)',
+  alter_reassignments: 'alterReassignments(changes)',
+  list_reassignments: 'listReassignments()',
+  get_broker: 'getBroker(id)',
+  list_brokers: 'listBrokers()',
+  get_topic: 'getTopic(name)',
+  list_topics: 'listTopics()',
+  get_partition: 'getPartition(topic, partition)',
+  list_partitions: 'listPartitions(topic)',
+  metadata: 'metadata()',
+  health: 'health()',
+  join_group: 'groups.join(request)',
+  sync_group: 'groups.sync(request)',
+  group_heartbeat: 'groups.heartbeat(request)',
+  consumer_heartbeat: 'groups.consumerHeartbeat(request)',
+  consumer_group_heartbeat: 'groups.consumerHeartbeat(request)',
+  streams_heartbeat: 'groups.streamsHeartbeat(request)',
+  streams_group_heartbeat: 'groups.streamsHeartbeat(request)',
+  leave_group: 'groups.leave(request)',
+  commit_offsets: 'groups.commitOffsets(request)',
+  delete_offsets: 'groups.deleteOffsets(request)',
+  fetch_offsets: 'groups.fetchOffsets(groupId)',
+  list_group_topics: 'groups.listTopics(groupId)',
+  list_groups: 'groups.list()',
+  describe_group: 'groups.describe(groupId)',
+  delete_group: 'groups.delete(groupId)',
+};

@@ -1,0 +1,92 @@
+/**
+ * The records that the store returns, and that a caller may pass back as an argument. A call then omits the fields that
+ * it has no use for. In any other object the same fields also get a warning, since the caller expects an effect.
+ */
+import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../groups/queries.js';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
+import type { BrowsedBroker } from '../queries/browse.js';
+
+export interface ReturnedRecord {
+  /** An argument counts as this record if it has all of these fields. */
+  readonly required: readonly string[];
+  readonly fields: ReadonlySet<string>;
+}
+
+function record<Name extends string>(required: readonly Name[], others: readonly Name[]): ReturnedRecord {
+  return { required, fields: new Set([...required, ...others]) };
+}
+
+/** Whether the argument is one of the records, and this field belongs to that record. */
+export function isReturnedField(name: string, argument: object, records: readonly ReturnedRecord[]): boolean {
+  return records.some(({ required, fields }) => fields.has(name) && required.every((each) => each in argument));
+}
+
+export const BROKER_RECORDS = [
+  record<keyof BrokerInfo | 'state' | 'counts'>(
+    ['registeredAt', 'lastHeartbeat'],
+    [
+      'id',
+      'addr',
+      'status',
+      'resources',
+      'rack',
+      'incarnationId',
+      'brokerEpoch',
+      'supervised',
+      'logs',
+      'state',
+      'counts',
+    ],
+  ),
+  record<keyof BrowsedBroker>(['id', 'addr', 'rack', 'status'], []),
+];
+
+export const TOPIC_RECORDS = [
+  record<keyof TopicInfo>(['createdAt', 'modifiedAt'], ['name', 'id', 'numPartitions', 'replicationFactor', 'config']),
+  // A topic that was read from a file.
+  record(['line', 'config'], ['name', 'replicationFactor']),
+];
+
+const PARTITION_FIELDS: readonly (keyof PartitionInfo)[] = [
+  'topic',
+  'partition',
+  'leader',
+  'replicas',
+  'isr',
+  'offlineReplicas',
+  'leaderEpoch',
+  'partitionEpoch',
+  'addingReplicas',
+  'removingReplicas',
+];
+export const PARTITION_RECORDS = [
+  record<keyof PartitionInfo>(['createdAt', 'modifiedAt'], PARTITION_FIELDS),
+  // A row of `browse`.
+  record<keyof PartitionInfo | 'problems'>(['problems', 'leaderEpoch'], PARTITION_FIELDS),
+  // A reassignment that was read from a file.
+  record(['topic', 'partition', 'replicas'], []),
+];
+
+export const GROUP_RECORDS = [
+  record<keyof GroupDescription>(
+    ['state', 'protocolType'],
+    ['groupId', 'generation', 'leader', 'protocol', 'members', 'type', 'subscribed', 'assignmentEpoch'],
+  ),
+  record<keyof JoinedGroup>(['leader', 'members'], ['memberId', 'generation', 'protocol', 'formerLeader']),
+  record<keyof GroupMemberDescription>(
+    ['sessionTimeoutMs', 'metadata', 'assignment'],
+    ['memberId', 'instanceId', 'rebalanceTimeoutMs', 'lastAssignment', 'consumer', 'type', 'client'],
+  ),
+  record<keyof JoinedGroup['members'][number]>(['memberId', 'metadata'], ['instanceId']),
+  // A member names itself with these three in all its calls.
+  record(['groupId', 'memberId', 'generation'], []),
+];
+export const HEARTBEAT_RECORDS = [record(['memberId', 'memberEpoch', 'assignment'], [])];
+
+const OFFSET_FIELDS = ['offset', 'metadata', 'leaderEpoch'];
+export const OFFSET_RECORDS = [
+  record(['metadata', 'committedAt'], OFFSET_FIELDS),
+  record(['endOffset', 'lag'], OFFSET_FIELDS),
+];
+/** The offsets that a caller has committed also name the ones to delete. */
+export const OFFSET_ARGUMENTS = [...OFFSET_RECORDS, record(['offset'], OFFSET_FIELDS)];

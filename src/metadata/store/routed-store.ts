@@ -1,0 +1,238 @@
+/**
+ * Implements `MetadataStore` over a router: which arguments each method uses, and which operation or query it sends.
+ * `metadata-store.ts` documents the methods.
+ */
+import type { MetadataHealth } from '../queries/health.js';
+import type {
+  BrokerChange,
+  BrokerHeartbeat,
+  BrokerInfo,
+  ClusterMetadata,
+  ConfigChange,
+  HeartbeatAnswer,
+  NewBroker,
+  NewPartition,
+  NewTopic,
+  Operation,
+  PartitionChange,
+  PartitionInfo,
+  Query,
+  Strategy,
+  TopicConfig,
+  TopicInfo,
+} from '../model.js';
+import type { AlterIsr } from '../operations.js';
+import type { WatchedChange } from '../watching/posted-changes.js';
+import type { ConditionalOptions } from './conditions.js';
+import type { Encoding } from './encode-operation.js';
+import type { GroupApi } from './group-calls.js';
+import { GroupCalls } from './group-calls.js';
+import type { TopicResult } from './metadata-calls.js';
+import { MetadataCalls } from './metadata-calls.js';
+import type { MetadataStore } from './metadata-store.js';
+import type { MetadataView } from './metadata-view.js';
+import type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from '../../consensus/client/options.js';
+import { pickForTopic } from './arguments.js';
+import { OPERATIONS } from './known-arguments.js';
+import type { Router } from '../../consensus/client/router.js';
+
+/**
+ * `node`: only this node is asked. Writes reject with `NotLeader` unless it leads, and with `OutcomeUnknown` if it ends
+ * before it answers.
+ */
+export function createMetadataStore(router: Router, options: { readonly node?: number } = {}): MetadataStore {
+  return new RoutedStore(router, options.node ?? null);
+}
+
+/**
+ * For the host's own operations. The log refuses a malformed one, so a start need not load the code that applies them.
+ */
+export function createHostStore(router: Router): MetadataStore {
+  return new RoutedStore(router, null, { ...router.options, refuseMalformed: null });
+}
+
+export class RoutedStore implements MetadataStore {
+  readonly groups: GroupApi;
+  readonly #calls: MetadataCalls;
+
+  constructor(router: Router, nodeId: number | null, encoding?: Encoding) {
+    this.#calls = new MetadataCalls(router, nodeId, encoding);
+    this.groups = new GroupCalls(this.#calls);
+  }
+
+  registerBroker(broker: NewBroker, o?: CallOptions): Promise<BrokerInfo> {
+    return this.#calls.write('register_broker', () => broker, o);
+  }
+
+  unregisterBroker(id: number, o?: ConditionalOptions<BrokerInfo>): Promise<void> {
+    return this.#calls.writeIfExpected('unregister_broker', () => ({ id }), o, 'noValue');
+  }
+
+  updateBroker(id: number, change: BrokerChange, o?: ConditionalOptions<BrokerInfo>): Promise<BrokerInfo> {
+    return this.#calls.writeIfExpected('update_broker', () => ({ id, change }), o);
+  }
+
+  heartbeat(beat: BrokerHeartbeat, o?: CallOptions): Promise<HeartbeatAnswer> {
+    return this.#calls.read('broker_heartbeat', () => beat, o);
+  }
+
+  createTopic(name: string, spec: NewTopic, o?: CallOptions): Promise<TopicInfo> {
+    return this.#calls.write('create_topic', () => pickForTopic(name, spec, OPERATIONS.create_topic), o);
+  }
+
+  createTopics(topics: readonly ({ name: string } & NewTopic)[], o?: ValidateOptions): Promise<TopicResult[]> {
+    return this.#calls.createTopics(() => ({ topics }), o);
+  }
+
+  deleteTopic(name: string, o?: ConditionalOptions<TopicInfo>): Promise<void> {
+    return this.#calls.writeIfExpected('delete_topic', () => ({ name }), o, 'noValue');
+  }
+
+  updateTopic(
+    name: string,
+    change: { config: Partial<TopicConfig> },
+    o?: ConditionalOptions<TopicInfo>,
+  ): Promise<TopicInfo> {
+    return this.#calls.writeIfExpected('update_topic', () => pickForTopic(name, change, OPERATIONS.update_topic), o);
+  }
+
+  alterTopicConfigs(name: string, changes: readonly ConfigChange[], o?: ValidateOptions): Promise<TopicInfo> {
+    return this.#calls.alterTopicConfigs(() => ({ name, changes }), o);
+  }
+
+  allocatePartitions(
+    topic: string,
+    partitions: number,
+    replicationFactor: number,
+    o?: ReadOptions & { strategy?: Strategy; placementSeed?: number },
+  ): Promise<PartitionInfo[]> {
+    return this.#calls.read(
+      'allocate_partitions',
+      () => {
+        const placementSeed = o?.placementSeed ?? this.#calls.drawPlacementSeed();
+        return { topic, partitions, replicationFactor, strategy: o?.strategy, placementSeed };
+      },
+      o,
+      ['strategy', 'placementSeed'],
+    );
+  }
+
+  createPartition(partition: NewPartition, o?: CallOptions): Promise<PartitionInfo> {
+    return this.#calls.write('create_partition', () => partition, o);
+  }
+
+  createPartitions(partitions: readonly NewPartition[], o?: CallOptions): Promise<PartitionInfo[]> {
+    return this.#calls.write('batch_create_partitions', () => ({ partitions }), o);
+  }
+
+  updatePartition(
+    topic: string,
+    partition: number,
+    change: PartitionChange,
+    o?: ConditionalOptions<PartitionInfo>,
+  ): Promise<PartitionInfo> {
+    return this.#calls.writeIfExpected('update_partition', () => ({ topic, partition, change }), o);
+  }
+
+  updateLeader(...call: Parameters<MetadataStore['updateLeader']>): Promise<PartitionInfo> {
+    const [topic, partition, leader, leaderEpoch, o] = call;
+    return this.#calls.writeIfExpected('update_leader', () => ({ topic, partition, leader, leaderEpoch }), o);
+  }
+
+  updateIsr(
+    topic: string,
+    partition: number,
+    isr: readonly number[],
+    o?: ConditionalOptions<PartitionInfo>,
+  ): Promise<PartitionInfo> {
+    return this.#calls.writeIfExpected('update_isr', () => ({ topic, partition, isr }), o);
+  }
+
+  updateReplicas(
+    topic: string,
+    partition: number,
+    replicas: readonly number[],
+    o?: ConditionalOptions<PartitionInfo>,
+  ): Promise<PartitionInfo> {
+    return this.#calls.writeIfExpected('update_replica_list', () => ({ topic, partition, replicas }), o);
+  }
+
+  addPartitions(topic: string, total: number, o?: CallOptions): Promise<PartitionInfo[]> {
+    return this.#calls.write('add_partitions', () => ({ topic, total }), o);
+  }
+
+  alterIsr(change: AlterIsr, o?: CallOptions): Promise<PartitionInfo> {
+    return this.#calls.write('alter_isr', () => change, o);
+  }
+
+  electLeaders(...call: Parameters<MetadataStore['electLeaders']>): Promise<PartitionInfo[]> {
+    const [kind, partitions, o] = call;
+    return this.#calls.write('elect_leaders', () => ({ kind, partitions }), o);
+  }
+
+  alterReassignments(...call: Parameters<MetadataStore['alterReassignments']>): Promise<PartitionInfo[]> {
+    const [changes, o] = call;
+    return this.#calls.write('alter_reassignments', () => ({ changes }), o);
+  }
+
+  listReassignments(o?: ReadOptions): Promise<PartitionInfo[]> {
+    return this.#calls.read('list_reassignments', () => ({}), o);
+  }
+
+  getBroker(id: number, o?: ReadOptions): Promise<BrokerInfo | undefined> {
+    return this.#calls.read('get_broker', () => ({ id }), o);
+  }
+
+  listBrokers(o?: ReadOptions): Promise<BrokerInfo[]> {
+    return this.#calls.read('list_brokers', () => ({}), o);
+  }
+
+  getTopic(name: string, o?: ReadOptions): Promise<TopicInfo | undefined> {
+    return this.#calls.read('get_topic', () => ({ name }), o);
+  }
+
+  listTopics(o?: ReadOptions): Promise<TopicInfo[]> {
+    return this.#calls.read('list_topics', () => ({}), o);
+  }
+
+  getPartition(topic: string, partition: number, o?: ReadOptions): Promise<PartitionInfo | undefined> {
+    return this.#calls.read('get_partition', () => ({ topic, partition }), o);
+  }
+
+  listPartitions(topic: string, o?: ReadOptions): Promise<PartitionInfo[]> {
+    return this.#calls.read('list_partitions', () => ({ topic }), o);
+  }
+
+  metadata(o?: ReadOptions): Promise<ClusterMetadata> {
+    return this.#calls.read('metadata', () => ({}), o);
+  }
+
+  health(o?: ReadOptions): Promise<MetadataHealth> {
+    return this.#calls.read('health', () => ({}), o);
+  }
+
+  propose(operation: Operation, o?: CallOptions): Promise<{ index: number; value: unknown }> {
+    return this.#calls.propose(() => operation, o);
+  }
+
+  query(query: Query, o?: ReadOptions): Promise<{ index: number; value: unknown }> {
+    return this.#calls.query(() => query, o);
+  }
+
+  watch(options?: WatchOptions): AsyncIterable<WatchedChange> {
+    return this.#calls.watch(options);
+  }
+
+  view(o?: Wait): Promise<MetadataView> {
+    return this.#calls.view(o);
+  }
+
+  close(): Promise<void> {
+    this.#calls.close();
+    return Promise.resolve();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}

@@ -1,0 +1,81 @@
+/** A store with a real definition and real sessions. The test plays its engine, its clients and its timers. */
+import { packPayloads } from '../../../src/consensus/raft/entries.js';
+import { sealEnvelope } from '../../../src/consensus/state-machine/envelope.js';
+import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
+import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.js';
+import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../src/consensus/node/node-store.js';
+import type { StoreToHost } from '../../../src/consensus/ports/messages.js';
+import { decodeValue, encodeCall } from '../../../src/definitions/format.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { BOOTSTRAP, opening, sessionOf } from '../state-machine/replicated-tester.js';
+import { TimedShell } from './timed-shell.js';
+
+/** Appends letters to a text. With a `suffix`, it stands for changed code. */
+export const defineText = (suffix = '') =>
+  defineStateMachine({
+    name: 'text',
+    state: () => ({ text: '' }),
+    commands: { add: (state, letter: string) => (state.text += letter + suffix) },
+    queries: { text: ({ text }) => text },
+  });
+
+export const READ_TEXT = encodeCall('text', [], 0);
+
+/** One entry for each letter, and for `+` the opening of the session. A repeated letter is a retry. */
+export function entriesOf(letters: string, session = 1): Uint8Array[] {
+  return Array.from(letters, (letter) => {
+    if (letter === '+') return opening(session);
+    const sequence = letter.charCodeAt(0);
+    const envelope = { session: sessionOf(session), sequence, lowestUnanswered: 0, fingerprint: sequence };
+    return sealEnvelope(envelope, encodeCall('add', [letter], 0));
+  });
+}
+
+export const textOf = (state: ReplicatedState): unknown => decodeValue(state.query(READ_TEXT) as string);
+
+export class DrivenStore {
+  readonly shell = new TimedShell();
+  readonly toHost: StoreToHost[] = [];
+  readonly state: ReplicatedState;
+  readonly store: NodeStore;
+
+  constructor(options: Partial<NodeStoreOptions> = {}, suffix = '') {
+    const machine = hostUserMachine(defineText(suffix)());
+    this.state = createReplicatedState(machine, BOOTSTRAP);
+    this.store = new NodeStore(this.shell, {
+      machine,
+      controller: null,
+      pendingRules: () => null,
+      publish: () => null,
+      maxUnsplitEntries: Infinity,
+      state: this.state,
+      snapshotStore: createVolatileSnapshots(this.state.capture()),
+      snapshotTarget: { kind: 'folder', nodes: 1 },
+      snapshotEntries: Infinity,
+      callTimeoutMs: Infinity,
+      pullWindowBytes: PULL_WINDOW_BYTES,
+      postHost: (message) => this.toHost.push(message),
+      isTracing: false,
+      ...options,
+    });
+    this.shell.onTimer = (timer) => this.store.timerFired(timer);
+  }
+
+  commit(letters: string, { answer = true, replayEnd = 0, session = 1 } = {}): this {
+    const run = { firstIndex: this.state.appliedIndex + 1, term: 1, ...packPayloads(entriesOf(letters, session)) };
+    this.store.receiveFromNode({ kind: 'committed', runs: [run], answer, replayEnd });
+    return this;
+  }
+
+  /** All messages of one kind that the engine has got. */
+  toEngine<Kind extends TimedShell['posted'][number]['kind']>(kind: Kind) {
+    return this.shell.posted.filter((each): each is Extract<typeof each, { kind: Kind }> => each.kind === kind);
+  }
+
+  /** Lets an hour pass, and returns the indexes of all snapshots. */
+  snapshotsLater(): number[] {
+    this.shell.wait(3_600_000);
+    return this.toEngine('snapshotDurable').map(({ index }) => index);
+  }
+}

@@ -1,0 +1,78 @@
+/** The comparison of results between the processes of a shared log. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { ResultHashes } from '../../../src/consensus/engine.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.js';
+import { sealEnvelope } from '../../../src/consensus/state-machine/envelope.js';
+import type { DefinedMachine, MigrationHash } from '../../../src/consensus/state-machine/state-machine.js';
+import { decodeHashes, encodeHashes, hashesKey, migrationKey } from '../../../src/etcd/log/layout.js';
+import { ResultCheck } from '../../../src/consensus/node/result-check.js';
+
+const test = suite('results in a shared log');
+const session = 's'.repeat(16);
+const commandIn = (entry: Uint8Array): string => Buffer.from(entry).toString();
+
+/** Applies the entries from index 1 on. Returns what the process publishes, and the difference that it finds. */
+function run(
+  results: readonly unknown[],
+  hashes?: { readonly before?: ResultHashes; readonly after?: ResultHashes },
+  migration: MigrationHash | null = null,
+) {
+  const definition = { commandIn, lastMigration: () => migration } as DefinedMachine;
+  let published: ResultHashes = [];
+  const check = new ResultCheck({ definition, publish: (own) => (published = own), found: () => undefined });
+  const envelope = { session, sequence: 1, lowestUnanswered: 1, fingerprint: 0 };
+  const payloads = packPayloads(results.map((_, place) => sealEnvelope(envelope, Buffer.from(`command ${place + 1}`))));
+  const applied = results.map((result, place) => ({ session, sequence: 1, index: place + 1, result }));
+  check.acknowledged(hashes?.before ?? [], 0);
+  check.applied([{ firstIndex: 1, term: 1, ...payloads }], applied, hashes === undefined);
+  check.acknowledged(hashes?.after ?? [], results.length);
+  return { published, difference: check.difference, check };
+}
+
+test('the first difference is found, whether the hashes or the entries come first', () => {
+  const { published } = run(['a', 'b', 'c']);
+  for (const hashes of [{ before: published }, { after: published }]) {
+    assert.is(run(['a', 'b', 'c'], hashes).difference, null);
+    assert.equal(run(['a', 'x', 'y'], hashes).difference, { index: 2, command: 'command 2' });
+  }
+});
+
+test('the message of an error does not count, but its code does', () => {
+  const failure = { name: 'Error', message: 'one', code: 'A' };
+  const before = run([failure]).published;
+  assert.is(run([{ ...failure, message: 'other' }], { before }).difference, null);
+  assert.is(run([{ ...failure, code: 'B' }], { before }).difference?.index, 1);
+});
+
+test('stored hashes keep their values and their form', () => {
+  const { published } = run(['1', 'a'.repeat(200), { name: 'Error', message: '', code: 7 }]);
+  const value = Buffer.from('020000002d08627e01000000555806bc000000007805b4f2', 'hex');
+  assert.is(Buffer.from(encodeHashes(published)).toString('hex'), value.toString('hex'));
+  assert.equal(decodeHashes({ key: hashesKey(3), value }), published);
+});
+
+test("a migration is compared with the upgrader's, unless that has published none", () => {
+  const { published } = run(['a', '2'], undefined, { index: 2, hash: 7 });
+  for (const hashes of [{ before: published }, { after: published }]) {
+    assert.is(run(['a', '2'], hashes, { index: 2, hash: 7 }).difference, null);
+    assert.equal(run(['a', '2'], hashes, { index: 2, hash: 8 }).difference, { index: 2, command: 'migrate' });
+  }
+  assert.is(run(['a', '2'], { before: run(['a', '2']).published }, { index: 2, hash: 8 }).difference, null);
+});
+
+test('the stored hash of a migration keeps its key and its form', () => {
+  const stored = { key: 'result-hashes/0000000000000012-migration', value: Buffer.from('00000000f9ffffff', 'hex') };
+  assert.is(migrationKey(12), stored.key);
+  assert.equal(encodeHashes([[12, -7, 'migration']]), stored.value);
+  assert.equal(decodeHashes(stored), [[12, -7, 'migration']]);
+});
+
+test('a state awaits the hashes of its own results only', () => {
+  const { check } = run(['a', 'b', 'c'], { after: run(['a']).published });
+  assert.equal([check.awaitsHashes(1), check.awaitsHashes(2)], [false, true]);
+  check.stopAwaiting(2);
+  assert.equal([check.awaitsHashes(2), check.awaitsHashes(3)], [false, true]);
+});
+
+test.run();

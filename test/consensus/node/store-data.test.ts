@@ -1,0 +1,244 @@
+/** What a store does with data: which state it reads, captures, saves and restores, and who gets the results. */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { AgreedIndex } from '../../../src/consensus/state-machine/agreed-index.js';
+import { hashResult } from '../../../src/consensus/state-machine/result-hash.js';
+import { diskFailure } from '../../../src/consensus/storage/disk.js';
+import { ResultFile } from '../../../src/consensus/storage/result-file.js';
+import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.js';
+import { ResultCheck } from '../../../src/consensus/node/result-check.js';
+import type { StoreToHost } from '../../../src/consensus/ports/messages.js';
+import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
+import { decodeValue } from '../../../src/definitions/format.js';
+import { sessionOf } from '../state-machine/replicated-tester.js';
+import { query, restoredFrom } from '../../definitions/replicas.js';
+import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.js';
+
+const test = suite('the data of a store');
+
+const batch = { id: 1, requests: [READ_TEXT] };
+const SHARED = { checksResults: true, snapshotTarget: { kind: 'sharedLog', jitter: 0 } } as const;
+const FIRST_CHUNK = { to: { id: 2, incarnation: 'a' }, index: 3, offset: 0, length: 1 << 20 };
+
+const readsIn = (messages: readonly StoreToHost[]): unknown[] =>
+  messages.flatMap((each) => (each.kind === 'readAnswers' ? [decodeValue(each.values[0] as string)] : []));
+const sessionsIn = (messages: readonly StoreToHost[]): Set<string> =>
+  new Set(messages.flatMap((each) => (each.kind === 'answers' ? each.runs.map(({ session }) => session) : [])));
+
+/** Sends the first chunk of the state after `letters`, and returns a function that sends the second and last. */
+function beginTransfer({ store }: DrivenStore, letters: string): (isCut?: boolean) => void {
+  const captured = new DrivenStore().commit(letters).state.capture();
+  const whole = Buffer.concat([...captured.serialize()]);
+  const send = (offset: number, end: number): void => {
+    const write = { snapshot: captured.description, offset, bytes: whole.subarray(offset, end), done: offset > 0 };
+    store.receiveFromNode({ kind: 'snapshotWrite', write });
+  };
+  send(0, 10);
+  return (isCut = false) => send(10, isCut ? 20 : whole.length);
+}
+
+for (const [index, text] of [
+  [2, 'a'],
+  [3, 'ab'],
+  [4, 'abc'],
+] as const) {
+  test(`the state at the agreed index ${index} is captured, although a batch goes past it`, () => {
+    const driven = new DrivenStore().commit('+a');
+    const { captures } = driven.store;
+    const agreed = new AgreedIndex();
+    captures.plan('one', agreed.memory);
+    agreed.raise(index);
+    agreed.fix();
+    driven.commit('bcd');
+    assert.equal(captures.progress('one'), { appliedIndex: 5, isCaptured: true });
+    const slices: Uint8Array[] = [];
+    for (let slice; (slice = captures.nextSlice('one', 'bytes')) !== null;) slices.push(slice);
+    assert.is(query(restoredFrom(Buffer.concat(slices), defineText()), 'text'), text);
+  });
+}
+
+test('the confirmed reads of the host, a broker and another process wait for their index', () => {
+  const driven = new DrivenStore().commit('+a');
+  const toBroker: StoreToHost[] = [];
+  driven.store.attachBroker(7, (message) => toBroker.push(message));
+  driven.store.receiveFromNode({ kind: 'reads', index: 3, batch });
+  driven.store.receiveFromNode({ kind: 'brokerReads', broker: 7, index: 4, batch });
+  driven.store.receiveFromNode({ kind: 'forwardedReads', index: 5, batch });
+  driven.store.receiveFromClient({ kind: 'query', batch }, 7);
+  driven.commit('b').commit('c').commit('d');
+  assert.equal([driven.toHost, toBroker, driven.toEngine('readAnswers')].map(readsIn), [
+    ['ab'],
+    ['a', 'abc'],
+    ['abcd'],
+  ]);
+});
+
+test('a large result leaves piece by piece, for as long as its caller asks', () => {
+  const machine = { queryInPieces: () => ['a', 'b', 'c'].values() };
+  const { store, toHost } = new DrivenStore({ machine: machine as never });
+  const read = { batch: batch.id, position: 0 };
+  store.receiveFromClient({ kind: 'query', batch }, null);
+  store.receiveFromClient({ kind: 'more', read }, null);
+  store.receiveFromClient({ kind: 'forget', reads: [read] }, null);
+  store.receiveFromClient({ kind: 'more', read }, null);
+  assert.equal(
+    toHost.flatMap((each) => (each.kind === 'answerPiece' ? [each.piece] : [])),
+    ['a', 'b'],
+  );
+});
+
+test('results go to the owner of their session, and nothing goes to a broker that has ended', () => {
+  const driven = new DrivenStore();
+  const ending: StoreToHost[] = [];
+  const staying: StoreToHost[] = [];
+  for (const [broker, messages] of [
+    [2, ending],
+    [3, staying],
+  ] as const) {
+    driven.store.attachBroker(broker, (message) => messages.push(message));
+    driven.store.receiveFromNode({ kind: 'brokerSession', broker, session: sessionOf(broker) });
+  }
+  driven.commit('+a').commit('+b', { session: 2 });
+  assert.equal([driven.toHost, ending.splice(0)].map(sessionsIn), [new Set([sessionOf(1)]), new Set([sessionOf(2)])]);
+  driven.store.receiveFromNode({ kind: 'brokerReads', broker: 2, index: 5, batch });
+  driven.store.receiveFromNode({ kind: 'detachBroker', broker: 2 });
+  driven.store.receiveFromClient({ kind: 'query', batch }, 2);
+  driven.store.receiveFromNode({ kind: 'brokerReads', broker: 2, index: 1, batch });
+  driven.commit('c', { session: 2 }).commit('+d', { session: 3 });
+  assert.equal([ending, sessionsIn(staying)], [[], new Set([sessionOf(3)])]);
+});
+
+test('views learn of entries before their results leave, and of a received snapshot', () => {
+  const steps: string[] = [];
+  const note = (step: string) => (index: number) => steps.push(`${step} ${index}`);
+  const publisher = { applied: note('applied'), restored: note('restored') };
+  const driven = new DrivenStore({ publish: () => publisher as never, postHost: ({ kind }) => steps.push(kind) });
+  beginTransfer(driven.commit('+a'), '+abc')();
+  assert.equal(steps, ['applied 2', 'answers', 'restored 4']);
+});
+
+test('a received snapshot takes effect only when it is whole, answers waiting reads, and brings the sessions', () => {
+  const driven = new DrivenStore().commit('+a');
+  driven.store.receiveFromNode({ kind: 'reads', index: 3, batch });
+  beginTransfer(driven, '+ab')(true);
+  beginTransfer(driven, '+ab');
+  const finish = beginTransfer(driven, '+abc');
+  assert.is(textOf(driven.state), 'a');
+  finish();
+  assert.equal(
+    driven.toEngine('snapshotRestored').map(({ ok }) => ok),
+    [false, true],
+  );
+  assert.equal(readsIn(driven.toHost), ['abc']);
+  assert.is(driven.store.snapshots.read(FIRST_CHUNK).index, 4, 'it is kept');
+  assert.is(textOf(driven.commit('cd').state), 'abcd');
+});
+
+test('a late snapshot does not take the state back', () => {
+  const driven = new DrivenStore().commit('+abc');
+  beginTransfer(driven, '+a')();
+  assert.is(textOf(driven.state), 'abc');
+  assert.equal(driven.toEngine('snapshotRestored'), [{ kind: 'snapshotRestored', index: 2, ok: true }]);
+});
+
+test('a write is saved in a snapshot, but a replay is not', () => {
+  const driven = new DrivenStore().commit('+ab', { answer: false, replayEnd: 3 });
+  assert.equal(driven.snapshotsLater(), []);
+  assert.equal(driven.commit('c', { replayEnd: 3 }).snapshotsLater(), [4]);
+});
+
+test('a stopped store begins no snapshot, since its folder may have a new owner', () => {
+  const driven = new DrivenStore().commit('+a');
+  driven.store.stop();
+  assert.equal(driven.snapshotsLater(), []);
+});
+
+test("a caller's snapshot may use the room that the others leave for the log", async () => {
+  const snapshotStore = createVolatileSnapshots(new DrivenStore().state.capture());
+  const keep = snapshotStore.keep.bind(snapshotStore);
+  snapshotStore.keep = function* keepOnFullDisk(snapshot) {
+    if (snapshot.isOptional === true) throw diskFailure('write', 'snapshot', 'ENOSPC');
+    yield* keep(snapshot);
+  };
+  const driven = new DrivenStore({ snapshotStore }).commit('+a');
+  assert.equal(driven.snapshotsLater(), []);
+  assert.is(await driven.store.snapshots.take(), 2);
+});
+
+test('every field of a result counts in the comparison of a state machine with bytes', () => {
+  const differences: number[] = [];
+  const check = new ResultCheck({
+    definition: undefined,
+    publish: () => undefined,
+    found: ({ index }) => differences.push(index),
+  });
+  check.applied(
+    [],
+    [1, 2].map((index) => ({ session: 'one', sequence: index, index, result: { message: 'a' } })),
+    false,
+  );
+  check.acknowledged(
+    ['a', 'b'].map((message, position) => [position + 1, hashResult({ message })]),
+    2,
+  );
+  assert.equal(differences, [2]);
+});
+
+test('a replay with changed code warns, and trims no log until a caller has built on it', () => {
+  const disk = new FaultyDisk();
+  disk.makeFolder('data');
+  const start = (suffix: string) =>
+    new DrivenStore({ resultFile: new ResultFile(disk, 'data'), snapshotEntries: 1 }, suffix);
+  start('').commit('+ab');
+  const replay = { answer: false, replayEnd: 3 };
+  const changed = start('!');
+  for (const letter of '+ab') assert.equal(changed.commit(letter, replay).snapshotsLater(), []);
+  assert.is(changed.shell.warnings.length, 1);
+  assert.equal(changed.commit('b', { replayEnd: 3 }).snapshotsLater(), [], 'a retry is no new command');
+  assert.equal(changed.commit('c', { replayEnd: 3 }).snapshotsLater(), [5]);
+  const same = start('').commit('+ab', replay);
+  assert.equal([same.snapshotsLater(), same.shell.warnings], [[3], []]);
+});
+
+for (const isEarly of [true, false]) {
+  test(`a state that differs from hashes which come ${isEarly ? 'early' : 'late'} is shared only once accepted`, async () => {
+    const [hashes] = new DrivenStore(SHARED).commit('+ab').toEngine('resultHashes');
+    assert.ok(hashes);
+    const driven = new DrivenStore(SHARED, '!');
+    if (isEarly) driven.store.receiveFromNode(hashes);
+    driven.commit('+ab', { answer: false });
+    if (!isEarly) driven.store.receiveFromNode(hashes);
+    assert.equal(driven.store.resultDifference, { index: 2, command: 'add' });
+    driven.snapshotsLater();
+    await driven.store.snapshots.saveWrites();
+    await rejects(driven.store.snapshots.take());
+    assert.equal(driven.toEngine('saveSnapshot'), []);
+    driven.store.receiveFromNode({ kind: 'stateAccepted', index: 3 });
+    driven.store.receiveFromNode(hashes);
+    const taken = driven.store.snapshots.take();
+    driven.store.receiveFromNode({ kind: 'snapshotSaved', index: 3, bytes: 1, isOwn: true });
+    assert.equal([await taken, driven.store.resultDifference], [3, null]);
+    assert.equal(
+      driven.toEngine('divergence').map(({ isDiverged }) => isDiverged),
+      [true, false],
+    );
+  });
+}
+
+test("a snapshot of another process's writes leaves only when their hashes have come, or are overdue", () => {
+  const [hashes] = new DrivenStore(SHARED).commit('+ab').toEngine('resultHashes');
+  for (const arriving of [hashes, undefined]) {
+    const driven = new DrivenStore({ ...SHARED, snapshotEntries: 1 });
+    driven.shell.wait(5_000);
+    driven.commit('+ab', { answer: false });
+    driven.store.receiveFromNode({ kind: 'snapshotRead', read: FIRST_CHUNK });
+    driven.shell.wait(900);
+    assert.equal(driven.toEngine('snapshotChunk'), []);
+    if (arriving === undefined) driven.shell.wait(200);
+    else driven.store.receiveFromNode(arriving);
+    assert.is(driven.toEngine('snapshotChunk').length, 1);
+  }
+});
+
+test.run();

@@ -1,0 +1,177 @@
+/**
+ * Runs the table of idioms under this process's `NODE_ENV`, and prints what went wrong as JSON. Usage:
+ * `node run-table.js LIBRARIES module|commonjs SIZES [BUILT_RELEASE]`. The folder LIBRARIES contains `load.mjs`.
+ */
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import util from 'node:util';
+import { runInThisContext } from 'node:vm';
+import { DEFINED, type DefinedMachine } from '../../../src/consensus/state-machine/state-machine.js';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
+import { decodeValue, encodeCall, type Outcome } from '../../../src/definitions/format.js';
+import { NondeterminismCheck } from '../../../src/definitions/nondeterminism.js';
+import type * as Conclave from '../../../src/definitions/state-machine.js';
+import { repositoryRoot } from '../../support/project/repository.js';
+import { show } from '../random-commands.js';
+
+type Module = Record<string, unknown>;
+type Run = (state: object, libraries: Module, names: string[]) => unknown;
+
+interface Conditions {
+  readonly format: 1 | 2;
+  readonly size: number;
+  readonly node: number;
+  readonly isSloppy: boolean;
+  /** Whether immer has shortened the names of its fields. */
+  readonly isMinified: boolean;
+  /** The package that the row gets as `immer`. */
+  readonly immer: string;
+}
+
+interface Expectation {
+  readonly error?: string | RegExp;
+  readonly warning?: string;
+  readonly like?: Run;
+}
+
+interface Row {
+  readonly run: Run;
+  readonly expects?: (conditions: Conditions) => Expectation;
+  readonly immer?: Conditions['immer'];
+}
+
+export interface TableReport {
+  readonly cells: number;
+  readonly problems: readonly string[];
+}
+
+const [folder = '', system = '', sizes = '', build = fileURLToPath(repositoryRoot)] = process.argv.slice(2);
+const isSloppy = system === 'commonjs';
+const node = Number.parseInt(process.versions.node, 10);
+const { ROWS, initialState } = (await import(new URL('test/definitions/idioms/rows.js', repositoryRoot).href)) as {
+  ROWS: Record<string, Row>;
+  initialState: (size: number) => object;
+};
+
+async function load(name: string): Promise<Module> {
+  if (isSloppy) return createRequire(resolve(folder, 'load.mjs'))(name) as Module;
+  const loader = (await import(pathToFileURL(resolve(folder, 'load.mjs')).href)) as { load: typeof load };
+  return loader.load(name);
+}
+
+async function loadDefault(name: string): Promise<unknown> {
+  const module = await load(name);
+  return module['default'] ?? module;
+}
+
+async function loadImmer(name: string): Promise<Module> {
+  const immer = (await load(name)) as { enableMapSet: () => void; enablePatches: () => void };
+  immer.enableMapSet();
+  immer.enablePatches();
+  return immer;
+}
+
+// As in a store's thread, the wrappers of the clock come first.
+const nondeterminism = new NondeterminismCheck(() => undefined);
+const entry = resolve(build, isSloppy ? 'dist/commonjs/state-machine.cjs' : 'dist/library/state-machine.js');
+const { defineStateMachine, copy } = (await load(isSloppy ? entry : pathToFileURL(entry).href)) as typeof Conclave;
+const immers: Module = {};
+for (const name of ['immer', 'immer-pinned', 'immer-10']) immers[name] = await loadImmer(name);
+const libraries = {
+  util,
+  copy,
+  classes: new Map([[Date, 'a date']]),
+  toolkit: await load('@reduxjs/toolkit'),
+  lodash: await loadDefault('lodash'),
+  rfdc: await loadDefault('rfdc'),
+  klona: (await load('klona'))['klona'],
+  klonaFull: (await load('klona/full'))['klona'],
+  mutative: await load('mutative'),
+  cbor2: await load('cbor2'),
+  zod: await load('zod'),
+  Decimal: await loadDefault('decimal.js'),
+  xstate: await load('xstate'),
+};
+
+/** The result or the error's message, and the state afterwards. */
+interface Effect {
+  readonly result: unknown;
+  readonly error: string | RegExp | null;
+  readonly state: object;
+}
+
+function compile(run: Run): Run {
+  if (!isSloppy) return run;
+  const source = String(run);
+  return runInThisContext(/^\w+\(/.test(source) ? `(function ${source})` : source) as Run;
+}
+
+function plainEffect(run: Run, used: Module, size: number): Effect {
+  const state = initialState(size);
+  try {
+    const result = run(state, { ...used, copy: structuredClone }, ['ann', 'bob']);
+    return { result, error: null, state };
+  } catch (error) {
+    // A row that fails by mistake would test nothing.
+    if ((error as Error).message !== 'refused') throw error;
+    return { result: undefined, error: 'refused', state: initialState(size) };
+  }
+}
+
+function replicatedEffect(run: Run, used: Module, { format, size }: Conditions, warnings: string[]): Effect {
+  const commands = { run: (state: object, names: string[]) => run(state, used, names) };
+  const replica = defineStateMachine({ name: 'idioms', state: () => initialState(size), commands })();
+  const definition = Reflect.get(replica, DEFINED) as DefinedMachine | undefined;
+  definition?.warnWith((_, message) => warnings.push(message));
+  // A machine that needs no check must keep the `Date` that its libraries have seen.
+  nondeterminism.watch({ ...hostUserMachine(replica), definition: undefined as never });
+  const outcome = replica.apply(encodeCall('run', [['ann', 'bob']], 0, format), { index: 7, term: 1 }) as Outcome;
+  if (typeof outcome === 'string') return { result: decodeValue(outcome), error: null, state: replica.state() };
+  return { result: undefined, error: outcome.message, state: replica.state() };
+}
+
+function findProblem(row: Row, conditions: Conditions): string | null {
+  const used = { ...libraries, immer: immers[conditions.immer] };
+  const run = compile(row.run);
+  const { error, warning, like = run } = row.expects?.(conditions) ?? {};
+  const { size } = conditions;
+  const expected =
+    error === undefined ? plainEffect(like, used, size) : { result: undefined, error, state: initialState(size) };
+  const warnings: string[] = [];
+  const actual = replicatedEffect(run, used, conditions, warnings);
+  const isMatch = expected.error instanceof RegExp && expected.error.test(String(actual.error));
+  return (
+    (isMatch ? null : difference('error', actual.error, expected.error)) ??
+    difference('result', actual.result, expected.result) ??
+    difference('state', actual.state, expected.state) ??
+    difference('warnings', warnings, warning === undefined ? [] : [`In the command run() at log index 7: ${warning}`])
+  );
+}
+
+function difference(what: string, actual: unknown, expected: unknown): string | null {
+  const one = show(actual);
+  const other = show(expected);
+  if (one === other) return null;
+  let start = 0;
+  while (one[start] === other[start]) start += 1;
+  const excerpt = (text: string): string => text.slice(Math.max(start - 40, 0), start + 160);
+  return `${what}: ${excerpt(one)} instead of ${excerpt(other)}`;
+}
+
+const isMinified = isSloppy && process.env['NODE_ENV'] === 'production';
+const problems: string[] = [];
+let cells = 0;
+for (const size of sizes.split(',').map(Number))
+  for (const format of [1, 2] as const)
+    for (const [name, row] of Object.entries(ROWS)) {
+      cells += 1;
+      let problem: string | null;
+      try {
+        problem = findProblem(row, { format, size, node, isSloppy, isMinified, immer: row.immer ?? 'immer' });
+      } catch (error) {
+        problem = `uncaught ${String(error)}`;
+      }
+      if (problem !== null) problems.push(`${name}, format ${format}, size ${size}: ${problem}`);
+    }
+process.stdout.write(JSON.stringify({ cells, problems } satisfies TableReport));

@@ -1,0 +1,20 @@
+/**
+ * Writes one format's digests into `released-logs.json`.
+ * Usage: `node dist/test/definitions/record-released-logs.js FORMAT BUILT_RELEASE [LOGS]`.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { FormatVersion } from '../../src/definitions/format.js';
+import type * as Release from '../../src/definitions/state-machine.js';
+import { digestOfLog, RECORDED } from './released-logs.js';
+
+const [format = '1', checkout = '.', logs = '40'] = process.argv.slice(2);
+const release = (await import(
+  pathToFileURL(resolve(checkout, 'dist/src/definitions/state-machine.js')).href
+)) as typeof Release;
+const digests = Array.from({ length: Number(logs) }, (_, log) =>
+  digestOfLog(release.defineStateMachine, Number(format) as FormatVersion, log + 1),
+);
+const recorded = JSON.parse(readFileSync(RECORDED, 'utf8')) as object;
+writeFileSync(RECORDED, `${JSON.stringify({ ...recorded, [format]: digests }, null, 2)}\n`);

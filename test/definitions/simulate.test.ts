@@ -1,0 +1,368 @@
+/** `simulate()` with a definition. With a given list of actions, a failure is not reduced, which saves time. */
+import { ok } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { z } from 'zod';
+import { simulate, type SimulateDefinitionOptions } from '../../src/simulation/testing.js';
+import { defineStateMachine } from '../../src/definitions/state-machine.js';
+import bank from '../support/machines/bank-machine.js';
+import { warningsOf } from '../support/warnings.js';
+
+const test = suite('a definition in the simulator');
+const short = { seeds: 1, nodes: 3, only: '0-200' };
+
+test('a correct definition passes, although some commands throw', async () => {
+  const warnings = await warningsOf(() => {
+    const { failure } = simulate({
+      ...short,
+      stateMachine: bank,
+      operations: (random, calls) => (random.chance(0.5) ? calls.deposit('ann', 2) : calls.withdraw('ann', 3)),
+      queries: (random, calls) => calls.balance(random.pick(['ann', 'bob'])),
+      invariants: { 'no debt': ({ balances }) => [...balances.values()].every((balance) => balance >= 0) },
+    });
+    assert.is(failure, undefined);
+  });
+  assert.equal(warnings, []);
+});
+
+test('an invariant sees the state', () => {
+  const { failure } = simulate({
+    ...short,
+    stateMachine: bank,
+    operations: (_, calls) => calls.note(1),
+    invariants: { few: ({ notes }) => notes.length < 3 },
+  });
+  assert.is(failure?.check, 'invariant: few');
+  assert.match(
+    failure?.message ?? '',
+    /^.*\nIt happened with seed 1\..*\n( {2}index.*\n){3}The state after note\(1\) is [^]*notes: \[/,
+  );
+});
+
+test('a command that reads the real clock is found', () => {
+  const stateMachine = defineStateMachine({ name: 'clock', state: () => ({}), commands: { read: () => Date.now() } });
+  const { failure } = simulate({ ...short, stateMachine, operations: (_, calls) => calls.read() });
+  assert.match(failure?.message ?? '', 'no clock but this.now');
+  assert.match(failure?.message ?? '', /read\(\) returns \d+ on one replica, and returns \d+ on another/);
+});
+
+test('a state that depends on the real clock is reported with its call and its path', () => {
+  const commands = { stamp: (state: { at: number }) => void (state.at = Date.now()) };
+  const stateMachine = defineStateMachine({ name: 'clock', state: () => ({ at: 0 }), commands });
+  const { failure } = simulate({ ...short, stateMachine, operations: (_, calls) => calls.stamp() });
+  assert.match(failure?.message ?? '', 'After stamp(), two replicas differ at state.at.');
+});
+
+test("the callers' time advances, and depends only on the seed", () => {
+  function timesOf(from: number, seeds: number): string {
+    const times: number[] = [];
+    const stateMachine = defineStateMachine({
+      name: 'time',
+      state: () => ({}),
+      commands: {
+        note() {
+          times.push(this.now);
+        },
+      },
+    });
+    simulate({ ...short, from, seeds, stateMachine, operations: (_, calls) => calls.note() });
+    assert.ok(new Set(times).size > 3);
+    return times.join();
+  }
+  assert.ok(timesOf(1, 2).endsWith(timesOf(2, 1)));
+});
+
+test('a command that always throws gets a warning, and an operation that is no call fails', async () => {
+  const options = { ...short, stateMachine: bank };
+  // @ts-expect-error -- an account is a string
+  const warnings = await warningsOf(() => simulate({ ...options, operations: (_, calls) => calls.withdraw(7, 1) }));
+  assert.match(
+    warnings.join(),
+    /^Every simulated call of withdraw\(\) has thrown.*7 has too little\n.*bank-machine.*$/,
+  );
+  // @ts-expect-error -- an array is no call
+  const { failure } = simulate({ ...options, operations: () => ['note', 1] });
+  assert.match(failure?.message ?? '', 'operations must return a call');
+});
+
+test('a TypeError in only some calls gets a warning with its line', async () => {
+  const commands = { pad: (_: object, text: unknown) => (text as string).padEnd(2) };
+  const stateMachine = defineStateMachine({ name: 'pad', state: () => ({}), commands });
+  const warnings = await warningsOf(() =>
+    simulate({ ...short, stateMachine, operations: (random, calls) => calls.pad(random.pick(['a', null])) }),
+  );
+  assert.match(warnings.join(), /^A simulated call of pad\(\) has thrown TypeError: .*\n.*simulate\.test/);
+});
+
+test("the engine's own RangeError gets a warning, and one that is thrown on purpose does not", async () => {
+  const recurse = (): number => recurse() + 1;
+  const throwers = {
+    date: () => new Date(Number.NaN).toISOString(),
+    digits: () => (1).toFixed(101),
+    bigint: () => BigInt(0.5),
+    bytes: () => Buffer.alloc(1).readUInt32BE(),
+    length: () => Array<number>(-1),
+    divide: () => 1n / 0n,
+    power: () => 2n ** -1n,
+    recurse,
+    refuse() {
+      throw new RangeError('Invalid amount');
+    },
+  };
+  const stateMachine = defineStateMachine({ name: 'ranges', state: () => ({}), commands: throwers });
+  const calls = Object.keys(throwers).map((command) => ({ command }));
+  const warnings = await warningsOf(() => simulate({ stateMachine, calls }));
+  warnings.splice(0, 2); // Nothing checks these calls, and they throw.
+  assert.equal(
+    warnings.map((warning) => /^A simulated call of (\w+)\(\) has thrown RangeError/.exec(warning)?.[1]),
+    Object.keys(throwers).slice(0, -1),
+  );
+});
+
+test('a condition that returns a string or an array gets a warning', async () => {
+  const conditions = { reason: () => 'overdrawn', offenders: () => [], fine: () => 1 } as never;
+  const calls = [{ command: 'note', args: [1] }];
+  const warnings = await warningsOf(() => {
+    simulate({ stateMachine: bank, calls, invariants: conditions, postconditions: conditions });
+    simulate({ ...short, stateMachine: () => bank(), operations: () => Uint8Array.of(1, 2), invariants: conditions });
+  });
+  assert.equal(
+    warnings.flatMap(
+      (warning) => /^The (.*) has returned an? (\w+), which counts as true/.exec(warning)?.slice(1).join() ?? [],
+    ),
+    ['invariant', 'postcondition', 'invariant'].flatMap((kind) => [
+      `${kind} "reason",string`,
+      `${kind} "offenders",array`,
+    ]),
+  );
+});
+
+test("a result whose JSON does not match the definition's results gets one warning", async () => {
+  const stateMachine = defineStateMachine({
+    name: 'clock',
+    state: () => ({}),
+    results: { right: z.iso.datetime(), wrong: z.date(), missing: z.number() },
+    commands: { right: () => new Date(0), wrong: () => new Date(0) },
+    queries: { missing: () => undefined },
+  });
+  const warnings = await warningsOf(() =>
+    simulate({
+      ...short,
+      stateMachine,
+      operations: (random, calls) => calls[random.pick(['right', 'wrong'] as const)](),
+      queries: (_, calls) => calls.missing(),
+    }),
+  );
+  assert.match(
+    warnings.sort().join('\n'),
+    /^The call missing\(\) returns undefined, .*results\.missing: .*null.*\nThe call wrong\(\) returns 1970.*results\.wrong: .*$/,
+  );
+});
+
+const tickets = defineStateMachine({
+  name: 'tickets',
+  state: () => ({ open: new Map<number, number>(), closed: 0, expired: 0 }),
+  commands: {
+    open({ open }) {
+      open.set(this.index * 1_009, this.now);
+    },
+    close(state, token: number) {
+      const openedAt = state.open.get(token);
+      if (openedAt === undefined) throw new Error('no such ticket');
+      state.open.delete(token);
+      state[this.now - openedAt > 3_600_000 ? 'expired' : 'closed'] += 1;
+    },
+    check: ({ closed }) => ok(closed === 0, 'a ticket was closed'),
+  },
+  queries: { isOpen: ({ open }, token: number) => open.has(token) },
+});
+const ofTickets: SimulateDefinitionOptions<ReturnType<typeof tickets.state>, typeof tickets.commands> = {
+  ...short,
+  stateMachine: tickets,
+  operations: (random, calls, { open }) =>
+    open.size > 0 && random.chance(0.5) ? calls.close(random.pick([...open.keys()])) : calls.open(),
+};
+
+test('calls can use a recent, read-only state, and each committed command is counted once', () => {
+  const { commands, commits } = simulate({ ...ofTickets, maxClockStepMs: 0 });
+  const { open, close, check } = commands ?? {};
+  assert.ok(open && close && close.successes > 3 && open.successes >= close.successes && open.throws === 0);
+  assert.ok(open.successes + close.successes + close.throws < commits);
+  assert.equal(check, { successes: 0, throws: 0 });
+  const { failure } = simulate({
+    ...ofTickets,
+    operations(_, calls, state) {
+      state.open.clear();
+      return calls.open();
+    },
+  });
+  assert.match(failure?.message ?? '', /frozen|21/);
+});
+
+test('with clockTickMs, a call lands exactly on a deadline', () => {
+  const options: typeof ofTickets = {
+    ...ofTickets,
+    seeds: 3,
+    maxClockStepMs: 120_000,
+    postconditions: { 'not after a minute': ({ before, now }) => ![...before.open.values()].includes(now - 60_000) },
+  };
+  assert.is(simulate(options).failure, undefined);
+  assert.is(simulate({ ...options, clockTickMs: 10_000 }).failure?.check, 'postcondition: not after a minute');
+  assert.throws(() => simulate({ ...options, clockTickMs: 0 }), /clockTickMs must be an integer from 1/);
+});
+
+test('this.now is a multiple of any tick, and advances although each step is smaller', () => {
+  const times = new Set<number>();
+  simulate({
+    ...ofTickets,
+    maxClockStepMs: 900,
+    clockTickMs: 1_009,
+    postconditions: { noted: ({ now }) => times.add(now).size > 0 },
+  });
+  assert.ok(times.size > 2 && [...times].every((now) => now % 1_009 === 0), [...times].join());
+});
+
+test('leases expire with maxClockStepMs, and without it a warning says how much time was covered', async () => {
+  const options = { ...ofTickets, invariants: { 'none expires': ({ expired }: { expired: number }) => expired === 0 } };
+  const warnings = await warningsOf(() => assert.is(simulate(options).failure, undefined));
+  assert.match(warnings.join(), /^The definition reads this\.now, .* more than \d+ seconds.*maxClockStepMs[^,]*$/);
+  assert.is(simulate({ ...options, seeds: 5, maxClockStepMs: 86_400_000 }).failure?.check, 'invariant: none expires');
+  assert.throws(() => simulate({ ...options, maxClockStepMs: -1 }), /maxClockStepMs must be an integer/);
+});
+
+test('a failed assertion in a command gets a warning with its line', async () => {
+  const operations: typeof ofTickets.operations = (random, calls, state) =>
+    random.chance(0.3) ? calls.check() : ofTickets.operations(random, calls, state);
+  const warnings = await warningsOf(() => simulate({ ...ofTickets, operations, maxClockStepMs: 0 }));
+  assert.match(warnings.join(), /call of check\(\) has thrown AssertionError: a ticket was closed\n.*simulate\.test/);
+});
+
+test('a failed invariant shows only the calls that break it, also if it throws', () => {
+  const expected =
+    /No fault is needed.*\n {2}index (\d+), now \d+ \(\+0 s\): open\(\) returns undefined\n.*close\(\d+\) returns undefined\n(?! {2}index)[^]*The state/;
+  const returns = ({ closed }: { closed: number }) => closed === 0;
+  const throws = ({ closed }: { closed: number }) => {
+    ok(closed === 0);
+    return true;
+  };
+  for (const holds of [returns, throws]) {
+    const message = simulate({ ...ofTickets, invariants: { holds } }).failure?.message ?? '';
+    assert.match(message, expected);
+    assert.match(message, /^.*holds/);
+    assert.match(message, `close(${Number(expected.exec(message)?.[1]) * 1_009})`);
+  }
+});
+
+test('a program may call its own operations without the state', () => {
+  const base: typeof ofTickets = { ...ofTickets, maxClockStepMs: 0, operations: (_, calls) => calls.open() };
+  const { commands } = simulate({ ...base, operations: (random, calls) => base.operations(random, calls) });
+  assert.ok(commands?.['open']?.successes);
+});
+
+const queue = defineStateMachine({
+  name: 'queue',
+  state: () => ({ waiting: [] as string[] }),
+  commands: {
+    join: ({ waiting }, name: string) => (waiting.includes(name) ? 0 : waiting.push(name)),
+    // The bug: a stranger removes the last person.
+    leave: ({ waiting }, name: string) => void waiting.splice(waiting.indexOf(name), 1),
+    refuse(_, code: number) {
+      throw Object.assign(new RangeError('refused'), { code, retry: true });
+    },
+    checkAlone: ({ waiting }, name: string) => ok(waiting.length < 2, `${name} is one of ${waiting.length}`),
+  },
+});
+const ofQueue: SimulateDefinitionOptions<ReturnType<typeof queue.state>, typeof queue.commands> = {
+  ...short,
+  stateMachine: queue,
+  operations: (random, calls) => calls[random.pick(['join', 'leave'] as const)](random.pick(['ann', 'bob', 'cem'])),
+};
+const callsIn = (message = ''): string[] => message.match(/(?<=^ {2}index .*: )\w+/gm) ?? [];
+
+test('a postcondition finds what no invariant sees, and shows the fewest calls', () => {
+  const { failure } = simulate({
+    ...ofQueue,
+    postconditions: {
+      'only the leaver leaves': ({ before, after, command, args }) =>
+        command !== 'leave' || before.waiting.every((name) => name === args[0] || after.waiting.includes(name)),
+    },
+  });
+  assert.is(failure?.check, 'postcondition: only the leaver leaves');
+  assert.match(
+    failure?.message ?? '',
+    /does not hold\nIt happened with seed 1\..*\n( {2}index.*\n){2}The call leave\('\w+'\) returns undefined.*\nBefore: .*\nAfter: /,
+  );
+  assert.equal(callsIn(failure?.message), ['join', 'leave']);
+});
+
+test('each postcondition sees each committed call once, with its outcome and its own copies', () => {
+  const indexes: number[] = [];
+  const { failure, commands = {} } = simulate({
+    ...ofQueue,
+    operations: (random, calls) => (random.chance(0.5) ? calls.refuse(7) : calls.join(`${random.fraction()}`)),
+    postconditions: {
+      empties: ({ before, after, args }) =>
+        [before.waiting, after.waiting, args].every((list) => list.splice(0).length >= list.length),
+      outcome({ command, args, result, error, before, after, now, index }) {
+        indexes.push(index);
+        ok(now >= Date.UTC(2030, 0, 1));
+        if (command === 'refuse')
+          return (
+            error instanceof Error &&
+            error.name === 'RangeError' &&
+            error.code === (args[0] satisfies number) &&
+            error['retry'] === true
+          );
+        if (command !== 'join' || error !== undefined) return false;
+        return (
+          (result satisfies number) === before.waiting.length + 1 && after.waiting.at(-1) === (args[0] satisfies string)
+        );
+      },
+    },
+  });
+  assert.is(failure?.message, undefined);
+  assert.is(new Set(indexes).size, indexes.length);
+  assert.is(indexes.length, (commands['join']?.successes ?? 0) + (commands['refuse']?.throws ?? 0));
+});
+
+test('a postcondition that throws, returns nothing or is no function does not pass', () => {
+  const messageOf = (holds: () => unknown): string =>
+    simulate({ ...ofQueue, postconditions: { holds: holds as () => boolean } }).failure?.message ?? '';
+  assert.match(
+    messageOf(() => ok(false, 'on purpose')),
+    /^postcondition: holds: has thrown .*on purpose[^]*This call breaks it/,
+  );
+  assert.match(
+    messageOf(() => undefined),
+    'it returned nothing',
+  );
+  assert.match(
+    messageOf(() => Promise.resolve(false)),
+    'does not hold',
+  );
+  for (const postconditions of [{ holds: true }, 7] as never[])
+    assert.throws(() => simulate({ ...ofQueue, postconditions }), /must be an object of functions/);
+  const ofBytes = { stateMachine: () => queue(), operations: () => Uint8Array.of(1), postconditions: {} };
+  assert.throws(() => simulate(ofBytes as never), /postconditions need a stateMachine from defineStateMachine/);
+});
+
+test('the warning of a failed assertion has its seed and the fewest calls', async () => {
+  const operations: typeof ofQueue.operations = (random, calls, state) =>
+    random.chance(0.2) ? calls.checkAlone('dee') : ofQueue.operations(random, calls, state);
+  const [warning = ''] = await warningsOf(() => simulate({ ...ofQueue, operations, from: 3 }));
+  assert.match(warning, /\nIt happened with seed 3\. [^]*checkAlone\('dee'\) throws 'dee is one of 2'/);
+  assert.equal(callsIn(warning), ['join', 'join', 'checkAlone']);
+});
+
+test('a simulation gives the warnings that a cluster would give, once each', async () => {
+  const stateMachine = defineStateMachine({
+    name: 'scores',
+    state: () => ({ scores: new Map<string, number>() }),
+    commands: { reset: (state) => void (state.scores = Object.assign(new Map(), { ann: 1 })) },
+  });
+  const warnings = await warningsOf(() => simulate({ stateMachine, operations: (_, { reset }) => reset(), seeds: 2 }));
+  assert.is(warnings.length, 1);
+  assert.match(warnings[0] ?? '', /^In the command reset\(\) at log index \d+: state.scores.ann is not stored/);
+});
+
+test.run();

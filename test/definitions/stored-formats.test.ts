@@ -1,0 +1,75 @@
+/** The stored formats of a user's state machine stay readable. `etcd/state-machine` opens the prefix on a real etcd. */
+import { readFileSync } from 'node:fs';
+import { deepStrictEqual } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { decodeBatch, decodeHead, encodeBatch, encodeHead, keys } from '../../src/etcd/log/layout.js';
+import { defineStateMachine } from '../../src/definitions/state-machine.js';
+import { withCluster } from '../support/clusters.js';
+import { withDataDir } from '../support/storage/data-dirs.js';
+import { restoreFiles } from '../upgrade/fixture.js';
+import { checkStoredBank, storedFiles, storedKeys } from '../support/machines/stored-bank.js';
+import { digestOfLog, RECORDED } from './released-logs.js';
+import bank from '../support/machines/bank-machine.js';
+import { everyValue } from '../support/machines/every-value.js';
+import { v2 } from '../support/machines/till.js';
+import { command, restoredFrom } from './replicas.js';
+import { readProjectFile } from '../support/project/repository.js';
+
+const test = suite('the stored formats of a definition');
+const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+
+test('a data folder in the first format opens whole', () =>
+  withDataDir((dataDir) => {
+    restoreFiles(storedFiles, dataDir);
+    return withCluster('format 1', { stateMachine, dataDir }, checkStoredBank);
+  }));
+
+for (const format of [1, 2] as const)
+  test(`generated logs of format ${format} give the results and the snapshot that they gave in its first release`, () => {
+    const digests = (JSON.parse(readFileSync(RECORDED, 'utf8')) as Record<typeof format, string[]>)[format];
+    assert.ok(digests.length > 0);
+    for (const [position, digest] of digests.entries())
+      assert.is(digestOfLog(defineStateMachine, format, position + 1), digest, `log ${position + 1}`);
+  });
+
+test('an upgrade entry and snapshots of format 2 stay readable', () => {
+  const stored = JSON.parse(readProjectFile('test/definitions/format-2.json') ?? '') as {
+    tillLog: string[];
+    tillSnapshot: string;
+    bankSnapshot: string;
+  };
+  const replayed = v2();
+  for (const [index, entry] of stored.tillLog.entries())
+    replayed.apply(Buffer.from(entry), { index: index + 1, term: 1 });
+  for (const till of [replayed, restoredFrom(Buffer.from(stored.tillSnapshot), v2)]) {
+    assert.equal(till.state(), { cents: 6_900 });
+    assert.match(String(command(till, 'tip')), /Version 2 .* has no command "tip"/);
+  }
+  deepStrictEqual(restoredFrom(Buffer.from(stored.bankSnapshot), bank).state().notes, [everyValue()]);
+});
+
+test('in etcd, the head and each batch are refused for any other state machine', () => {
+  const name = 'bank (typed)';
+  const heads = storedKeys.filter(({ key }) => key === keys.head);
+  const batch = storedKeys.findLast(({ key }) => key.startsWith(keys.log));
+  assert.ok(batch);
+  assert.equal(encodeHead(decodeHead(heads, name), name), heads[0]?.value);
+  assert.is(decodeBatch(batch, name).batch, decodeHead(heads, name).batch);
+  for (const other of ['bank', undefined]) {
+    assert.throws(() => decodeHead(heads, other), /holds the state machine "bank \(typed\)"/);
+    assert.throws(() => decodeBatch(batch, other), /holds the state machine "bank \(typed\)"/);
+  }
+});
+
+test('in etcd, the batch of a forced snapshot stays readable', () => {
+  const line = '{"firstIndex":9,"term":3,"count":1,"batch":"b.2","previous":"a.7","writer":"b","isForced":true}';
+  const value = Buffer.from(`{"stateMachine":"bank (typed)","line":${line}}\n\u0001\0\0\0\0`);
+  const stored = storedKeys.findLast(({ key }) => key.startsWith(keys.log));
+  assert.ok(stored);
+  const batch = decodeBatch({ ...stored, value }, 'bank (typed)');
+  assert.is(batch.isForced, true);
+  assert.ok(value.equals(encodeBatch(batch, 'bank (typed)')));
+});
+
+test.run();
