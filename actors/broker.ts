@@ -1,6 +1,6 @@
 /**
  * The thread of one broker: the sockets of its clients, its ports to the other brokers and the nodes, and a timer.
- * `src/broker` contains the logic.
+ * `src/kafka/broker` contains the logic.
  */
 import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns';
@@ -8,24 +8,24 @@ import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/base/errors/assert.js';
-import type { Broker } from '../src/broker/broker.js';
-import { ControlledBroker } from '../src/broker/control/controlled-broker.js';
+import type { Broker } from '../src/kafka/broker/broker.js';
+import { ControlledBroker } from '../src/kafka/broker/control/controlled-broker.js';
 import type {
   BrokerControl,
   BrokerCounts,
   BrokerQueries,
   Listener,
   NodePorts,
-} from '../src/broker/control/host-messages.js';
-import type { FaultReply } from '../src/broker/faults/fault-messages.js';
-import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
-import { ServedConnection, type Transport } from '../src/broker/connection/served-connection.js';
-import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
-import { flatten, unflatten, type FlatMessage } from '../src/broker/replication/flat-messages.js';
-import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
-import { SaslUsers, verifiedUsersOf } from '../src/broker/security/sasl-users.js';
+} from '../src/kafka/broker/control/host-messages.js';
+import type { FaultReply } from '../src/kafka/broker/faults/fault-messages.js';
+import { ExceptionGuard } from '../src/kafka/broker/connection/exception-guard.js';
+import { ServedConnection, type Transport } from '../src/kafka/broker/connection/served-connection.js';
+import { boundTo, cannotListen, type Endpoint } from '../src/kafka/broker/endpoints.js';
+import { flatten, unflatten, type FlatMessage } from '../src/kafka/broker/replication/flat-messages.js';
+import type { PeerMessage } from '../src/kafka/broker/replication/peer-messages.js';
+import { SaslUsers, verifiedUsersOf } from '../src/kafka/broker/security/sasl-users.js';
 import type { ClientTls } from '../src/base/platform/http-client.js';
-import { findScramKeys } from '../src/broker/security/scram-credentials.js';
+import { findScramKeys } from '../src/kafka/broker/security/scram-credentials.js';
 import { lockKeeper } from '../src/consensus/storage/lock-file.js';
 import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.js';
 import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';

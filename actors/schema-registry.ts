@@ -1,17 +1,17 @@
 /**
- * The thread of the schema registry: its HTTP server, and its ports to the brokers. `src/registry` contains the logic.
+ * The thread of the schema registry: its HTTP server, and its ports to the brokers. `src/kafka/registry` contains the logic.
  */
 import { setMaxListeners } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
 import { listen, type Listening } from '../src/base/platform/listen.js';
-import { RegistryError } from '../src/registry/errors.js';
-import { isSelected, LOOKUPS, takeFault, type RegistryCall, type RegistryDisturbance } from '../src/registry/faults.js';
-import type { RegistryConfig, RegistryControl, RegistryNotice } from '../src/registry/host-messages.js';
-import { serveRequest, type HttpOptions } from '../src/registry/http.js';
-import type { Change, Fields } from '../src/registry/records.js';
-import { Registry } from '../src/registry/registry.js';
+import { RegistryError } from '../src/kafka/registry/errors.js';
+import { isSelected, LOOKUPS, takeFault, type RegistryCall, type RegistryDisturbance } from '../src/kafka/registry/faults.js';
+import type { RegistryConfig, RegistryControl, RegistryNotice } from '../src/kafka/registry/host-messages.js';
+import { serveRequest, type HttpOptions } from '../src/kafka/registry/http.js';
+import type { Change, Fields } from '../src/kafka/registry/records.js';
+import { Registry } from '../src/kafka/registry/registry.js';
 import { ExchangePorts } from '../src/runtime/exchange-ports.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';

@@ -46,7 +46,7 @@ jobs:
           node dist/test/support/runner/launch.js
           dist/test/consensus/raft/paper/*.test.js
           dist/test/metadata/partitions/*.test.js
-          dist/test/broker/apis/*.test.js
+          dist/test/kafka/broker/apis/*.test.js
           dist/test/cluster/brokers/broker-groups.test.js
           dist/test/cluster/helpers/topic.test.js
       - run: npm run package -- tarball wheel jar

@@ -1,6 +1,6 @@
 /** Lets the service and drills reach the schema registry without sockets, which a test's mock of HTTP would catch. */
-import type { AskRegistry } from '../registry/codec.js';
-import type { SendToRegistry } from '../registry/host-messages.js';
+import type { AskRegistry } from '../kafka/registry/codec.js';
+import type { SendToRegistry } from '../kafka/registry/host-messages.js';
 import type { Cluster } from './cluster.js';
 
 /** Each running cluster adds itself. */

@@ -1,5 +1,5 @@
 /** What the clients did in one run of the test, and the drill's queries over it. */
-import type { ClientRequest, DeliveredRange } from '../broker/faults/recorded-requests.js';
+import type { ClientRequest, DeliveredRange } from '../kafka/broker/faults/recorded-requests.js';
 import type { HelperCall } from '../cluster/report/call-log.js';
 import { groupBy } from '../base/collections/group-by.js';
 import type { TopicInfo } from '../metadata/model.js';

@@ -1,5 +1,5 @@
 /** The options and the result of a drill. Types only. */
-import type { Finding } from '../broker/findings/findings.js';
+import type { Finding } from '../kafka/broker/findings/findings.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { ClusterOptions } from '../cluster/options/options.js';
 

@@ -1,6 +1,6 @@
 /** Runs a drill: two quiet runs, one run for each fault and place, and repetitions of the failures. */
 import { hostname } from 'node:os';
-import type { Finding } from '../broker/findings/findings.js';
+import type { Finding } from '../kafka/broker/findings/findings.js';
 import { ClusterError } from '../base/errors/errors.js';
 import { WakingClock } from './runs/clock.js';
 import { Account } from './evidence/account.js';

@@ -14,7 +14,7 @@ import { PATIENT, PLAIN, shownBy, waitsUntil, warns, type Evidence, type MethodR
 
 const error = 'NOT_LEADER_OR_FOLLOWER';
 const REQUESTS = 'cluster/faults/request-faults';
-const REGISTRY = 'registry/faults';
+const REGISTRY = 'kafka/registry/faults';
 
 /** Shows that a Fetch is hit by a fault with the `matching` selector, but not by one with the `other`. */
 function selects(matching: RequestFault, other: RequestFault): Evidence {

@@ -55,11 +55,11 @@ function userMachine(title: string, file = 'simulation/testing'): Failure {
 
 const MESSAGE_AGE = {
   detector: 'helpers',
-  file: 'broker/log/partition-log',
+  file: 'kafka/broker/log/partition-log',
   text: 'messageAgedMs(this.ages, offset, this.epochAt(offset) ?? Infinity)',
 } as const;
 const APPEND = 'appendToLog(state, { firstIndex: lastLogIndex(state.log) + 1, term: state.term, count, data });';
-const LEADERSHIP = { detector: 'brokers', file: 'broker/replication/leadership' } as const;
+const LEADERSHIP = { detector: 'brokers', file: 'kafka/broker/replication/leadership' } as const;
 
 const FAILURES: Record<Check, Failure> = {
   'election safety': violatedBy(() => {
@@ -141,7 +141,7 @@ const FAILURES: Record<Check, Failure> = {
   }),
   'read message stays': planted({
     detector: 'brokers',
-    file: 'broker/apis/shared/partition-reads',
+    file: 'kafka/broker/apis/shared/partition-reads',
     text: 'fetchOffset > log.endOffset ?',
     replacement: 'fetchOffset >= log.endOffset ?',
   }),
@@ -157,7 +157,7 @@ const FAILURES: Record<Check, Failure> = {
   'last message of a key stays': knownBug,
   'deleted key stays deleted': planted({
     detector: 'brokers',
-    file: 'broker/log/compaction',
+    file: 'kafka/broker/log/compaction',
     text: 'this.#latest.set(name, offset);',
     replacement: '',
     seed: 10,
@@ -177,13 +177,13 @@ const FAILURES: Record<Check, Failure> = {
   'earlier message is aged': planted({ ...MESSAGE_AGE, replacement: '0' }),
   'helpers take only what they may': planted({
     detector: 'helpers',
-    file: 'broker/log/retention',
+    file: 'kafka/broker/log/retention',
     text: 'log.agedMs(segment.endOffset - 1)',
     replacement: '10 * log.agedMs(segment.endOffset - 1)',
   }),
   'cleared message is gone': planted({
     detector: 'helpers',
-    file: 'broker/control/controlled-broker',
+    file: 'kafka/broker/control/controlled-broker',
     text: 'this.broker.cleared.clear(cleared)',
     replacement: 'true',
     seed: 3,

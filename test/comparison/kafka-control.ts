@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { INTERNAL_TOPICS } from '../../src/kafka/protocol/internal-topics.js';
-import { parseAddress } from '../../src/broker/endpoints.js';
+import { parseAddress } from '../../src/kafka/broker/endpoints.js';
 import { ErrorCode } from '../../src/kafka/protocol/error-codes.js';
 import { electLeaders } from '../../src/kafka/protocol/schemas/administration.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';

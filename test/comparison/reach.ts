@@ -1,6 +1,6 @@
 /** Counts what sequences have reached. */
-import { APIS } from '../../src/broker/apis/handlers.js';
-import { oldestInKafka } from '../../src/broker/apis/shared/old-versions.js';
+import { APIS } from '../../src/kafka/broker/apis/handlers.js';
+import { oldestInKafka } from '../../src/kafka/broker/apis/shared/old-versions.js';
 import { errorsIn } from './sequence.js';
 import type { Observation } from './transcript.js';
 

@@ -16,7 +16,7 @@ import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { ServerProcesses } from '../../bench/peers/server-processes.js';
 import { startCluster } from '../../src/index.js';
 import { saslAuthenticate, saslHandshake } from '../../src/kafka/protocol/schemas/authentication.js';
-import { SigningKeys } from '../../src/broker/security/signing-keys.js';
+import { SigningKeys } from '../../src/kafka/broker/security/signing-keys.js';
 import { makeCertificates, opensslProgram } from '../support/kafka/certificates.js';
 import { withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';

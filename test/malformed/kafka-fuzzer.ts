@@ -8,7 +8,7 @@
  */
 import { inspect } from 'node:util';
 import { must } from '../../src/base/errors/assert.js';
-import { APIS } from '../../src/broker/apis/handlers.js';
+import { APIS } from '../../src/kafka/broker/apis/handlers.js';
 import { startCluster } from '../../src/index.js';
 import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
 import type { Api } from '../../src/kafka/protocol/api.js';

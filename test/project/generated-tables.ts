@@ -3,7 +3,7 @@
  * `<!-- generated: NAME -->` and `<!-- end -->` on its page.
  */
 import { format } from 'oxfmt';
-import { APIS } from '../../src/broker/apis/handlers.js';
+import { APIS } from '../../src/kafka/broker/apis/handlers.js';
 import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
 import { loadDepartures, loadOlderDepartures, type Departure } from '../comparison/departure.js';

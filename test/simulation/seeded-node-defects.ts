@@ -151,7 +151,7 @@ export const NODE_DEFECTS: readonly SeededDefect[] = [
   {
     row: 100,
     name: 'a cached offset outlives a commit',
-    file: 'broker/offset-cache',
+    file: 'kafka/broker/offset-cache',
     text: ' && known.version === version',
     replacement: '',
     detector: 'offsets',
@@ -159,7 +159,7 @@ export const NODE_DEFECTS: readonly SeededDefect[] = [
   {
     row: 100,
     name: "the store's response is cached under a version from after the request",
-    file: 'broker/offset-cache',
+    file: 'kafka/broker/offset-cache',
     text: 'cached.committed = result.value;',
     replacement: 'this.#current(groupId).committed = result.value;',
     detector: 'offsets',

@@ -13,7 +13,7 @@ import { hasFixedAddress, withServiceListener } from './service-listener.js';
 import { clusterOptions, problemOf, startingText, wipeAndReportNodes } from './start-nodes.js';
 import { checkAddress } from './serving.js';
 import type { Terminal } from '../output/terminal.js';
-import { readFolder } from '../../registry/files/folder.js';
+import { readFolder } from '../../kafka/registry/files/folder.js';
 import { checkSurvivors, SUBJECT_RULE, type ClusterRequest } from './up-command.js';
 import type { UpFilling } from './up-filling.js';
 import { readClusterInput } from './up-input.js';

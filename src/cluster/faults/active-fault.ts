@@ -1,6 +1,6 @@
 /** The host's side of one request fault: runs the test's callbacks, and remembers the first request that was hit. */
 import { endCounts, hitsOf, leftOf } from '../../base/collections/fault-counts.js';
-import type { CaughtRequest, Disturbance, FaultNotice } from '../../broker/faults/fault-messages.js';
+import type { CaughtRequest, Disturbance, FaultNotice } from '../../kafka/broker/faults/fault-messages.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import { Date } from '../../base/time/real-time.js';
 import type { Wait } from '../../consensus/client/options.js';

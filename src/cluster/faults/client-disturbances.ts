@@ -1,6 +1,6 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
-import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../broker/faults/recorded-requests.js';
-import type { Disturbance, FaultNotice, FaultReply } from '../../broker/faults/fault-messages.js';
+import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
+import type { Disturbance, FaultNotice, FaultReply } from '../../kafka/broker/faults/fault-messages.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import { ActiveFault, type Until } from './active-fault.js';
@@ -79,7 +79,7 @@ export class ClientDisturbances {
       },
       requests: async (api) => {
         if (api !== undefined) {
-          const { findApi } = await import('../../broker/faults/known-faults.js');
+          const { findApi } = await import('../../kafka/broker/faults/known-faults.js');
           (await import('./empty-selections.js')).warnUnlessOffered('requests()', findApi(api));
         }
         await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));

@@ -1,7 +1,7 @@
 /** The public types of `disturbRequests` and `recordRequests`. `client-disturbances.ts` implements both. */
 import type { HelperCall } from '../report/call-log.js';
-import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import type { Wait } from '../../consensus/client/options.js';
 
 export interface RequestFault {

@@ -2,8 +2,8 @@
  * Warns of a request fault that selects nothing, since its test would pass without the fault. A topic, group or client
  * that does not exist yet gets no warning: tests usually set a fault before they start their clients.
  */
-import { TOPIC_NAME } from '../../broker/apis/shared/topics.js';
-import { isOffered } from '../../broker/faults/known-faults.js';
+import { TOPIC_NAME } from '../../kafka/broker/apis/shared/topics.js';
+import { isOffered } from '../../kafka/broker/faults/known-faults.js';
 import { warn } from '../../base/errors/warn.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import type { RequestFault } from './disturbed-requests.js';

@@ -1,7 +1,7 @@
 /** `cluster.evictMember()` and `cluster.rebalanceGroup()`, for groups of all types. */
 import { randomUUID } from 'node:crypto';
 import { must } from '../../base/errors/assert.js';
-import { clientOf } from '../../broker/apis/shared/member-ids.js';
+import { clientOf } from '../../kafka/broker/apis/shared/member-ids.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import { writeSubscription } from '../../metadata/groups/consumer-data.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';

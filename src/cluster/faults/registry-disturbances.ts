@@ -4,7 +4,7 @@ import { ClusterError, invalid } from '../../base/errors/errors.js';
 import { warn } from '../../base/errors/warn.js';
 import { refuseUnknown } from '../../base/input/known-names.js';
 import { isObject } from '../../base/input/objects.js';
-import type { RegistryCall, RegistryDisturbance } from '../../registry/faults.js';
+import type { RegistryCall, RegistryDisturbance } from '../../kafka/registry/faults.js';
 import { readFlag, type Wait } from '../../consensus/client/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../consensus/client/start-options.js';
 import { callerDeadline } from '../../consensus/client/waiting.js';

@@ -1,5 +1,5 @@
 /** `cluster.age()` and `topic.compact()`. Loaded by the first call. */
-import { agedTopics, endsToAsk } from '../../broker/control/ageing-offsets.js';
+import { agedTopics, endsToAsk } from '../../kafka/broker/control/ageing-offsets.js';
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { AgedMetadata, AgeMessages } from '../../metadata/ages.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';

@@ -1,6 +1,6 @@
 /** The settings that are in force for a topic, as the brokers apply them and as DescribeConfigs reports them. */
-import { settingsOf } from '../../broker/apis/shared/topic-configs.js';
-import { Source } from '../../broker/settings/effective-settings.js';
+import { settingsOf } from '../../kafka/broker/apis/shared/topic-configs.js';
+import { Source } from '../../kafka/broker/settings/effective-settings.js';
 import type { TopicConfig } from '../../metadata/model.js';
 import { readFlag, readOptions } from '../../consensus/client/options.js';
 

@@ -10,7 +10,7 @@ import {
   type TopicPartition,
   type Transport,
 } from '../../kafka/client/client.js';
-import type { AskRegistry } from '../../registry/codec.js';
+import type { AskRegistry } from '../../kafka/registry/codec.js';
 import { timeoutMessage, checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import type { NoteCall } from '../report/call-log.js';
 

@@ -1,7 +1,7 @@
 /** A schema registry outside this process, as `connectKafka()` reaches it. */
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import { fetchJson } from '../../base/platform/http-client.js';
-import type { AskRegistry } from '../../registry/codec.js';
+import type { AskRegistry } from '../../kafka/registry/codec.js';
 import { remainingMs, type Deadline } from '../../consensus/client/waiting.js';
 
 export function readRegistryUrl(given: unknown): URL | null {

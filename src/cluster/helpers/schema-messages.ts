@@ -5,7 +5,7 @@ import { invalid } from '../../base/errors/errors.js';
 import { decodedJson } from '../../base/text/exact-json.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
 import type { SentMessage } from '../../kafka/client/sending.js';
-import { namesSchema, SchemaCodec, type Decoded, type Encoding } from '../../registry/codec.js';
+import { namesSchema, SchemaCodec, type Decoded, type Encoding } from '../../kafka/registry/codec.js';
 import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import type { HelperContext } from './helper-client.js';
 import type { PlainMessage } from './new-messages.js';

@@ -5,7 +5,7 @@ import type { KafkaClient } from '../../kafka/client/client.js';
 import { collectMessages, nullWithoutLeader, unlessGone, type Selection } from '../../kafka/client/collecting.js';
 import { findEnd, findStart } from '../../kafka/client/reading.js';
 import { choosePartitions, sendMessages, type Sending, type SentMessage } from '../../kafka/client/sending.js';
-import type { Encoding } from '../../registry/codec.js';
+import type { Encoding } from '../../kafka/registry/codec.js';
 import type { Deadline } from '../../consensus/client/waiting.js';
 import { withClient, type HelperContext } from './helper-client.js';
 import type { PlainMessage } from './new-messages.js';

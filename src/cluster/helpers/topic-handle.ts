@@ -2,7 +2,7 @@
  * The object with which users write and read the messages of a topic. Arguments are read before anything is awaited,
  * since the caller may change them afterwards.
  */
-import { keyText, MAX_RECORDED_KEYS } from '../../broker/faults/recorded-keys.js';
+import { keyText, MAX_RECORDED_KEYS } from '../../kafka/broker/faults/recorded-keys.js';
 import type { NoteCall } from '../report/call-log.js';
 import { invalid } from '../../base/errors/errors.js';
 import { readFlag, readOptions, type Wait } from '../../consensus/client/options.js';

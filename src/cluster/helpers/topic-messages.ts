@@ -1,14 +1,14 @@
 /** Messages as users write and read them, and the options that select some of a topic. */
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
-import type { CopiedMessage } from '../../broker/control/copy-records.js';
+import type { CopiedMessage } from '../../kafka/broker/control/copy-records.js';
 import { invalid } from '../../base/errors/errors.js';
 import { parseJson } from '../../base/text/exact-json.js';
 import { printableJson } from '../../base/text/printable.js';
 import type { Cursor, Selection } from '../../kafka/client/collecting.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
 import { isTopicId } from '../../metadata/topic-id.js';
-import type { UsedSchema } from '../../registry/codec.js';
+import type { UsedSchema } from '../../kafka/registry/codec.js';
 import { readFlag, readOptions, type Wait } from '../../consensus/client/options.js';
 import { integer } from '../../consensus/client/start-options.js';
 

@@ -1,5 +1,5 @@
 /** Calls to a broker that may be stopped, paused or slow, for callers that can do without its response. */
-import type { BrokerQueries } from '../../broker/control/host-messages.js';
+import type { BrokerQueries } from '../../kafka/broker/control/host-messages.js';
 import type { Remote } from '../../runtime/remote.js';
 
 /** The longest delay that an unresponsive broker can cause. */

@@ -4,12 +4,12 @@
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { must } from '../../base/errors/assert.js';
-import { addressText, advertisedText, type BrokerListener } from '../../broker/endpoints.js';
-import type { ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
-import type { BrokerQueries, Listener } from '../../broker/control/host-messages.js';
-import { wipeLogs } from '../../broker/log/checkpoints.js';
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import type { Disturbance } from '../../broker/faults/fault-messages.js';
+import { addressText, advertisedText, type BrokerListener } from '../../kafka/broker/endpoints.js';
+import type { ClearedOffsets } from '../../kafka/broker/shortcuts/cleared-offsets.js';
+import type { BrokerQueries, Listener } from '../../kafka/broker/control/host-messages.js';
+import { wipeLogs } from '../../kafka/broker/log/checkpoints.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
+import type { Disturbance } from '../../kafka/broker/faults/fault-messages.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { BrokerInfo } from '../../metadata/model.js';

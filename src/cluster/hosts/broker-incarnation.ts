@@ -4,9 +4,9 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import type { Endpoint } from '../../broker/endpoints.js';
-import type { BrokerConfig, BrokerControl, BrokerNotice } from '../../broker/control/host-messages.js';
-import type { FaultReply } from '../../broker/faults/fault-messages.js';
+import type { Endpoint } from '../../kafka/broker/endpoints.js';
+import type { BrokerConfig, BrokerControl, BrokerNotice } from '../../kafka/broker/control/host-messages.js';
+import type { FaultReply } from '../../kafka/broker/faults/fault-messages.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import { retryAfterStall } from '../../consensus/client/waiting.js';

@@ -2,15 +2,15 @@
  * Operates on all brokers of a cluster: merges their responses, handles their notices, and orders the steps of a reset
  * or clear. It does not depend on threads, so it also runs with simulated brokers.
  */
-import type { ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
-import { listClients, type ClientInfo } from '../../broker/clients/client-info.js';
-import { Findings, type Finding } from '../../broker/findings/findings.js';
-import { GivenReasons } from '../../broker/findings/given-reasons.js';
-import type { BrokerNotice, ChangedTopicDefaults } from '../../broker/control/host-messages.js';
-import type { Activity } from '../../broker/clients/activity.js';
-import type { LogEnd } from '../../broker/apis/list-offsets.js';
-import type { NamedPartition, PartitionKey } from '../../broker/log/partition-state.js';
-import type { Written, LogEnds } from '../../broker/control/written-since.js';
+import type { ClearedOffsets } from '../../kafka/broker/shortcuts/cleared-offsets.js';
+import { listClients, type ClientInfo } from '../../kafka/broker/clients/client-info.js';
+import { Findings, type Finding } from '../../kafka/broker/findings/findings.js';
+import { GivenReasons } from '../../kafka/broker/findings/given-reasons.js';
+import type { BrokerNotice, ChangedTopicDefaults } from '../../kafka/broker/control/host-messages.js';
+import type { Activity } from '../../kafka/broker/clients/activity.js';
+import type { LogEnd } from '../../kafka/broker/apis/list-offsets.js';
+import type { NamedPartition, PartitionKey } from '../../kafka/broker/log/partition-state.js';
+import type { Written, LogEnds } from '../../kafka/broker/control/written-since.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import { partitionId, type BrokerInfo } from '../../metadata/model.js';
@@ -22,11 +22,11 @@ import { askIfServing, type BrokerCall } from './broker-calls.js';
 import type { BrokerHost } from './broker-host.js';
 import { ClientUses } from './client-uses.js';
 import { ClientDisturbances } from '../faults/client-disturbances.js';
-import type { FaultReply } from '../../broker/faults/fault-messages.js';
+import type { FaultReply } from '../../kafka/broker/faults/fault-messages.js';
 import { SharedClearedOffsets } from './shared-cleared-offsets.js';
 import type { KnownPartition } from '../waits/known-metadata.js';
-import type { LogRange, BrokerSnapshot, TouchedLog } from '../../broker/control/broker-snapshot.js';
-import type { LogPosition, LogTail } from '../../broker/control/log-tails.js';
+import type { LogRange, BrokerSnapshot, TouchedLog } from '../../kafka/broker/control/broker-snapshot.js';
+import type { LogPosition, LogTail } from '../../kafka/broker/control/log-tails.js';
 
 /** The interface that the set needs from each broker, real or simulated. */
 export type BrokerAccess = Pick<

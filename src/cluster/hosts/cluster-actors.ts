@@ -2,7 +2,7 @@
  * The table of a cluster's actors, by their file names in `actors/`. The compiler checks both `spawn` and each actor's
  * own module against it. Types only.
  */
-import type { BrokerConfig, BrokerControl } from '../../broker/control/host-messages.js';
+import type { BrokerConfig, BrokerControl } from '../../kafka/broker/control/host-messages.js';
 import type { LinkConfig } from '../../consensus/transport/link-state.js';
 import type {
   RaftNodeConfig,
@@ -11,7 +11,7 @@ import type {
   StateStoreControl,
   TransportLinkControl,
 } from '../../consensus/ports/messages.js';
-import type { RegistryConfig, RegistryControl } from '../../registry/host-messages.js';
+import type { RegistryConfig, RegistryControl } from '../../kafka/registry/host-messages.js';
 
 export interface ClusterActors {
   'raft-node': { config: RaftNodeConfig; ports: 'host' | 'store'; control: RaftNodeControl };

@@ -1,13 +1,13 @@
 /** The schema registry as the host sees it: a thread, if one was asked for, with its own port to each broker. */
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import { addressText, cannotListen } from '../../broker/endpoints.js';
+import { addressText, cannotListen } from '../../kafka/broker/endpoints.js';
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { PartitionInfo } from '../../metadata/model.js';
-import type { RegistryFinding } from '../../registry/call.js';
-import type { AskRegistry } from '../../registry/codec.js';
-import type { LoadObserver } from '../../registry/files/folder.js';
-import type { RegistryConfig, RegistryNotice, SendToRegistry } from '../../registry/host-messages.js';
-import type { Change } from '../../registry/records.js';
+import type { RegistryFinding } from '../../kafka/registry/call.js';
+import type { AskRegistry } from '../../kafka/registry/codec.js';
+import type { LoadObserver } from '../../kafka/registry/files/folder.js';
+import type { RegistryConfig, RegistryNotice, SendToRegistry } from '../../kafka/registry/host-messages.js';
+import type { Change } from '../../kafka/registry/records.js';
 import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
@@ -121,7 +121,7 @@ export class RegistryHost {
 
   /** No wait gives a leader to a partition whose in-sync replicas have all lost their logs. */
   async #refuseLostTopic(): Promise<void> {
-    const { SCHEMAS_TOPIC } = await import('../../registry/records.js');
+    const { SCHEMAS_TOPIC } = await import('../../kafka/registry/records.js');
     const partition = await this.#brokers.getPartition(SCHEMAS_TOPIC, 0).catch(() => undefined);
     if (partition === undefined || partition.isr.length > 0) return;
     throw invalid(
@@ -217,7 +217,7 @@ export class RegistryHost {
 
   /** The topics that the registry owns. Empty if there is no registry. */
   async topics(): Promise<string[]> {
-    return this.#address === null ? [] : [(await import('../../registry/records.js')).SCHEMAS_TOPIC];
+    return this.#address === null ? [] : [(await import('../../kafka/registry/records.js')).SCHEMAS_TOPIC];
   }
 
   /** The records that would recreate the registry's current subjects and settings. */
@@ -252,7 +252,7 @@ async function load(
   folder: string,
   observer: LoadObserver,
 ): Promise<Change[]> {
-  const { loadFolder } = await import('../../registry/files/folder.js');
+  const { loadFolder } = await import('../../kafka/registry/files/folder.js');
   const versions = await loadFolder(folder, actor.send, observer);
   const keys = new Set(versions.map(({ subject, version }) => `${version} ${subject}`));
   const all = await actor.describe();

@@ -1,7 +1,7 @@
 /** `cluster.setBaseline()`: takes the state to which resets return, and hides it behind an opaque value. */
 import { invalid } from '../../base/errors/errors.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
-import type { Change } from '../../registry/records.js';
+import type { Change } from '../../kafka/registry/records.js';
 import { clientLimits } from '../../consensus/client/limits.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import { retryAfterStall } from '../../consensus/client/waiting.js';

@@ -1,8 +1,8 @@
 /**
  * The last step of a clear: deletes the messages, moves the groups to the end offsets, and records the resulting state.
  */
-import type { LogRange } from '../../broker/control/broker-snapshot.js';
-import type { PartitionKey } from '../../broker/log/partition-state.js';
+import type { LogRange } from '../../kafka/broker/control/broker-snapshot.js';
+import type { PartitionKey } from '../../kafka/broker/log/partition-state.js';
 import { partitionId } from '../../metadata/model.js';
 import type { AdvanceOffsets } from '../../metadata/operations.js';
 import { isOpen } from '../waits/idle.js';

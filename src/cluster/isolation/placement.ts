@@ -1,7 +1,7 @@
 /**
  * Plans the steps that return partitions to the baseline's replicas, all in sync, and to their preferred leaders. Pure.
  */
-import type { NamedPartition } from '../../broker/log/partition-state.js';
+import type { NamedPartition } from '../../kafka/broker/log/partition-state.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 

@@ -2,7 +2,7 @@
  * The option `rejoinTimeoutMs` of `cluster.reset()`: waits for the consumers that were reading. Loaded by the first
  * call.
  */
-import { clientOf } from '../../broker/apis/shared/member-ids.js';
+import { clientOf } from '../../kafka/broker/apis/shared/member-ids.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';

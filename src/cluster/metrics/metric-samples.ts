@@ -2,7 +2,7 @@
  * The sources of the metrics' samples: one for the whole cluster, or one for each node, link, direction or thread, with
  * labels.
  */
-import type { BrokerCounts } from '../../broker/control/host-messages.js';
+import type { BrokerCounts } from '../../kafka/broker/control/host-messages.js';
 import type { DirectionReport } from '../../consensus/transport/messages.js';
 import type { MetadataHealth, MetadataReason } from '../../metadata/queries/health.js';
 import type { HistogramCounts } from '../../consensus/metrics/histogram.js';

@@ -1,5 +1,5 @@
 /** The metrics of a cluster as plain data. Types only. `gather.ts` collects them, and `prometheus.ts` prints them. */
-import type { BrokerCounts } from '../../broker/control/host-messages.js';
+import type { BrokerCounts } from '../../kafka/broker/control/host-messages.js';
 import type { DirectionReport } from '../../consensus/transport/messages.js';
 import type { MetadataHealth } from '../../metadata/queries/health.js';
 import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-store-meters.js';

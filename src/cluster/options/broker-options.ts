@@ -10,8 +10,8 @@ import {
   MAX_RUNNING_BROKERS,
   rangeOf,
   type SettingName,
-} from '../../broker/settings/catalog.js';
-import type { BrokerOptions as RunningOptions } from '../../broker/shell.js';
+} from '../../kafka/broker/settings/catalog.js';
+import type { BrokerOptions as RunningOptions } from '../../kafka/broker/shell.js';
 import { invalid } from '../../base/errors/errors.js';
 import { warn } from '../../base/errors/warn.js';
 import { refuseUnknown } from '../../base/input/known-names.js';

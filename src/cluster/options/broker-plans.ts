@@ -4,8 +4,8 @@
  */
 import { networkInterfaces } from 'node:os';
 import { must } from '../../base/errors/assert.js';
-import { addressText } from '../../broker/endpoints.js';
-import type { Listener } from '../../broker/control/host-messages.js';
+import { addressText } from '../../kafka/broker/endpoints.js';
+import type { Listener } from '../../kafka/broker/control/host-messages.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import { saslOption, tlsOption } from './broker-security.js';
 import {
@@ -19,7 +19,7 @@ import {
 import { readSecurity, type GivenSecurity } from './listener-security.js';
 import { wrongSetting, type SettingReader } from './setting-reader.js';
 import { shownTexts } from './shared-settings.js';
-import { hasTokens } from '../../broker/security/sasl-users.js';
+import { hasTokens } from '../../kafka/broker/security/sasl-users.js';
 
 export interface BrokerPlan {
   readonly id: number;

@@ -3,15 +3,15 @@
  * do. Errors never contain secrets.
  */
 import { createSecureContext } from 'node:tls';
-import type { BrokerTls } from '../../broker/control/host-messages.js';
-import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
+import type { BrokerTls } from '../../kafka/broker/control/host-messages.js';
+import type { AuthorizationConfig } from '../../kafka/broker/security/access-rules.js';
 import {
   hasTokens,
   PASSWORD_MECHANISMS,
   SASL_MECHANISMS,
   type SaslConfig,
   type SaslMechanism,
-} from '../../broker/security/sasl-users.js';
+} from '../../kafka/broker/security/sasl-users.js';
 import { invalid } from '../../base/errors/errors.js';
 import { refuseUnknown } from '../../base/input/known-names.js';
 import { causeOf } from '../../base/errors/system-errors.js';

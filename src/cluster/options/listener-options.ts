@@ -6,7 +6,7 @@ import {
   type Address,
   type Endpoint,
   type SecurityProtocol,
-} from '../../broker/endpoints.js';
+} from '../../kafka/broker/endpoints.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 
 export const MAX_PORT = 65_535;

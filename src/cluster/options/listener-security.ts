@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
-import type { Endpoint } from '../../broker/endpoints.js';
-import type { BrokerTls, Listener } from '../../broker/control/host-messages.js';
-import { NAME_RULES, readNameRules } from '../../broker/security/name-rules.js';
-import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../broker/security/sasl-users.js';
+import type { Endpoint } from '../../kafka/broker/endpoints.js';
+import type { BrokerTls, Listener } from '../../kafka/broker/control/host-messages.js';
+import { NAME_RULES, readNameRules } from '../../kafka/broker/security/name-rules.js';
+import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../kafka/broker/security/sasl-users.js';
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.js';
 import { UnreadableStore } from '../../kafka/client/stores/store.js';

@@ -1,6 +1,6 @@
 /** Reads the settings of one of Kafka's brokers, and remembers which of them have taken effect. */
-import { findSetting, isForListener, rangeOf, SETTINGS, settingsWith } from '../../broker/settings/catalog.js';
-import { isIgnoredSetting } from '../../broker/settings/ignored-settings.js';
+import { findSetting, isForListener, rangeOf, SETTINGS, settingsWith } from '../../kafka/broker/settings/catalog.js';
+import { isIgnoredSetting } from '../../kafka/broker/settings/ignored-settings.js';
 import { invalid, type ClusterError } from '../../base/errors/errors.js';
 import { unknownName } from '../../base/input/known-names.js';
 import { asSentence } from '../../base/text/words.js';

@@ -1,6 +1,6 @@
 /** Reads the Kafka settings that all brokers of a cluster share. */
 import { must } from '../../base/errors/assert.js';
-import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
+import type { AuthorizationConfig } from '../../kafka/broker/security/access-rules.js';
 import {
   ASSIGNMENT_BOUNDS,
   findSetting,
@@ -11,12 +11,12 @@ import {
   settingsWith,
   synonymsOfTopic,
   type GivenLimits,
-} from '../../broker/settings/catalog.js';
-import { assignorsIn } from '../../broker/settings/consumer-protocol.js';
-import { problemOfAddressLimits } from '../../broker/settings/address-limits.js';
+} from '../../kafka/broker/settings/catalog.js';
+import { assignorsIn } from '../../kafka/broker/settings/consumer-protocol.js';
+import { problemOfAddressLimits } from '../../kafka/broker/settings/address-limits.js';
 import { CLUSTER_SETTINGS } from '../../metadata/settings/cluster-settings.js';
 import { ASSIGNOR_NAMES } from '../../metadata/groups/assignors.js';
-import type { GivenTopicDefaults } from '../../broker/settings/topic-defaults.js';
+import type { GivenTopicDefaults } from '../../kafka/broker/settings/topic-defaults.js';
 import { allowedValues, canonicalText } from '../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';

@@ -1,6 +1,6 @@
 /** Reads Kafka's settings for the signed tokens of OAUTHBEARER. */
 import { existsSync } from 'node:fs';
-import type { TokenRules } from '../../broker/security/signed-token.js';
+import type { TokenRules } from '../../kafka/broker/security/signed-token.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 
 const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';

@@ -1,6 +1,6 @@
 /** The warnings about the settings that were given and have no effect. */
-import { findBaseSetting } from '../../broker/settings/catalog.js';
-import { findDifference } from '../../broker/settings/ignored-settings.js';
+import { findBaseSetting } from '../../kafka/broker/settings/catalog.js';
+import { findDifference } from '../../kafka/broker/settings/ignored-settings.js';
 import type { SettingReader } from './setting-reader.js';
 
 /** Call this once all settings that take effect have been read. */

@@ -2,7 +2,7 @@
  * Turns the observations of all brokers into findings about client behaviour that Kafka allows, but that is harmful in
  * production.
  */
-import { nameClient, type Findings } from '../../broker/findings/findings.js';
+import { nameClient, type Findings } from '../../kafka/broker/findings/findings.js';
 import {
   FEW_MESSAGES,
   MAX_KEY_BYTES,
@@ -10,7 +10,7 @@ import {
   type SeenKeys,
   type SeenWrite,
   type Observation,
-} from '../../broker/findings/observations.js';
+} from '../../kafka/broker/findings/observations.js';
 import type { DisturbedRequests } from '../faults/disturbed-requests.js';
 
 const MANY_PRODUCERS = 10;

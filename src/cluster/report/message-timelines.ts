@@ -2,8 +2,8 @@
  * Follows the messages of a test, topic by topic: who wrote them, who received them, and which group committed them.
  * Pure.
  */
-import type { ConnectionRecord, Span } from '../../broker/clients/activity.js';
-import type { Written } from '../../broker/control/written-since.js';
+import type { ConnectionRecord, Span } from '../../kafka/broker/clients/activity.js';
+import type { Written } from '../../kafka/broker/control/written-since.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
 import type { TestActivity } from './test-activity.js';

@@ -1,5 +1,5 @@
 /** `cluster.rebalances()`: the history that the nodes keep, with the reasons that clients have given to the brokers. */
-import type { Rebalance } from '../../broker/findings/given-reasons.js';
+import type { Rebalance } from '../../kafka/broker/findings/given-reasons.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { RebalanceCause, RecordedRebalance } from '../../metadata/groups/recorded-rebalance.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';

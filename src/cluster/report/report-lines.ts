@@ -1,5 +1,5 @@
 /** The report of a failed test: what the brokers saw, in a few lines. It states nothing that the record lacks. Pure. */
-import type { ClientError, ClientInfo } from '../../broker/clients/client-info.js';
+import type { ClientError, ClientInfo } from '../../kafka/broker/clients/client-info.js';
 import { printable } from '../../base/text/printable.js';
 import { asSentence, counted } from '../../base/text/words.js';
 import type { HelperCall } from './call-log.js';

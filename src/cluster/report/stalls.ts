@@ -1,5 +1,5 @@
 /** Finds where messages cannot move: partitions without a leader, and consumers that have stopped fetching. Pure. */
-import type { ConnectionRecord } from '../../broker/clients/activity.js';
+import type { ConnectionRecord } from '../../kafka/broker/clients/activity.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import { partitionId, type PartitionInfo } from '../../metadata/model.js';
 import type { ConsumedPartition, TestActivity } from './test-activity.js';

@@ -1,5 +1,5 @@
 /** Adds to a wait's timeout why a client gets no further: a rejected request version, or a lost coordinator. */
-import type { RecordedError } from '../../broker/clients/client-info.js';
+import type { RecordedError } from '../../kafka/broker/clients/client-info.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import { deadlineIn, endsBy } from '../../consensus/client/waiting.js';
 import { printable } from '../../base/text/printable.js';

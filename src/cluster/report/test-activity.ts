@@ -1,9 +1,9 @@
 /** Gathers what the brokers have seen since a test began. It runs only after a failure, so it may take its time. */
-import { clientOf } from '../../broker/apis/shared/member-ids.js';
-import type { ClientInfo } from '../../broker/clients/client-info.js';
-import type { Activity, ConnectionRecord, LateStart } from '../../broker/clients/activity.js';
-import type { Written, LogEnds } from '../../broker/control/written-since.js';
-import type { NamedPartition } from '../../broker/log/partition-state.js';
+import { clientOf } from '../../kafka/broker/apis/shared/member-ids.js';
+import type { ClientInfo } from '../../kafka/broker/clients/client-info.js';
+import type { Activity, ConnectionRecord, LateStart } from '../../kafka/broker/clients/activity.js';
+import type { Written, LogEnds } from '../../kafka/broker/control/written-since.js';
+import type { NamedPartition } from '../../kafka/broker/log/partition-state.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readPartitionsOf, subscriptionOf } from '../../metadata/groups/readers.js';

@@ -10,7 +10,7 @@ import type { WaitedFor } from '../helpers/helper-client.js';
 import type { UnmetWait } from './causes.js';
 import type { TestStart, ReportedCluster } from './test-activity.js';
 import type { CallLog } from './call-log.js';
-import type { ClientError } from '../../broker/clients/client-info.js';
+import type { ClientError } from '../../kafka/broker/clients/client-info.js';
 
 /** The refusal that the message of a timeout quotes, so that no later explanation repeats it. */
 export const quotedRefusals = new WeakMap<Error, ClientError>();

@@ -1,6 +1,6 @@
 /** Takes snapshots of the metadata and the brokers' state, repeatedly until a wait is over. */
-import type { Activity } from '../../broker/clients/activity.js';
-import type { LogRange } from '../../broker/control/broker-snapshot.js';
+import type { Activity } from '../../kafka/broker/clients/activity.js';
+import type { LogRange } from '../../kafka/broker/control/broker-snapshot.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
@@ -10,7 +10,7 @@ import type { IsolationState } from '../isolation/isolation-state.js';
 import { Consumers } from './consumers.js';
 import type { KnownMetadata, KnownPartition } from './known-metadata.js';
 import { createPollDelay } from './poll-delay.js';
-import type { NamedPartition } from '../../broker/log/partition-state.js';
+import type { NamedPartition } from '../../kafka/broker/log/partition-state.js';
 
 /** The parts of a cluster that a clear or a wait works with. */
 export interface ClusterParts {

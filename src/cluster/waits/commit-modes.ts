@@ -4,7 +4,7 @@
  * once its first commit or two commits in a row were prompt, or once it has committed the messages of one fetch one by
  * one. It stops counting once its commits keep a fixed interval, whenever their messages arrive. Pure.
  */
-import type { Activity, Commit, PartitionRecord, Span } from '../../broker/clients/activity.js';
+import type { Activity, Commit, PartitionRecord, Span } from '../../kafka/broker/clients/activity.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';

@@ -5,7 +5,7 @@
  * every message was therefore committed when the offsets were read, and no handler was left that could write to the
  * next service of a chain.
  */
-import type { LogTail } from '../../broker/control/log-tails.js';
+import type { LogTail } from '../../kafka/broker/control/log-tails.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
 import { printableJson } from '../../base/text/printable.js';

@@ -1,6 +1,6 @@
 /** The groups and consumers of this process's brokers at one moment, and what that shows about their members. Pure. */
-import { clientOf } from '../../broker/apis/shared/member-ids.js';
-import type { Activity, Membership } from '../../broker/clients/activity.js';
+import { clientOf } from '../../kafka/broker/apis/shared/member-ids.js';
+import type { Activity, Membership } from '../../kafka/broker/clients/activity.js';
 import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
 import { isSettled } from '../../metadata/groups/readers.js';
 import { BACK_OFF_MS, REJOIN_MS, SILENCE_MS } from '../../base/time/wait-durations.js';

@@ -2,7 +2,7 @@
  * Warns of groups whose consumers have left with messages that they had received and not committed. kafkajs does that
  * when a handler keeps throwing, and restarts later. No broker can tell whether a consumer will return.
  */
-import type { ConnectionRecord, Delivery } from '../../broker/clients/activity.js';
+import type { ConnectionRecord, Delivery } from '../../kafka/broker/clients/activity.js';
 import { partitionId } from '../../metadata/model.js';
 import { printableJson } from '../../base/text/printable.js';
 import { fits } from '../../base/text/wildcards.js';

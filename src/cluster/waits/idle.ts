@@ -1,6 +1,6 @@
 /** `cluster.waitForIdle()`: polls consumers, groups and transactions until all are quiet. Loaded by the first call. */
 import { ClusterError } from '../../base/errors/errors.js';
-import type { LogRange } from '../../broker/control/broker-snapshot.js';
+import type { LogRange } from '../../kafka/broker/control/broker-snapshot.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
 import { remainingMs, timeoutMessage, type Deadline } from '../../consensus/client/waiting.js';
@@ -19,7 +19,7 @@ import { warnOfDepartedGroups } from './departed-groups.js';
 import { blameReplication, waitForReplication } from './replication.js';
 import { describeUncommitted, findUncommitted, type Uncommitted } from './uncommitted.js';
 import { printable, printableJson } from '../../base/text/printable.js';
-import type { LookUp } from '../../broker/clients/activity.js';
+import type { LookUp } from '../../kafka/broker/clients/activity.js';
 import { BACK_OFF_MS, LONGEST_WORK_MS, NOTICEABLE_MS, STREAMS_LINGER_MS } from '../../base/time/wait-durations.js';
 import { descriptionOf, type BusyReason } from './busy-reason.js';
 

@@ -1,5 +1,5 @@
 /** A cache of the metadata for clears and waits, updated incrementally. Pure. */
-import { partitionKey, type NamedPartition, type PartitionKey } from '../../broker/log/partition-state.js';
+import { partitionKey, type NamedPartition, type PartitionKey } from '../../kafka/broker/log/partition-state.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import {
   partitionId,

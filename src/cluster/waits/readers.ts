@@ -3,9 +3,9 @@
  * can be any of those with its client id and partition. A fact is proven for the member only if it holds for as many of
  * these fetches as there are such members. Pure.
  */
-import { clientOf } from '../../broker/apis/shared/member-ids.js';
-import type { Delivery, FetchPosition } from '../../broker/clients/activity.js';
-import type { NamedPartition } from '../../broker/log/partition-state.js';
+import { clientOf } from '../../kafka/broker/apis/shared/member-ids.js';
+import type { Delivery, FetchPosition } from '../../kafka/broker/clients/activity.js';
+import type { NamedPartition } from '../../kafka/broker/log/partition-state.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readPartitionsOf, subscriptionOf } from '../../metadata/groups/readers.js';

@@ -1,5 +1,5 @@
 /** Finds the new topics that librdkafka leaves out of its subscription until its next metadata refresh. Pure. */
-import { clientOf } from '../../broker/apis/shared/member-ids.js';
+import { clientOf } from '../../kafka/broker/apis/shared/member-ids.js';
 import type { Consumers } from './consumers.js';
 import { topicsOf } from './readers.js';
 

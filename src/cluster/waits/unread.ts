@@ -2,7 +2,7 @@
  * Finds the connected consumers that have not fetched all messages. A fetch at the end of a partition proves that a
  * consumer has, and so does a commit. Pure.
  */
-import type { LogRange } from '../../broker/control/broker-snapshot.js';
+import type { LogRange } from '../../kafka/broker/control/broker-snapshot.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readPartitionsOf } from '../../metadata/groups/readers.js';

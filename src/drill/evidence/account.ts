@@ -2,8 +2,8 @@
  * The messages of one run: which were written, and which connection got them. Names are labels, so they mean the same
  * in every run.
  */
-import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
-import type { NamedPartition } from '../../broker/log/partition-state.js';
+import type { ClientRequest, DeliveredRange } from '../../kafka/broker/faults/recorded-requests.js';
+import type { NamedPartition } from '../../kafka/broker/log/partition-state.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import { createLabeller, labelOf } from '../places/names.js';
 import { WRITES } from '../places/request-kinds.js';

@@ -1,5 +1,5 @@
 /** Types for comparing a run with a fault against the quiet runs, and for the resulting evidence. */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import type { Hit } from '../recording.js';
 import { seconds } from '../words.js';
 import type { Message, Sent } from './account.js';

@@ -1,7 +1,7 @@
 /**
  * The finding `commit-before-write`: in both quiet runs, a client writes although all its input is already committed.
  */
-import type { Finding } from '../../broker/findings/findings.js';
+import type { Finding } from '../../kafka/broker/findings/findings.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import { isCommit, isLeave, isTransactional } from '../recording.js';
 import { NOTICEABLE_MS } from './comparison.js';

@@ -2,7 +2,7 @@
  * Collects the evidence about a run with a fault. Brokers cannot know a service's intent, so it states only what the
  * recorded requests prove: where the run equals the two quiet runs, where it differs, and which messages are lost.
  */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import { counted } from '../../base/text/words.js';
 import { sum, writesOf } from '../recording.js';

@@ -1,5 +1,5 @@
 /** What each group received and committed in one run. A Fetch names no group, so many deliveries belong to none. */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import { MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
 import { topicsByGroup } from '../places/request-kinds.js';

@@ -1,5 +1,5 @@
 /** Compares what each group and connection received with the quiet runs: messages received again, not yet, or never. */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import { groupBy } from '../../base/collections/group-by.js';
 import { counted } from '../../base/text/words.js';
 import { isCommit, isCompacted, isJoin, isLeave, isJoinOrHeartbeat, succeeded, sum } from '../recording.js';

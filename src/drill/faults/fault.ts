@@ -1,5 +1,5 @@
 /** The interface that each fault implements, and the context that it may use. Types only. */
-import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
+import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from '../../cluster/faults/disturbed-requests.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';

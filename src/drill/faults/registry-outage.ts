@@ -3,7 +3,7 @@
  * A lookup names no Kafka client, so the outage begins with the delivery that leads to it.
  */
 import type { DisturbedRegistry } from '../../cluster/faults/registry-disturbances.js';
-import { LOOKUPS } from '../../registry/faults.js';
+import { LOOKUPS } from '../../kafka/registry/faults.js';
 import { Date } from '../../base/time/real-time.js';
 import { READS_WITH_LOOKUPS } from '../places/request-kinds.js';
 import { POLL_INTERVAL_MS } from './at-work.js';

@@ -1,7 +1,7 @@
 /**
  * Starts a second instance of the service beside the first. If the service cannot run twice, the fault does not count.
  */
-import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
+import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
 import { Date } from '../../base/time/real-time.js';
 import type { FaultContext } from './fault.js';
 import type { Instance } from '../service/service.js';

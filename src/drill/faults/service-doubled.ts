@@ -1,5 +1,5 @@
 /** Delivery pauses until a second instance has joined the group. It exposes state that only one instance has. */
-import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
+import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
 import type { Fault } from './fault.js';
 import { hasReadOn } from './recovery.js';
 import { GROUP_READS } from '../places/request-kinds.js';

@@ -1,5 +1,5 @@
 /** The moments at which a fault can strike: the first message of its place, a middle one, or the last. */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import type { RequestKind, PlaceRequests } from './request-kinds.js';
 import { sum } from '../recording.js';
 

@@ -1,6 +1,6 @@
 /** The kinds of requests at which faults strike, and where a quiet run has them. */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import type { Acknowledged } from '../../broker/share/deliveries.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
+import type { Acknowledged } from '../../kafka/broker/share/deliveries.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import {
   COMMIT_APIS,

@@ -1,6 +1,6 @@
 /** Which test a request belongs to, and what stands for a test in the id of a place. */
 import { createHash } from 'node:crypto';
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import { createLabeller, labelOf, type Naming } from './names.js';
 import type { TestSpan, Recording } from '../recording.js';
 

@@ -43,7 +43,7 @@ async function decodeAll(cluster: Cluster, keys: readonly string[]): Promise<Map
   const texts = new Map<string, string>();
   const ask = ownRegistries.get(cluster)?.reach();
   if (ask === undefined) return texts;
-  const { SchemaCodec } = await import('../../registry/codec.js');
+  const { SchemaCodec } = await import('../../kafka/registry/codec.js');
   const codec = new SchemaCodec(ask);
   for (const key of keys) {
     const decoded = await codec.decode(Buffer.from(key.slice('0x'.length), 'hex'), null, '');

@@ -1,6 +1,6 @@
 /** Injects one fault in one run: disturbs the requests at the fault's place, and records when it struck. */
 import { must } from '../../base/errors/assert.js';
-import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
+import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { RequestFault, RequestRecord } from '../../cluster/faults/disturbed-requests.js';
 import { ClusterError } from '../../base/errors/errors.js';

@@ -1,5 +1,5 @@
 /** Runs the user's test once, with or without a fault, on a cluster in its initial state. */
-import type { Finding } from '../../broker/findings/findings.js';
+import type { Finding } from '../../kafka/broker/findings/findings.js';
 import type { Baseline, Cluster } from '../../cluster/cluster.js';
 import { ownRegistries } from '../../cluster/own-registry.js';
 import { ClusterError, invalid } from '../../base/errors/errors.js';

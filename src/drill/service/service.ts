@@ -1,5 +1,5 @@
 /** The instances of the user's service on one cluster: starts them, waits until the first is ready, and ends them. */
-import type { ArrivedRequest } from '../../broker/faults/recorded-requests.js';
+import type { ArrivedRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { Date } from '../../base/time/real-time.js';
 import { sleep } from '../sleep.js';

@@ -1,5 +1,5 @@
 /** Ends and replaces instances of the service in a run with a fault, as an orchestrator does in production. */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { RequestRecord } from '../../cluster/faults/disturbed-requests.js';
 import { Date } from '../../base/time/real-time.js';

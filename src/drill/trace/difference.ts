@@ -2,7 +2,7 @@
  * Finds the first event after the fault that the quiet run did not have. It counts messages per topic, and never
  * requests, partitions, times or each group member's share, since those differ by chance.
  */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import { counted } from '../../base/text/words.js';
 import { add } from '../evidence/account.js';
 import { createLabeller, labelOf } from '../places/names.js';

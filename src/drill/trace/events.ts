@@ -1,5 +1,5 @@
 /** Describes one request for a trace: its kind, its line of text, and whether its bodies may be shown. */
-import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest, DeliveredRange } from '../../kafka/broker/faults/recorded-requests.js';
 import { counted } from '../../base/text/words.js';
 import { isLeave, textIn, writesOf, type Recording } from '../recording.js';
 import type { EventKind, TraceEvent } from './model.js';

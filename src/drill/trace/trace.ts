@@ -1,5 +1,5 @@
 /** Turns recorded requests into a trace. Every string that a user has chosen passes through `hide`. */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import { createLabeller } from '../places/names.js';
 import type { DrillResult } from '../report.js';
 import { SERVICE_LISTENER } from '../service/service.js';

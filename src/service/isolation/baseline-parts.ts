@@ -2,8 +2,8 @@
 import type { BaselineContent } from '../../cluster/isolation/baseline.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { ResourceSettings } from '../../metadata/model.js';
-import { fullSubject } from '../../registry/contexts.js';
-import type { Change } from '../../registry/records.js';
+import { fullSubject } from '../../kafka/registry/contexts.js';
+import type { Change } from '../../kafka/registry/records.js';
 
 type Topic = MetadataBaseline['topics'][number];
 

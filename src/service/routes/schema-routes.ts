@@ -1,10 +1,10 @@
 /** The subjects of the schema registry, for the page and the command: a browser cannot ask the registry itself. */
 import type { UsedSchema } from '../../index.js';
 import { isObject } from '../../base/input/objects.js';
-import { isAvroPrimitive, recognize } from '../../registry/files/outline.js';
-import { bodyOf, findConflicts, register, subjectPath, withReferences } from '../../registry/files/requests.js';
-import type { Reference, SchemaText } from '../../registry/formats/parse-schema.js';
-import type { SendToRegistry } from '../../registry/host-messages.js';
+import { isAvroPrimitive, recognize } from '../../kafka/registry/files/outline.js';
+import { bodyOf, findConflicts, register, subjectPath, withReferences } from '../../kafka/registry/files/requests.js';
+import type { Reference, SchemaText } from '../../kafka/registry/formats/parse-schema.js';
+import type { SendToRegistry } from '../../kafka/registry/host-messages.js';
 import { withoutMark } from '../../base/input/text-input.js';
 import { readFlag, readInteger } from '../requests/body.js';
 import { MAX_ROWS, DEFAULT_ROWS } from './browse-routes.js';

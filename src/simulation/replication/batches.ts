@@ -1,6 +1,6 @@
 /** The batches in a log, and the messages in them. */
 import { must } from '../../base/errors/assert.js';
-import type { PartitionLog } from '../../broker/log/partition-log.js';
+import type { PartitionLog } from '../../kafka/broker/log/partition-log.js';
 import { readHeader, type BatchHeader } from '../../kafka/protocol/record-batch.js';
 import type { KeyedMessage } from '../../kafka/protocol/records.js';
 import { readStoredRecords } from '../../kafka/protocol/stored-records.js';

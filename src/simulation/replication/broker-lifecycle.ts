@@ -1,7 +1,7 @@
 /** How a simulated broker starts, how it receives the metadata, and what happens to its reports. */
-import { ExceptionGuard } from '../../broker/connection/exception-guard.js';
-import { ControlledBroker } from '../../broker/control/controlled-broker.js';
-import type { BrokerOptions } from '../../broker/shell.js';
+import { ExceptionGuard } from '../../kafka/broker/connection/exception-guard.js';
+import { ControlledBroker } from '../../kafka/broker/control/controlled-broker.js';
+import type { BrokerOptions } from '../../kafka/broker/shell.js';
 import type { StoreResult, StoreMethod } from '../../metadata/store/broker-calls.js';
 import type { AlterIsr } from '../../metadata/operations.js';
 import { drawChance, drawFraction } from '../../base/random/random.js';

@@ -1,8 +1,8 @@
 /** The complete state of one simulation of brokers. */
-import type { Broker } from '../../broker/broker.js';
-import type { ControlledBroker } from '../../broker/control/controlled-broker.js';
-import type { PartitionKey } from '../../broker/log/partition-state.js';
-import type { CorrelationId } from '../../broker/replication/peer-messages.js';
+import type { Broker } from '../../kafka/broker/broker.js';
+import type { ControlledBroker } from '../../kafka/broker/control/controlled-broker.js';
+import type { PartitionKey } from '../../kafka/broker/log/partition-state.js';
+import type { CorrelationId } from '../../kafka/broker/replication/peer-messages.js';
 import type { Random } from '../../base/random/random.js';
 import { EMPTY_DIGEST } from '../digest.js';
 import { FaultyDisk } from '../disk/faulty-disk.js';

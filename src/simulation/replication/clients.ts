@@ -2,7 +2,7 @@
  * How simulated clients find the leader of a partition and talk to it: in order on one connection, with a delay in each
  * direction.
  */
-import { dispatch } from '../../broker/connection/dispatch.js';
+import { dispatch } from '../../kafka/broker/connection/dispatch.js';
 import type { Api } from '../../kafka/protocol/api.js';
 import type { Draft, Fields } from '../../kafka/protocol/fields.js';
 import { topicIdOf } from '../../metadata/topic-id.js';

@@ -1,6 +1,6 @@
 /** Simulated consumers. Each reads one partition from its beginning, and sometimes asks for its end. */
-import type { AbortedTransaction } from '../../broker/log/log-transactions.js';
-import { partitionKey, type PartitionKey } from '../../broker/log/partition-state.js';
+import type { AbortedTransaction } from '../../kafka/broker/log/log-transactions.js';
+import { partitionKey, type PartitionKey } from '../../kafka/broker/log/partition-state.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { fetch, listOffsets, offsetForLeaderEpoch } from '../../kafka/protocol/schemas/records.js';
 import { drawChance, drawInteger } from '../../base/random/random.js';

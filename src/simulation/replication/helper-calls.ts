@@ -3,10 +3,10 @@
  * uncleanly. Those faults lose messages and use their offsets again, so this run has no ledger. It checks that the
  * helpers take only what they may, and nothing that was written after them.
  */
-import { agedTopics, endsToAsk } from '../../broker/control/ageing-offsets.js';
-import { findLogEnd, type LogEnd } from '../../broker/apis/list-offsets.js';
-import { cleanUp } from '../../broker/control/clean-up.js';
-import type { Replica } from '../../broker/replication/replica.js';
+import { agedTopics, endsToAsk } from '../../kafka/broker/control/ageing-offsets.js';
+import { findLogEnd, type LogEnd } from '../../kafka/broker/apis/list-offsets.js';
+import { cleanUp } from '../../kafka/broker/control/clean-up.js';
+import type { Replica } from '../../kafka/broker/replication/replica.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { batchOf } from '../../kafka/protocol/records.js';
 import { produce } from '../../kafka/protocol/schemas/records.js';

@@ -1,5 +1,5 @@
 /** Messages between simulated brokers. They arrive in order and late, and are lost when a link breaks. */
-import type { PeerMessage } from '../../broker/replication/peer-messages.js';
+import type { PeerMessage } from '../../kafka/broker/replication/peer-messages.js';
 import { must } from '../../base/errors/assert.js';
 import { schedule, wholeTicks } from '../event-queue.js';
 import { drawChance } from '../../base/random/random.js';

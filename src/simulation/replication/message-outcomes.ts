@@ -1,7 +1,7 @@
 /** What the test helpers have done to each simulated message, and the checks that the logs agree with that. */
 import { must } from '../../base/errors/assert.js';
-import type { Leadership } from '../../broker/replication/leadership.js';
-import type { Replica } from '../../broker/replication/replica.js';
+import type { Leadership } from '../../kafka/broker/replication/leadership.js';
+import type { Replica } from '../../kafka/broker/replication/replica.js';
 import { readStoredRecords } from '../../kafka/protocol/stored-records.js';
 import { demand } from '../checks/violation.js';
 import { batchesOf } from './batches.js';

@@ -13,7 +13,7 @@ import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.js';
 import { drawMessages } from './batches.js';
 import { isQuiet, type BrokerWorld } from './broker-world.js';
 import { ask, connect, drawTarget, isOver, type Connection, type Target } from './clients.js';
-import { partitionKey } from '../../broker/log/partition-state.js';
+import { partitionKey } from '../../kafka/broker/log/partition-state.js';
 import { ledgerOf } from './watch.js';
 
 interface Batch {

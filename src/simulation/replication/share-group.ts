@@ -1,9 +1,9 @@
 /** A simulated share group. Several members read each partition, and accept, release, reject or forget its messages. */
 import { must } from '../../base/errors/assert.js';
-import { partitionKey, type PartitionKey } from '../../broker/log/partition-state.js';
-import { ownText } from '../../broker/settings/group-settings.js';
-import { Acknowledgement, type Acknowledged, type Range } from '../../broker/share/deliveries.js';
-import { CLOSING_EPOCH, OPENING_EPOCH } from '../../broker/share/share-sessions.js';
+import { partitionKey, type PartitionKey } from '../../kafka/broker/log/partition-state.js';
+import { ownText } from '../../kafka/broker/settings/group-settings.js';
+import { Acknowledgement, type Acknowledged, type Range } from '../../kafka/broker/share/deliveries.js';
+import { CLOSING_EPOCH, OPENING_EPOCH } from '../../kafka/broker/share/share-sessions.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { shareAcknowledge, shareFetch } from '../../kafka/protocol/schemas/share-records.js';
 import { drawChance, drawInteger, type Random } from '../../base/random/random.js';

@@ -1,8 +1,8 @@
 /** Checks the replicas of a broker after each input, and those in sync after each change of the metadata. */
 import { must } from '../../base/errors/assert.js';
-import type { PartitionLog } from '../../broker/log/partition-log.js';
-import { partitionKey, type PartitionKey } from '../../broker/log/partition-state.js';
-import type { Replica } from '../../broker/replication/replica.js';
+import type { PartitionLog } from '../../kafka/broker/log/partition-log.js';
+import { partitionKey, type PartitionKey } from '../../kafka/broker/log/partition-state.js';
+import type { Replica } from '../../kafka/broker/replication/replica.js';
 import type { PartitionInfo, TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';

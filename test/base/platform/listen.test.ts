@@ -5,7 +5,7 @@ import { networkInterfaces } from 'node:os';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runBrokers } from '../../../src/cli/up/run-brokers.js';
-import { cannotListen } from '../../../src/broker/endpoints.js';
+import { cannotListen } from '../../../src/kafka/broker/endpoints.js';
 import { listen } from '../../../src/base/platform/listen.js';
 import { startService } from '../../../src/service/service.js';
 import { codeOf } from '../../../src/base/errors/system-errors.js';

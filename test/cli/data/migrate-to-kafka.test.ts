@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
-import { APIS } from '../../../src/broker/apis/handlers.js';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.js';
 import { readRequest, writeResponse } from '../../../src/kafka/protocol/frames.js';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseAddress } from '../../../src/broker/endpoints.js';
+import { parseAddress } from '../../../src/kafka/broker/endpoints.js';
 import type { BrokerInfo, BrokerListener, TopicInfo } from '../../../src/index.js';
 import { runCommand, startCommand } from '../../support/cli/command.js';
 import { CONTAINER, openPort, roundTrip, type ClientOptions } from '../../support/kafka/listeners.js';

@@ -1,8 +1,8 @@
 /** The ids and settings with which brokers start, and the fields in which clients see those ids. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APIS } from '../../../src/broker/apis/handlers.js';
-import { SETTINGS } from '../../../src/broker/settings/catalog.js';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
+import { SETTINGS } from '../../../src/kafka/broker/settings/catalog.js';
 import { brokerOptions } from '../../../src/cluster/options/broker-options.js';
 import { mayHaveBrokerIds } from '../../../src/kafka/protocol/broker-ids.js';
 import type { Fields } from '../../../src/kafka/protocol/fields.js';

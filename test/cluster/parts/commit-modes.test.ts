@@ -1,7 +1,7 @@
 /** Which groups count as committing while they work, from drawn services whose kind is known. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Commit, Delivery } from '../../../src/broker/clients/activity.js';
+import type { Commit, Delivery } from '../../../src/kafka/broker/clients/activity.js';
 import { CommitModes } from '../../../src/cluster/waits/commit-modes.js';
 import type { Consumers } from '../../../src/cluster/waits/consumers.js';
 import { createRandom, drawInteger } from '../../../src/base/random/random.js';

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
 import { batchOf } from '../../../src/kafka/protocol/records.js';
-import { BrokerNetwork } from '../../broker/broker-network.js';
+import { BrokerNetwork } from '../../kafka/broker/broker-network.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { ask, ErrorCode, fetch, NO_UUID } from '../../support/kafka/kafka-client.js';

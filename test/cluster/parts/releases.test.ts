@@ -1,7 +1,7 @@
 /** What brokers offer as a Kafka 4.4 and as an older release, and how they refuse what Conclave does not set up. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APIS } from '../../../src/broker/apis/handlers.js';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
 import { startCluster } from '../../../src/index.js';
 import { Connection } from '../../../src/kafka/client/connection.js';
 import { authenticate } from '../../../src/kafka/client/authentication.js';

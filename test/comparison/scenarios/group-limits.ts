@@ -1,7 +1,7 @@
 /** Groups at their limits: large requests, regular expressions, settings, the uniform assignor and timeouts. */
 import fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
-import { Operation, ResourceType } from '../../../src/broker/security/access-rules.js';
+import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { describeConfigs, incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
 import * as apis from '../../../src/kafka/protocol/schemas/groups.js';

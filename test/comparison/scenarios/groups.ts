@@ -1,7 +1,7 @@
 /** Consumer groups under the classic protocol, the consumer protocol, and both at once. */
 import fc from 'fast-check';
 import { createAcls } from '../../../src/kafka/protocol/schemas/security.js';
-import { Operation, ResourceType } from '../../../src/broker/security/access-rules.js';
+import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import { defineScenario, operation } from '../scenario.js';
 import { classicOperations, MIN_SESSION_MS } from './shared/classic-operations.js';
 import { consumerOperations } from './shared/consumer-operations.js';

@@ -4,8 +4,8 @@
  */
 import fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
-import { oldestInKafka } from '../../../src/broker/apis/shared/old-versions.js';
-import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/broker/security/access-rules.js';
+import { oldestInKafka } from '../../../src/kafka/broker/apis/shared/old-versions.js';
+import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import type { Api } from '../../../src/kafka/protocol/api.js';
 import { NO_UUID, type Draft, type Fields } from '../../../src/kafka/protocol/fields.js';
 import { describeCluster, describeLogDirs } from '../../../src/kafka/protocol/schemas/cluster.js';

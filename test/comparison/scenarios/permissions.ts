@@ -1,8 +1,8 @@
 /** Every API, sent by a user with some of the permissions that it needs. */
 import fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
-import { oldestInKafka } from '../../../src/broker/apis/shared/old-versions.js';
-import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/broker/security/access-rules.js';
+import { oldestInKafka } from '../../../src/kafka/broker/apis/shared/old-versions.js';
+import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import type { Api, ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID, type Draft, type Fields } from '../../../src/kafka/protocol/fields.js';

@@ -1,7 +1,7 @@
 /** The members and settings of share groups, and what the APIs of other groups make of their ids. */
 import fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
-import { Operation, ResourceType } from '../../../src/broker/security/access-rules.js';
+import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { describeConfigs, incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';

@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
-import { APIS } from '../../../src/broker/apis/handlers.js';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
 import { ByteReader, ByteWriter } from '../../../src/kafka/protocol/bytes.js';
 import type { Fields } from '../../../src/kafka/protocol/fields.js';
 import { readRecorded, type Values } from './recorded.js';

@@ -1,7 +1,7 @@
 /** Small inputs that stand for much: long lists, many records, and values that do not fit into a response. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APIS } from '../../../src/broker/apis/handlers.js';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
 import { ByteWriter } from '../../../src/kafka/protocol/bytes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { readRequest, writeRequest } from '../../../src/kafka/protocol/frames.js';

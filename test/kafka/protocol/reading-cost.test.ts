@@ -1,7 +1,7 @@
 /** Reading a few messages costs about the same, however many others there are. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APIS } from '../../../src/broker/apis/handlers.js';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
 import { KafkaClient } from '../../../src/kafka/client/client.js';
 import { collectMessages, type Selection } from '../../../src/kafka/client/collecting.js';
 import type { RequestOf } from '../../../src/kafka/protocol/api.js';

@@ -1,6 +1,6 @@
 /** The messages of `messages.txt`, as Apache Kafka's client encodes them. */
 import { must } from '../../../src/base/errors/assert.js';
-import { APIS } from '../../../src/broker/apis/handlers.js';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
 import { txnOffsetCommit } from '../../../src/kafka/protocol/schemas/transactions.js';
 import { readProjectFile } from '../../support/project/repository.js';
 

@@ -8,7 +8,7 @@ import { delimiter, join } from 'node:path';
 import ts from 'typescript';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findBaseSetting } from '../../../src/broker/settings/catalog.js';
+import { findBaseSetting } from '../../../src/kafka/broker/settings/catalog.js';
 import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.js';
 import { installWithNpm, installWithPip } from '../../support/project/downloads.js';
 import { packed, runProgram } from '../../support/project/installed-package.js';

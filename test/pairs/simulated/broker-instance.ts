@@ -1,8 +1,8 @@
 /** What the thread of a broker does, in virtual time: it gives the broker its turns, its store and its sockets. */
-import { ExceptionGuard } from '../../../src/broker/connection/exception-guard.js';
-import { ServedConnection, type Transport } from '../../../src/broker/connection/served-connection.js';
-import { ControlledBroker, type ControlShell } from '../../../src/broker/control/controlled-broker.js';
-import type { BrokerOptions } from '../../../src/broker/shell.js';
+import { ExceptionGuard } from '../../../src/kafka/broker/connection/exception-guard.js';
+import { ServedConnection, type Transport } from '../../../src/kafka/broker/connection/served-connection.js';
+import { ControlledBroker, type ControlShell } from '../../../src/kafka/broker/control/controlled-broker.js';
+import type { BrokerOptions } from '../../../src/kafka/broker/shell.js';
 import type { Disk } from '../../../src/consensus/storage/disk.js';
 import { toErrorValue, type ClusterError } from '../../../src/base/errors/errors.js';
 import type { Socket } from '../stage.js';

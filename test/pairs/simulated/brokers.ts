@@ -1,9 +1,9 @@
 /** The host's set of brokers, with simulated lives in the place of threads. */
-import type { BrokerNotice, BrokerQueries } from '../../../src/broker/control/host-messages.js';
-import type { Disturbance, FaultReply } from '../../../src/broker/faults/fault-messages.js';
-import { wipeLogs } from '../../../src/broker/log/checkpoints.js';
-import type { PeerMessage } from '../../../src/broker/replication/peer-messages.js';
-import { HEARTBEATS_PER_SESSION } from '../../../src/broker/shell.js';
+import type { BrokerNotice, BrokerQueries } from '../../../src/kafka/broker/control/host-messages.js';
+import type { Disturbance, FaultReply } from '../../../src/kafka/broker/faults/fault-messages.js';
+import { wipeLogs } from '../../../src/kafka/broker/log/checkpoints.js';
+import type { PeerMessage } from '../../../src/kafka/broker/replication/peer-messages.js';
+import { HEARTBEATS_PER_SESSION } from '../../../src/kafka/broker/shell.js';
 import { BrokerSet, type BrokerAccess } from '../../../src/cluster/hosts/broker-set.js';
 import { askIfServing } from '../../../src/cluster/hosts/broker-calls.js';
 import { createRemote } from '../../../src/runtime/remote.js';

@@ -1,6 +1,6 @@
 /** A cluster in virtual time. Its clear, reset, waits and helpers are the code that a cluster with threads runs. */
 // The helpers load these when they are first called, which must not take real time.
-import '../../../src/broker/faults/known-faults.js';
+import '../../../src/kafka/broker/faults/known-faults.js';
 import '../../../src/cluster/faults/empty-selections.js';
 import '../../../src/cluster/helpers/empty-topic.js';
 import '../../../src/cluster/helpers/topic-calls.js';

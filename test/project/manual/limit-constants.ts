@@ -97,7 +97,7 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   '| subtopologies': ['metadata/limits MAX_SUBTOPOLOGIES'],
   '| offsets in one commit': ['metadata/limits MAX_OFFSETS_PER_COMMIT'],
   '| metadata of an offset': ['metadata/limits MAX_OFFSET_METADATA_LENGTH', 'metadata/limits LONGEST_OFFSET_METADATA'],
-  '| a request body': ['registry/http MAX_BODY_BYTES'],
+  '| a request body': ['kafka/registry/http MAX_BODY_BYTES'],
   '| one schema': ['formats/limits MAX_SCHEMA_BYTES', 'formats/limits MAX_DEPTH'],
   '| the schemas that one reaches': ['formats/limits MAX_REFERENCES', 'formats/limits MAX_REFERRED_BYTES'],
   '| a folder of schemas': ['files/folder MAX_ENTRIES', 'files/folder MAX_FILES', 'files/folder MAX_FILE_MIB'],

@@ -1,0 +1,67 @@
+/** DescribeTransactions: the state, the producer and the partitions of transactions. */
+import { groupBy } from '../../../base/collections/group-by.js';
+import type { ResponseOf } from '../../protocol/api.js';
+import { ErrorCode } from '../../protocol/error-codes.js';
+import { describeTransactions } from '../../protocol/schemas/transactions.js';
+import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler, type RequestContext } from './shared/handler.js';
+import { coordinatorErrorOf, readTransactions } from './shared/transactions.js';
+import { OFFSETS_TOPIC, partitionOfGroup } from '../../../metadata/offsets-topic/state.js';
+
+type TransactionResponse = ResponseOf<typeof describeTransactions>['transactionStates'][number];
+
+/** Requests with more ids than this are deduplicated, since a transaction may have many partitions. */
+const MAX_REPEATING_IDS = 10;
+
+const NO_TRANSACTION = {
+  transactionState: '',
+  transactionTimeoutMs: 0,
+  transactionStartTimeMs: 0,
+  producerId: 0,
+  producerEpoch: 0,
+  topics: [],
+};
+
+export const describeTransactionsHandler = defineHandler({
+  api: describeTransactions,
+  authorize: (_, access) => ({ transactionalIds: (id) => access.transactionalId(Operation.Describe, id) }),
+  errorResponse: ({ transactionalIds }, errorCode) => ({
+    transactionStates: transactionalIds.map((transactionalId) => ({ errorCode, transactionalId })),
+  }),
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
+    const { transactionalIds: ids } = request;
+    readTransactions(broker, (error, found) => {
+      const byId = new Map(found.map((each) => [each.transactionalId, each]));
+      const transactionStates = (ids.length > MAX_REPEATING_IDS ? [...new Set(ids)] : ids).map((transactionalId) => {
+        const transaction = byId.get(transactionalId);
+        const refusal = coordinatorErrorOf(exchange, transactionalId) || error;
+        if (refusal === ErrorCode.NONE && transaction !== undefined) return describe(transaction, exchange);
+        return { ...NO_TRANSACTION, errorCode: refusal || ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, transactionalId };
+      });
+      respond({ transactionStates });
+    });
+  },
+});
+
+/** Kafka lists a group in a transaction as the `__consumer_offsets` partition that stores its offsets. */
+function describe(transaction: DescribedTransaction, { access, broker }: RequestContext): TransactionResponse {
+  const { transactionalId, state, timeoutMs, startedAt, producerId, producerEpoch } = transaction;
+  const partitions = broker.transactionEnds.pendingPartitions(transaction);
+  const ofGroups = new Set(
+    transaction.offsets.map(({ groupId }) => partitionOfGroup(groupId, broker.offsetsTopic.partitions)),
+  );
+  const all = [...partitions, ...Array.from(ofGroups, (partition) => ({ topic: OFFSETS_TOPIC, partition }))];
+  const byTopic = [...groupBy(all, ({ topic }) => topic)].filter(([topic]) => access.mayDescribe('Topic', topic));
+  return {
+    errorCode: ErrorCode.NONE,
+    transactionalId,
+    transactionState: state,
+    transactionTimeoutMs: timeoutMs,
+    transactionStartTimeMs: state === 'Empty' ? -1 : startedAt,
+    producerId,
+    producerEpoch,
+    topics: byTopic.map(([topic, own]) => ({ topic, partitions: own.map(({ partition }) => partition) })),
+  };
+}

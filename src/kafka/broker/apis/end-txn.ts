@@ -1,0 +1,45 @@
+/**
+ * EndTxn: responds once the available partitions have the outcome, so that a consumer that reads afterwards sees it.
+ * As in Kafka, it does not wait for the others.
+ */
+import { ErrorCode } from '../../protocol/error-codes.js';
+import { endTxn } from '../../protocol/schemas/transactions.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler, topLevelError } from './shared/handler.js';
+import { coordinatorErrorOf, proposeToTransaction } from './shared/transactions.js';
+
+/** Since this version, the producer gets its next epoch with each transaction (KIP-890). */
+const RAISES_EPOCHS = 5;
+/** From the version `RAISES_EPOCHS` on, Kafka reports these only once the last transaction has all its markers. */
+const WRONG_PRODUCER: readonly number[] = [ErrorCode.PRODUCER_FENCED, ErrorCode.INVALID_PRODUCER_ID_MAPPING];
+
+export const endTxnHandler = defineHandler({
+  api: endTxn,
+  authorize: ({ transactionalId }, access) => access.transactionalId(Operation.Write, transactionalId),
+  errorResponse: topLevelError,
+  handle(exchange) {
+    const { request, respond, broker, header } = exchange;
+    const { transactionalId, producerId, producerEpoch, committed: commits } = request;
+    const refusal = coordinatorErrorOf(exchange, transactionalId);
+    const unusedProducerId = broker.takeProducerId();
+    if (refusal !== ErrorCode.NONE || unusedProducerId === null) {
+      respond({ errorCode: refusal || ErrorCode.COORDINATOR_NOT_AVAILABLE });
+      return;
+    }
+    const raisesEpoch = header.version >= RAISES_EPOCHS;
+    const data = { transactionalId, producerId, producerEpoch, commits, raisesEpoch, unusedProducerId };
+    // While markers are missing, Kafka tells the client to retry any further EndTxn.
+    const stalledEpoch = broker.transactionEnds.stalledEpoch(transactionalId);
+    proposeToTransaction(exchange, { type: 'end_transaction', data }, (errorCode, ending) => {
+      const isHidden = broker.options.strict && raisesEpoch && WRONG_PRODUCER.includes(errorCode);
+      const isTooEarly = stalledEpoch !== undefined && (errorCode === ErrorCode.INVALID_TXN_STATE || isHidden);
+      if (ending === null) respond({ errorCode: isTooEarly ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode });
+      else if (broker.options.strict && ending.isOpen && ending.producerEpoch === stalledEpoch)
+        respond({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });
+      else {
+        const next = { producerId: ending.producerId, producerEpoch: ending.producerEpoch };
+        broker.transactionEnds.finish(transactionalId, ending, () => respond({ errorCode, ...next }));
+      }
+    });
+  },
+});
