@@ -47,8 +47,8 @@ jobs:
           dist/test/consensus/raft/paper/*.test.js
           dist/test/metadata/partitions/*.test.js
           dist/test/kafka/broker/apis/*.test.js
-          dist/test/cluster/brokers/broker-groups.test.js
-          dist/test/cluster/helpers/topic.test.js
+          dist/test/cluster/kafka/brokers/broker-groups.test.js
+          dist/test/cluster/kafka/helpers/topic.test.js
       - run: npm run package -- tarball wheel jar
       - name: The launcher for Python
         working-directory: test/recipes/pytest

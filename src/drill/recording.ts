@@ -1,6 +1,6 @@
 /** What the clients did in one run of the test, and the drill's queries over it. */
 import type { ClientRequest, DeliveredRange } from '../kafka/broker/faults/recorded-requests.js';
-import type { HelperCall } from '../cluster/report/call-log.js';
+import type { HelperCall } from '../cluster/kafka/report/call-log.js';
 import { groupBy } from '../base/collections/group-by.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { EPOCH_HEARTBEATS } from '../kafka/protocol/member-apis.js';

@@ -16,7 +16,7 @@ import {
 } from './rows.js';
 
 const ORDERS = { topic: 'orders', partition: 0 };
-const STATE_FAULTS = 'cluster/faults/state-faults';
+const STATE_FAULTS = 'cluster/kafka/faults/state-faults';
 
 /** The topic "orders" has one partition with one message. Broker 1 leads it, and broker 2 follows. */
 export const onBrokers: OnCluster = (body) =>
@@ -75,16 +75,16 @@ export const CLUSTER = {
   },
   waitForConsumers: {
     'waits for positions': shownBy(
-      'cluster/helpers/reset',
+      'cluster/kafka/helpers/reset',
       'consumers that start at the end get',
       '.waitForConsumers(',
     ),
     'rejects a topic that nobody reads': shownBy('helpers/wrong-calls', 'a misspelt topic ends', '.waitForConsumers('),
   },
   waitForIdle: {
-    'waits for fetches': shownBy('cluster/helpers/idle', 'a member is busy until it fetches', 'expectBusy('),
-    'waits for transactions': shownBy('cluster/helpers/idle', 'an open transaction is busy', 'expectBusy('),
-    'waits for commits': shownBy('cluster/helpers/wait-for-commits', 'a group is busy until', 'expectBusy('),
+    'waits for fetches': shownBy('cluster/kafka/helpers/idle', 'a member is busy until it fetches', 'expectBusy('),
+    'waits for transactions': shownBy('cluster/kafka/helpers/idle', 'an open transaction is busy', 'expectBusy('),
+    'waits for commits': shownBy('cluster/kafka/helpers/wait-for-commits', 'a group is busy until', 'expectBusy('),
   },
   clear: {
     'waits for work in flight': withClient(async (cluster, client) => {
@@ -96,15 +96,15 @@ export const CLUSTER = {
       assert.equal(await cluster.clear({ keptTopics: ['prices'] }), { busy: [] });
     }),
   },
-  reset: { 'waits for groups to rejoin': shownBy('cluster/helpers/idle', 'a reset can wait until', 'rejoinTimeoutMs') },
-  age: { 'expires messages': shownBy('cluster/helpers/ageing', 'ages add up', '.age(') },
+  reset: { 'waits for groups to rejoin': shownBy('cluster/kafka/helpers/idle', 'a reset can wait until', 'rejoinTimeoutMs') },
+  age: { 'expires messages': shownBy('cluster/kafka/helpers/ageing', 'ages add up', '.age(') },
   moveLeader: {
     'moves the leader': shownBy(STATE_FAULTS, 'a write that is held while its leader moves', '.moveLeader('),
     'may name the present leader': onBrokers(async (cluster) => assert.is(await cluster.moveLeader(ORDERS, 1), 1)),
   },
   moveCoordinator: {
     'moves the coordinator': shownBy(
-      'cluster/brokers/coordinators',
+      'cluster/kafka/brokers/coordinators',
       'a coordinator that was moved',
       '.moveCoordinator(',
     ),
@@ -181,8 +181,8 @@ export const BROKER: MethodRows<BrokerHandle> = {
 const CUT_FOLLOWER = 'a follower that is cut off delays the leader';
 
 export const BROKER_LINK: MethodRows<BrokerLinkHandle> = {
-  cut: { 'stops replication': shownBy('cluster/faults/broker-links', CUT_FOLLOWER, 'link.cut(') },
-  heal: { 'resumes replication': shownBy('cluster/faults/broker-links', CUT_FOLLOWER, 'link.heal(') },
+  cut: { 'stops replication': shownBy('cluster/kafka/faults/broker-links', CUT_FOLLOWER, 'link.cut(') },
+  heal: { 'resumes replication': shownBy('cluster/kafka/faults/broker-links', CUT_FOLLOWER, 'link.heal(') },
   delay: {
     'holds replication back until heal()': needsFollower(
       (topic) => topic.send('second'),
@@ -214,7 +214,7 @@ export const TOPIC: MethodRows<TopicHandle> = {
       await topic.empty();
     }),
   },
-  compact: { 'removes replaced messages': shownBy('cluster/helpers/ageing', 'every replica compacts', '.compact(') },
+  compact: { 'removes replaced messages': shownBy('cluster/kafka/helpers/ageing', 'every replica compacts', '.compact(') },
   offsets: PLAIN,
   describeOffsets: PLAIN,
 };

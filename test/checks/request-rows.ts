@@ -13,7 +13,7 @@ import { onNodes } from './raft-rows.js';
 import { PATIENT, PLAIN, shownBy, waitsUntil, warns, type Evidence, type MethodRows } from './rows.js';
 
 const error = 'NOT_LEADER_OR_FOLLOWER';
-const REQUESTS = 'cluster/faults/request-faults';
+const REQUESTS = 'cluster/kafka/faults/request-faults';
 const REGISTRY = 'kafka/registry/faults';
 
 /** Shows that a Fetch is hit by a fault with the `matching` selector, but not by one with the `other`. */
@@ -47,7 +47,7 @@ const REQUEST_FIELDS: Record<keyof RequestFault, Evidence> = {
   group: shownBy(REQUESTS, 'faults select by client', 'group:'),
   transactionalId: shownBy(REQUESTS, 'faults select by client', 'transactionalId'),
   hold: shownBy(REQUESTS, 'a held request waits', 'hold:'),
-  delayMs: shownBy('cluster/faults/disturbed-clients', 'requests are answered late', 'delayMs'),
+  delayMs: shownBy('cluster/kafka/faults/disturbed-clients', 'requests are answered late', 'delayMs'),
   error: shownBy(REQUESTS, 'errors that mean a written batch', 'error:'),
   disconnect: shownBy(REQUESTS, 'a lost response', 'disconnect:'),
   afterEffect: shownBy(REQUESTS, 'a lost response', 'afterEffect'),

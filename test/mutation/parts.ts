@@ -21,7 +21,7 @@ export const PARTS: readonly Part[] = [
       'consensus/state-machine/',
       'consensus/node/',
       'cluster/parts/result-comparison',
-      'cluster/parts/stalls',
+      'cluster/kafka/parts/stalls',
       'simulation/etcd-readers',
       'consensus/client/sessions',
       'metadata/store/packed-results',

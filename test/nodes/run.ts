@@ -14,8 +14,8 @@ const SHORT = [
   'test/runtime/reuse',
   'test/cluster/replicas/debugging',
   'test/definitions/typescript',
-  'test/cluster/brokers/start-cost',
-  'test/cluster/helpers/topic',
+  'test/cluster/kafka/brokers/start-cost',
+  'test/cluster/kafka/helpers/topic',
   'test/cli/command-line',
   'test/cli/remote/remote-verbs',
 ];
@@ -29,8 +29,8 @@ const FURTHER = [
   'test/cluster/hosts/many-clusters',
   'test/cluster/metrics/logs',
   'test/kafka/protocol/',
-  'test/cluster/brokers/brokers',
-  'test/cluster/options/broker-security',
+  'test/cluster/kafka/brokers/brokers',
+  'test/cluster/kafka/options/broker-security',
   'test/project/installed-package',
 ];
 

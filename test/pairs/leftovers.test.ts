@@ -1,8 +1,8 @@
 /** What kafkajs leaves behind now and then, request by request in the simulator. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientUses } from '../../src/cluster/hosts/client-uses.js';
-import { Consumers } from '../../src/cluster/waits/consumers.js';
+import { ClientUses } from '../../src/cluster/kafka/hosts/client-uses.js';
+import { Consumers } from '../../src/cluster/kafka/waits/consumers.js';
 import { drawPlan } from './plan.js';
 import { onSimulatedStage } from './simulated/stage.js';
 import { BEAT_MS, type Stage } from './stage.js';

@@ -1,7 +1,7 @@
 /** Tells whether a reset and a restart of the service would only bring back the state that the cluster has now. */
 
 import { listFaults } from '../../cluster/faults/faults-in-force.js';
-import { contentOf } from '../../cluster/isolation/baseline.js';
+import { contentOf } from '../../cluster/kafka/isolation/baseline.js';
 import type { Freshness } from '../../drill/service/service.js';
 import type { Baseline, Cluster } from '../../index.js';
 import { baselinesOf, SCHEMAS_TOPIC } from '../../service/isolation/baselines.js';

@@ -3,8 +3,8 @@ import { faultPhrase } from './link-fault-text.js';
 import type { BrokerLinkHandle, BrokerLinkStatus, Cluster } from '../cluster.js';
 import type { BrokerMetrics, ClusterMetrics, LinkMetrics } from '../metrics/metrics.js';
 import type { ClusterStatus, NodeStatus } from '../status.js';
-import type { DisturbedRequests, RequestFault } from './disturbed-requests.js';
-import type { DisturbedRegistry } from './registry-disturbances.js';
+import type { DisturbedRequests, RequestFault } from '../kafka/faults/disturbed-requests.js';
+import type { DisturbedRegistry } from '../kafka/faults/registry-disturbances.js';
 
 export interface FaultInForce {
   /** A one-line description for display. */

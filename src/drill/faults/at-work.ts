@@ -1,5 +1,5 @@
 /** Shared by the service faults: catching the service while it processes a delivery, and waiting for a successor. */
-import { hasSettled } from '../../cluster/faults/group-faults.js';
+import { hasSettled } from '../../cluster/kafka/faults/group-faults.js';
 import { Date } from '../../base/time/real-time.js';
 import type { FaultContext } from './fault.js';
 import { createMeter, laterMomentsAt, thresholdOf, type Moment } from '../places/moments.js';

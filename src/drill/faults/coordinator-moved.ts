@@ -1,5 +1,5 @@
 /** A commit gets NOT_COORDINATOR, and the next coordinator first loads the group. It exposes crashes at commits. */
-import type { RequestFault } from '../../cluster/faults/disturbed-requests.js';
+import type { RequestFault } from '../../cluster/kafka/faults/disturbed-requests.js';
 import type { Fault, FaultContext } from './fault.js';
 import { hasReadOn } from './recovery.js';
 import { COMMITS } from '../places/request-kinds.js';

@@ -1,7 +1,7 @@
 /** The interface that each fault implements, and the context that it may use. Types only. */
 import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { DisturbedRequests, RequestFault, RequestRecord } from '../../cluster/faults/disturbed-requests.js';
+import type { DisturbedRequests, RequestFault, RequestRecord } from '../../cluster/kafka/faults/disturbed-requests.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import type { Moment } from '../places/moments.js';
 import type { Owns } from '../service/service.js';

@@ -1,5 +1,5 @@
 /** Shared by the faults that write an unexpected message into each partition of a topic that a client reads. */
-import { plantings } from '../../cluster/report/call-log.js';
+import { plantings } from '../../cluster/kafka/report/call-log.js';
 import type { Aftermath } from '../recording.js';
 import type { FaultContext } from './fault.js';
 import { unusedKeys } from './unused-keys.js';

@@ -2,7 +2,7 @@
  * The schema registry fails when a consumer first needs it. It exposes consumers that take that for a bad message.
  * A lookup names no Kafka client, so the outage begins with the delivery that leads to it.
  */
-import type { DisturbedRegistry } from '../../cluster/faults/registry-disturbances.js';
+import type { DisturbedRegistry } from '../../cluster/kafka/faults/registry-disturbances.js';
 import { LOOKUPS } from '../../kafka/registry/faults.js';
 import { Date } from '../../base/time/real-time.js';
 import { READS_WITH_LOOKUPS } from '../places/request-kinds.js';

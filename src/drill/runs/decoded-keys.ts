@@ -1,6 +1,6 @@
 /** Decodes the recorded keys that have a schema in the registry. The record has them in hexadecimal. */
 import type { Cluster } from '../../cluster/cluster.js';
-import { ownRegistries } from '../../cluster/own-registry.js';
+import { ownRegistries } from '../../cluster/kafka/own-registry.js';
 import { decodedJson } from '../../base/text/exact-json.js';
 import { writesOf, type Recording } from '../recording.js';
 

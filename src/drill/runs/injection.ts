@@ -2,7 +2,7 @@
 import { must } from '../../base/errors/assert.js';
 import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { RequestFault, RequestRecord } from '../../cluster/faults/disturbed-requests.js';
+import type { RequestFault, RequestRecord } from '../../cluster/kafka/faults/disturbed-requests.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import { Date } from '../../base/time/real-time.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';

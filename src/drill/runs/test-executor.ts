@@ -1,7 +1,7 @@
 /** Runs the user's test once, with or without a fault, on a cluster in its initial state. */
 import type { Finding } from '../../kafka/broker/findings/findings.js';
 import type { Baseline, Cluster } from '../../cluster/cluster.js';
-import { ownRegistries } from '../../cluster/own-registry.js';
+import { ownRegistries } from '../../cluster/kafka/own-registry.js';
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { Date } from '../../base/time/real-time.js';

@@ -1,7 +1,7 @@
 /** Ends and replaces instances of the service in a run with a fault, as an orchestrator does in production. */
 import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { RequestRecord } from '../../cluster/faults/disturbed-requests.js';
+import type { RequestRecord } from '../../cluster/kafka/faults/disturbed-requests.js';
 import { Date } from '../../base/time/real-time.js';
 import type { Instance, Owns, Service } from './service.js';
 import { textIn, type Hit } from '../recording.js';

@@ -2,7 +2,7 @@
  * What the test itself did, for a lane of its own: its beginning, its calls of the helpers, and the starts of its
  * service.
  */
-import type { HelperCall } from '../../cluster/report/call-log.js';
+import type { HelperCall } from '../../cluster/kafka/report/call-log.js';
 import { counted } from '../../base/text/words.js';
 import type { Recording } from '../recording.js';
 import { keysText, type Hide } from './events.js';

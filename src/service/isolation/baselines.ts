@@ -3,8 +3,8 @@
  * module or a fixture reverts them when it ends.
  */
 import type { FaultInForce } from '../../cluster/faults/faults-in-force.js';
-import { baselineInForce, contentOf, makeBaseline } from '../../cluster/isolation/baseline.js';
-import { memberRestorers } from '../../cluster/isolation/members.js';
+import { baselineInForce, contentOf, makeBaseline } from '../../cluster/kafka/isolation/baseline.js';
+import { memberRestorers } from '../../cluster/kafka/isolation/members.js';
 import type { Baseline, Cluster, MetadataStore } from '../../index.js';
 import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
 import { invalid, Refusal } from '../requests/error-response.js';

@@ -1,5 +1,5 @@
 /** The routes that set a partition's leader, replicas and in-sync replicas, as brokers and their controller would. */
-import { applyLeaderMove, type LeaderMove } from '../../cluster/faults/move-leader.js';
+import { applyLeaderMove, type LeaderMove } from '../../cluster/kafka/faults/move-leader.js';
 import type { Parts } from '../parts.js';
 import { readInteger, waitOf } from '../requests/body.js';
 import { Refusal } from '../requests/error-response.js';

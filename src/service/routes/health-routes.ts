@@ -1,5 +1,5 @@
 /** The health checks. Unlike `healthy` in the library, they also fail if brokers were started and none serves. */
-import { findBrokerProblems, whyNoBrokerServes } from '../../cluster/broker-health.js';
+import { findBrokerProblems, whyNoBrokerServes } from '../../cluster/kafka/broker-health.js';
 import { longWaitOf } from '../requests/body.js';
 import { ownCluster } from '../results/brokers.js';
 import { invalid } from '../requests/error-response.js';

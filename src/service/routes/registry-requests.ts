@@ -1,6 +1,6 @@
 /** Sends requests to the schema registry of the served cluster. */
 import { ClusterError, type Cluster } from '../../index.js';
-import { ownRegistries } from '../../cluster/own-registry.js';
+import { ownRegistries } from '../../cluster/kafka/own-registry.js';
 import type { SendToRegistry } from '../../kafka/registry/host-messages.js';
 import { Refusal } from '../requests/error-response.js';
 

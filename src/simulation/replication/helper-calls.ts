@@ -153,7 +153,7 @@ function call(run: Run, random: Random): string | null {
   return `age(${ms})`;
 }
 
-/** The steps of `src/cluster/helpers/ageing.ts`. */
+/** The steps of `src/cluster/kafka/helpers/ageing.ts`. */
 function age(run: Run, ms: number, done: () => void): void {
   const { world, outcomes } = run;
   const { metadata } = world;
@@ -184,7 +184,7 @@ function age(run: Run, ms: number, done: () => void): void {
   attempt();
 }
 
-/** The steps of `src/cluster/isolation/clear.ts` that concern logs. Faults go on meanwhile. */
+/** The steps of `src/cluster/kafka/isolation/clear.ts` that concern logs. Faults go on meanwhile. */
 function clear({ world, outcomes }: Run, done: () => void): void {
   const { metadata } = world;
   const cleared = outcomes.beginClear();

@@ -6,8 +6,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseProperties } from '../../../src/cli/input/properties-file.js';
 import { readUpConfig } from '../../../src/cli/up/up-config.js';
-import { BrokerPlans } from '../../../src/cluster/options/broker-plans.js';
-import { SettingReader } from '../../../src/cluster/options/setting-reader.js';
+import { BrokerPlans } from '../../../src/cluster/kafka/options/broker-plans.js';
+import { SettingReader } from '../../../src/cluster/kafka/options/setting-reader.js';
 
 const test = suite('variables of images');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-variables-'));

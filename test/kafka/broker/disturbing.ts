@@ -2,8 +2,8 @@
 import { dispatch, type Respond } from '../../../src/kafka/broker/connection/dispatch.js';
 import { DisturbedClients } from '../../../src/kafka/broker/faults/disturbance.js';
 import type { Broker } from '../../../src/kafka/broker/broker.js';
-import type { RequestFault } from '../../../src/cluster/faults/disturbed-requests.js';
-import { readFault } from '../../../src/cluster/faults/request-faults.js';
+import type { RequestFault } from '../../../src/cluster/kafka/faults/disturbed-requests.js';
+import { readFault } from '../../../src/cluster/kafka/faults/request-faults.js';
 import type { Request } from '../../../src/kafka/protocol/frames.js';
 
 export function createDisturbing(broker: Broker) {

@@ -5,7 +5,7 @@ import { groupSetting } from '../../../src/kafka/broker/settings/group-settings.
 import { settingsWith } from '../../../src/kafka/broker/settings/catalog.js';
 import { isIgnoredSetting } from '../../../src/kafka/broker/settings/ignored-settings.js';
 import { EffectiveSettings } from '../../../src/kafka/broker/settings/effective-settings.js';
-import { brokerOptions } from '../../../src/cluster/options/broker-options.js';
+import { brokerOptions } from '../../../src/cluster/kafka/options/broker-options.js';
 import type { ViewImage } from '../../../src/metadata/watching/view-image.js';
 
 const test = suite('ignored settings');

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../../src/kafka/broker/faults/recorded-requests.js';
 import { Findings } from '../../../src/kafka/broker/findings/findings.js';
-import { ClientDisturbances } from '../../../src/cluster/faults/client-disturbances.js';
+import { ClientDisturbances } from '../../../src/cluster/kafka/faults/client-disturbances.js';
 
 const test = suite('limits of records');
 

@@ -4,8 +4,8 @@ import type { Disturbance, FaultReply } from '../../../src/kafka/broker/faults/f
 import { wipeLogs } from '../../../src/kafka/broker/log/checkpoints.js';
 import type { PeerMessage } from '../../../src/kafka/broker/replication/peer-messages.js';
 import { HEARTBEATS_PER_SESSION } from '../../../src/kafka/broker/shell.js';
-import { BrokerSet, type BrokerAccess } from '../../../src/cluster/hosts/broker-set.js';
-import { askIfServing } from '../../../src/cluster/hosts/broker-calls.js';
+import { BrokerSet, type BrokerAccess } from '../../../src/cluster/kafka/hosts/broker-set.js';
+import { askIfServing } from '../../../src/cluster/kafka/hosts/broker-calls.js';
 import { createRemote } from '../../../src/runtime/remote.js';
 import { ClusterError, type MetadataStore } from '../../../src/index.js';
 import { NO_RESOURCES } from '../../../src/metadata/model.js';

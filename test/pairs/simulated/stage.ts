@@ -1,23 +1,23 @@
 /** A cluster in virtual time. Its clear, reset, waits and helpers are the code that a cluster with threads runs. */
 // The helpers load these when they are first called, which must not take real time.
 import '../../../src/kafka/broker/faults/known-faults.js';
-import '../../../src/cluster/faults/empty-selections.js';
-import '../../../src/cluster/helpers/empty-topic.js';
-import '../../../src/cluster/helpers/topic-calls.js';
-import '../../../src/cluster/waits/consumer-positions.js';
-import { evictMember } from '../../../src/cluster/faults/group-faults.js';
-import { moveLeader } from '../../../src/cluster/faults/move-leader.js';
-import { age } from '../../../src/cluster/helpers/ageing.js';
-import type { HelperContext } from '../../../src/cluster/helpers/helper-client.js';
-import { connectOwnCluster } from '../../../src/cluster/helpers/own-cluster.js';
-import { createTopic, withTrace } from '../../../src/cluster/helpers/topic-handle.js';
-import type { BaselineContent } from '../../../src/cluster/isolation/baseline.js';
-import { clearCluster } from '../../../src/cluster/isolation/clear.js';
-import { IsolationState } from '../../../src/cluster/isolation/isolation-state.js';
-import { resetAndRejoin } from '../../../src/cluster/isolation/rejoin.js';
+import '../../../src/cluster/kafka/faults/empty-selections.js';
+import '../../../src/cluster/kafka/helpers/empty-topic.js';
+import '../../../src/cluster/kafka/helpers/topic-calls.js';
+import '../../../src/cluster/kafka/waits/consumer-positions.js';
+import { evictMember } from '../../../src/cluster/kafka/faults/group-faults.js';
+import { moveLeader } from '../../../src/cluster/kafka/faults/move-leader.js';
+import { age } from '../../../src/cluster/kafka/helpers/ageing.js';
+import type { HelperContext } from '../../../src/cluster/kafka/helpers/helper-client.js';
+import { connectOwnCluster } from '../../../src/cluster/kafka/helpers/own-cluster.js';
+import { createTopic, withTrace } from '../../../src/cluster/kafka/helpers/topic-handle.js';
+import type { BaselineContent } from '../../../src/cluster/kafka/isolation/baseline.js';
+import { clearCluster } from '../../../src/cluster/kafka/isolation/clear.js';
+import { IsolationState } from '../../../src/cluster/kafka/isolation/isolation-state.js';
+import { resetAndRejoin } from '../../../src/cluster/kafka/isolation/rejoin.js';
 import { RETRY_TIMEOUT_MS } from '../../../src/base/time/wait-durations.js';
-import { waitForConsumers, waitForGroup } from '../../../src/cluster/waits/group-waits.js';
-import { waitForIdle } from '../../../src/cluster/waits/idle.js';
+import { waitForConsumers, waitForGroup } from '../../../src/cluster/kafka/waits/group-waits.js';
+import { waitForIdle } from '../../../src/cluster/kafka/waits/idle.js';
 import type { MetadataBaseline } from '../../../src/metadata/baseline.js';
 import { consumerGroups } from '../../../src/metadata/store/consumer-groups.js';
 import { checkDeadline, deadlineIn } from '../../../src/consensus/client/waiting.js';
@@ -28,7 +28,7 @@ import { startReader } from '../wire/readers.js';
 import { SimulatedBrokers } from './brokers.js';
 import { ControlledMetadata } from './metadata.js';
 import { VirtualTime } from './time.js';
-import { createPollDelay } from '../../../src/cluster/waits/poll-delay.js';
+import { createPollDelay } from '../../../src/cluster/kafka/waits/poll-delay.js';
 
 const PATIENCE_MS = 30_000;
 const QUIET_MS = 100;

@@ -13,7 +13,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
-import { brokerOptions } from '../../../src/cluster/options/broker-options.js';
+import { brokerOptions } from '../../../src/cluster/kafka/options/broker-options.js';
 import { startCluster } from '../../../src/index.js';
 import { readClusterSize, type ClusterSize } from '../../support/cli/cluster-size.js';
 import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';

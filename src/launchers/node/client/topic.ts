@@ -1,5 +1,5 @@
 /** Sends and reads messages through the service, with the library's argument and result types. */
-import { readMessages, type PlainMessage } from '../../../cluster/helpers/new-messages.js';
+import { readMessages, type PlainMessage } from '../../../cluster/kafka/helpers/new-messages.js';
 import {
   readSelection,
   SELECTION,
@@ -7,7 +7,7 @@ import {
   type MessageOptions,
   type NewMessage,
   type TopicMessage,
-} from '../../../cluster/helpers/topic-messages.js';
+} from '../../../cluster/kafka/helpers/topic-messages.js';
 import { decodedJson, parseJson } from '../../../base/text/exact-json.js';
 import {
   TopicCalls,

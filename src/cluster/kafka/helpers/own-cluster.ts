@@ -1,0 +1,44 @@
+/** Connects the test helpers to the cluster in this process: without sockets, and with direct access to its brokers. */
+import { ClusterError } from '../../../base/errors/errors.js';
+import { isSettled, readersOf, subscriptionOf } from '../../../metadata/groups/readers.js';
+import type { GroupApi } from '../../../metadata/store/group-calls.js';
+import { REAL_CLOCK } from '../../../base/time/clock.js';
+import type { ClusterHost } from '../../hosts/cluster-host.js';
+import type { HelperContext } from './helper-client.js';
+import { createPollDelay } from '../waits/poll-delay.js';
+
+/** `groups` is called only when needed, since a cluster with another state machine has none. */
+export function connectOwnCluster(host: ClusterHost, groups: () => GroupApi, clock = REAL_CLOCK): HelperContext {
+  const { brokers, changes, options } = host;
+  return {
+    timeoutMs: options.proposalTimeoutMs,
+    exchange: (broker, request) => brokers.exchange(broker, request),
+    reachRegistry: () => host.registry.reach(),
+    createPollDelay(deadline) {
+      const sleep = async (ms: number): Promise<void> => {
+        if (host.stopped) throw new ClusterError('Stopped', 'The cluster is stopped.');
+        if (brokers.ids.length === 0) {
+          throw new ClusterError('BrokerNotFound', 'This cluster has no brokers. Start it with the brokers option.');
+        }
+        await changes.next(deadline, ms);
+      };
+      return createPollDelay({ brokers, clock, sleep });
+    },
+    async describeGroup(_, groupId) {
+      const group = await groups().describe(groupId);
+      if (group === undefined) return null;
+      const members = group.members.map(({ memberId }) => memberId).sort();
+      return { isStable: isSettled(group), members, topics: subscriptionOf(group), readers: readersOf(group) };
+    },
+    readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
+    async watchPositions(groupId) {
+      const { createRebalancer, watchFetches } = await import('../waits/consumer-positions.js');
+      const cluster = { brokers, state: host.isolation, groups: groups(), clock };
+      const rebalance = createRebalancer(cluster.groups);
+      return () => {
+        const findMissing = watchFetches(cluster, groupId, rebalance);
+        return (_, { members }, partitions) => findMissing(members.length, partitions);
+      };
+    },
+  };
+}

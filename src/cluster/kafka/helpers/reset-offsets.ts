@@ -1,0 +1,122 @@
+/** `cluster.resetOffsets()`: commits new offsets for a group without members, as `kafka-consumer-groups` does. */
+import { ClusterError, invalid } from '../../../base/errors/errors.js';
+import type { KafkaClient } from '../../../kafka/client/client.js';
+import { findOffset } from '../../../kafka/client/reading.js';
+import { partitionId } from '../../../metadata/model.js';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
+import { readFlag, readOptions } from '../../../consensus/client/options.js';
+import { integer } from '../../../consensus/client/start-options.js';
+import { callerDeadline, remainingMs } from '../../../consensus/client/waiting.js';
+import type { MovedOffset, OffsetReset } from '../../cluster.js';
+import { checkGroupId, readTopics } from '../waits/group-waits.js';
+import { withClient, type HelperContext } from './helper-client.js';
+import { findOffsets } from './topic-calls.js';
+import { PARTITIONS, readTime, type PartitionOffsets } from './topic-messages.js';
+
+const TARGETS = ['to', 'time', 'shiftBy'] as const;
+const OPTIONS = [...TARGETS, 'topics', 'partition', 'validateOnly'];
+const LARGEST = Number.MAX_SAFE_INTEGER;
+
+type Found = PartitionOffsets & Omit<MovedOffset, 'offset'>;
+type Target = (found: Found, client: KafkaClient) => number | Promise<number>;
+
+export async function resetOffsets(
+  cluster: HelperContext,
+  store: MetadataStore,
+  groupId: string,
+  options: OffsetReset,
+): Promise<MovedOffset[]> {
+  checkGroupId(groupId);
+  const { groups } = store;
+  const given = readOptions(options, OPTIONS);
+  const target = readTarget(given);
+  const wanted = readTopics(given['topics']);
+  const only = given['partition'] === undefined ? null : integer(given['partition'], 'partition', 0, PARTITIONS);
+  const validateOnly = readFlag(given, 'validateOnly');
+  const deadline = callerDeadline(options, cluster.timeoutMs, `the offsets of group "${groupId}" to be reset`, OPTIONS);
+  const wait = (): { timeoutMs: number } => ({ timeoutMs: Math.max(1, remainingMs(deadline)) });
+  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
+    const [group, committed] = await Promise.all([
+      groups.describe(groupId, wait()),
+      groups.fetchOffsets(groupId, wait()),
+    ]);
+    if (group !== undefined && group.members.length > 0) {
+      throw new ClusterError(
+        'GroupNotEmpty',
+        `Group "${groupId}" has members. Stop its consumers first. If they have stopped already, wait until their sessions expire.`,
+      );
+    }
+    const topics = new Set(wanted ?? committed.map(({ topic }) => topic));
+    if (topics.size === 0) throw withoutTopics(groupId, group !== undefined);
+    const before = new Map(committed.map(({ topic, partition, offset }) => [partitionId(topic, partition), offset]));
+    const moved: MovedOffset[] = [];
+    for (const topic of topics) {
+      for (const each of await findPartitions(client, topic, only)) {
+        const { partition } = each;
+        const topicPartition = { topic, partition, previous: before.get(partitionId(topic, partition)) ?? null };
+        moved.push({ ...topicPartition, offset: await target({ ...each, ...topicPartition }, client) });
+      }
+    }
+    if (validateOnly) return moved;
+    const offsets = moved.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
+    if (group?.type === 'share') {
+      await store.propose({ type: 'alter_share_offsets', data: { groupId, offsets } }, wait());
+      return moved;
+    }
+    const [refused] = await groups.commitOffsets({ groupId, offsets }, wait());
+    if (refused !== undefined)
+      throw new ClusterError('TopicNotFound', `Topic "${refused.topic}" was deleted during the call.`);
+    return moved;
+  });
+}
+
+function withoutTopics(groupId: string, exists: boolean): ClusterError {
+  if (exists) return invalid(`Group "${groupId}" has no offsets yet. Specify the topics.`);
+  return new ClusterError('GroupNotFound', `Group "${groupId}" does not exist. To create it, specify its topics.`);
+}
+
+async function findPartitions(client: KafkaClient, topic: string, only: number | null): Promise<PartitionOffsets[]> {
+  const all = await findOffsets(client, topic);
+  if (only === null) return all;
+  if (only < all.length) return all.slice(only, only + 1);
+  throw new ClusterError(
+    'PartitionNotFound',
+    `Topic "${topic}" has no partition ${only}; its partition count is ${all.length}.`,
+  );
+}
+
+function readTarget(given: Readonly<Record<string, unknown>>): Target {
+  if (TARGETS.filter((name) => given[name] !== undefined).length !== 1) {
+    throw invalid("Specify exactly one of to, time and shiftBy, such as { to: 'earliest' }.");
+  }
+  const { to, time, shiftBy } = given;
+  if (time !== undefined) return atTime(readTime(time, 'time'));
+  if (shiftBy !== undefined) return shifted(integer(shiftBy, 'shiftBy', 0, [-LARGEST, LARGEST]));
+  if (to === 'earliest') return ({ start }) => start;
+  if (to === 'latest') return ({ end }) => end;
+  if (typeof to !== 'number') throw invalid("to must be 'earliest', 'latest' or an offset.");
+  return atOffset(integer(to, 'to', 0, [0, LARGEST]));
+}
+
+function atTime(time: number): Target {
+  return async (found, client) => {
+    const offset = await findOffset(client, found, time);
+    return offset === -1 ? found.end : offset;
+  };
+}
+
+function shifted(distance: number): Target {
+  return ({ topic, partition, previous, start, end }) => {
+    if (previous !== null) return Math.min(end, Math.max(start, previous + distance));
+    throw invalid(`The group has no committed offset to shift in partition ${partition} of topic "${topic}".`);
+  };
+}
+
+function atOffset(offset: number): Target {
+  return ({ topic, partition, start, end }) => {
+    if (offset >= start && offset <= end) return offset;
+    throw invalid(
+      `Offset ${offset} is out of range: partition ${partition} of topic "${topic}" has offsets ${start} to ${end}.`,
+    );
+  };
+}

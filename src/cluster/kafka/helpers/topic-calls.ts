@@ -1,0 +1,148 @@
+/** Writes and reads the messages of a topic. Loaded by the first call, so that a start does not wait for it. */
+import { must } from '../../../base/errors/assert.js';
+import { ClusterError } from '../../../base/errors/errors.js';
+import type { KafkaClient } from '../../../kafka/client/client.js';
+import { collectMessages, nullWithoutLeader, unlessGone, type Selection } from '../../../kafka/client/collecting.js';
+import { findEnd, findStart } from '../../../kafka/client/reading.js';
+import { choosePartitions, sendMessages, type Sending, type SentMessage } from '../../../kafka/client/sending.js';
+import type { Encoding } from '../../../kafka/registry/codec.js';
+import type { Deadline } from '../../../consensus/client/waiting.js';
+import { withClient, type HelperContext } from './helper-client.js';
+import type { PlainMessage } from './new-messages.js';
+import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { SchemaMessages } from './schema-messages.js';
+import {
+  cursorText,
+  filtersOf,
+  shownMessage,
+  textOf,
+  type MessagePage,
+  type PartitionOffsets,
+  type readSelection,
+  type TopicOffsets,
+  type TracedMessage,
+} from './topic-messages.js';
+
+export interface TopicCall {
+  readonly cluster: HelperContext;
+  readonly topic: string;
+  readonly deadline: Deadline;
+}
+
+export interface PlainSending extends Sending {
+  readonly messages: readonly PlainMessage[];
+  readonly encodings: Readonly<Record<'key' | 'value', Encoding | null>>;
+}
+
+export async function send(call: TopicCall, plain: PlainSending): Promise<{ partition: number; offset: number }[]> {
+  const { cluster, topic, deadline } = call;
+  const sending = await encode(call, plain);
+  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) =>
+    sendMessages(client, topic, await place(client, topic, sending)),
+  );
+}
+
+/** Writes one message, and tells how it reached its replicas. */
+export async function trace(
+  call: TopicCall,
+  plain: PlainSending,
+  brokers: Pick<RunningBrokers, 'recordCopies' | 'describeCopies'>,
+): Promise<TracedMessage> {
+  const { cluster, topic, deadline } = call;
+  const sending = await encode(call, plain);
+  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
+    const placed = await place(client, topic, sending);
+    const { partition } = must(placed[0], 'a message');
+    await brokers.recordCopies({ topic, partition });
+    const { offset } = must((await sendMessages(client, topic, placed))[0], 'a place');
+    return { partition, offset, copies: await brokers.describeCopies({ topic, partition }, offset) };
+  });
+}
+
+async function encode(call: TopicCall, { messages, partitioner, encodings }: PlainSending): Promise<Sending> {
+  if (encodings.key === null && encodings.value === null) return { messages, partitioner };
+  return { messages: await (await loadSchemas(call)).encodeAll(messages, encodings), partitioner };
+}
+
+async function loadSchemas({ cluster, deadline }: TopicCall): Promise<SchemaMessages> {
+  return new (await import('./schema-messages.js')).SchemaMessages(cluster, deadline);
+}
+
+async function place(
+  client: KafkaClient,
+  topic: string,
+  sending: Sending,
+): Promise<(SentMessage & { readonly partition: number })[]> {
+  const count = await client.countPartitions(topic, true);
+  if (count === null) throw topicNotFound(topic, ', and auto.create.topics.enable is false. Create it first');
+  return choosePartitions(topic, count, sending);
+}
+
+export async function read(
+  call: TopicCall,
+  { selection, as, contains, partial }: ReturnType<typeof readSelection>,
+): Promise<MessagePage<unknown>> {
+  const { cluster, topic, deadline } = call;
+  const schemas = as === 'schema' ? await loadSchemas(call) : null;
+  const wanted = contains === '' ? selection : { ...selection, isWanted: containing(contains.toLowerCase(), schemas) };
+  const waiting = withClient(cluster, deadline, 'Timeout', (client) => {
+    client.waitsForLeaders = !partial;
+    return collectMessages(client, topic, wanted);
+  });
+  const { atLeast } = selection;
+  const filters = filtersOf({ selection, contains });
+  const found = await ((atLeast > 0
+    ? cluster.explain?.({ kind: 'messages', topic, atLeast, filters }, waiting)
+    : null) ?? waiting);
+  if (found === null) throw topicNotFound(topic);
+  const messages =
+    as === 'schema'
+      ? await must(schemas, 'schemas').decodeAll(found.messages)
+      : found.messages.map((message) => shownMessage(message, as));
+  return { ...found, messages, next: found.next && cursorText(found.next) };
+}
+
+function containing(text: string, schemas: SchemaMessages | null): NonNullable<Selection['isWanted']> {
+  const has = (field: string | Uint8Array | null): boolean =>
+    field !== null && (typeof field === 'string' ? field : textOf(field)).toLowerCase().includes(text);
+  return async (message) => {
+    if (has(message.key) || has(message.value) || message.headers.flat().some(has)) return true;
+    return schemas !== null && (await schemas.decodeToJson(message)).some(has);
+  };
+}
+
+export function offsets({ cluster, topic, deadline }: TopicCall, partial = false): Promise<TopicOffsets> {
+  return withClient(cluster, deadline, 'Timeout', (client) => {
+    client.waitsForLeaders = !partial;
+    return findTopicOffsets(client, topic);
+  });
+}
+
+/** Rejects with `TopicNotFound`. */
+export async function findOffsets(client: KafkaClient, topic: string): Promise<PartitionOffsets[]> {
+  return (await findTopicOffsets(client, topic)).partitions;
+}
+
+async function findTopicOffsets(client: KafkaClient, topic: string): Promise<TopicOffsets> {
+  for (;;) {
+    const found = await client.findTopic(topic);
+    if (found === null) throw topicNotFound(topic);
+    const find = async (partition: number): Promise<PartitionOffsets> => {
+      const topicPartition = { topic, partition, topicId: found.id };
+      return { partition, start: await findStart(client, topicPartition), end: await findEnd(client, topicPartition) };
+    };
+    const numbers = [...found.leaders.keys()];
+    const all = await unlessGone(client, topic, found.id, () =>
+      Promise.all(numbers.map((partition) => find(partition).catch(nullWithoutLeader))),
+    );
+    if (all !== null) {
+      const withoutLeader = numbers.filter((partition) => all[partition] === null);
+      return { topicId: found.id, partitions: all.filter((each) => each !== null), withoutLeader };
+    }
+    await client.pause(`topic "${topic}" was deleted`);
+  }
+}
+
+export function topicNotFound(topic: string, more = ''): ClusterError {
+  return new ClusterError('TopicNotFound', `Topic "${topic}" does not exist${more}.`);
+}

@@ -1,0 +1,60 @@
+/** `cluster.setBaseline()`: takes the state to which resets return, and hides it behind an opaque value. */
+import { invalid } from '../../../base/errors/errors.js';
+import type { MetadataBaseline } from '../../../metadata/baseline.js';
+import type { Change } from '../../../kafka/registry/records.js';
+import { clientLimits } from '../../../consensus/client/limits.js';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
+import { retryAfterStall } from '../../../consensus/client/waiting.js';
+import type { Baseline, Cluster } from '../../cluster.js';
+import type { ClusterHost } from '../../hosts/cluster-host.js';
+
+export interface BaselineContent {
+  readonly metadata: MetadataBaseline;
+  readonly schemas: readonly Change[];
+}
+
+/** The size limit of a baseline, which leaves room in the operation for the list of brokers. */
+const MAX_BYTES = clientLimits.maxOperationBytes - 8 * 1024;
+
+const contents = new WeakMap<Baseline, BaselineContent>();
+const inForce = new WeakMap<Cluster, Baseline | null>();
+
+export async function takeBaseline(host: ClusterHost, store: MetadataStore): Promise<Baseline> {
+  const ask = (timeoutMs: number): Promise<{ value: unknown }> => store.query({ type: 'baseline' }, { timeoutMs });
+  const { value } = await retryAfterStall(host.options.proposalTimeoutMs, ask).finally(() => store.close());
+  return makeBaseline({ metadata: value as MetadataBaseline, schemas: await host.registry.describe() });
+}
+
+export function makeBaseline({ metadata, schemas }: BaselineContent): Baseline {
+  const baseline: Baseline = Object.freeze({ [Symbol.toStringTag]: 'Baseline' as const });
+  contents.set(baseline, { metadata: fitted(metadata), schemas });
+  return baseline;
+}
+
+export function noteInForce(cluster: Cluster, baseline: Baseline | null): void {
+  inForce.set(cluster, baseline);
+}
+
+/** Returns the cluster's current baseline, which the public `Cluster` interface does not expose. */
+export function baselineInForce(cluster: Cluster): Baseline | null {
+  return inForce.get(cluster) ?? null;
+}
+
+export function contentOf(baseline: Baseline): BaselineContent {
+  const content = contents.get(baseline);
+  if (content === undefined) throw invalid('setBaseline takes no argument, null, or the result of an earlier call.');
+  return content;
+}
+
+/**
+ * Shrinks a baseline to fit into one log entry, which is what a reset is. Replica assignments are the only part that
+ * can be dropped.
+ */
+function fitted(whole: MetadataBaseline): MetadataBaseline {
+  const fits = (baseline: MetadataBaseline): boolean => Buffer.byteLength(JSON.stringify(baseline)) <= MAX_BYTES;
+  if (fits(whole)) return whole;
+  const unplaced = { ...whole, topics: whole.topics.map(({ replicas: _, ...topic }) => topic) };
+  if (fits(unplaced)) return unplaced;
+  const counts = `${whole.topics.length} topics and ${whole.settings.length} users, ACLs and other settings`;
+  throw invalid(`A baseline holds at most 1 MiB, which is too little for ${counts}. Delete some of them first.`);
+}

@@ -1,0 +1,96 @@
+/** What a test file loads before its first message. Each module costs every start time and memory. */
+import { isAscii } from 'node:buffer';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import * as compiled from '../../../../src/index.js';
+import { randomUuid } from '../../../../src/base/random/random-uuid.js';
+import { withDataDir } from '../../../support/storage/data-dirs.js';
+import { runProgram } from '../../../support/project/installed-package.js';
+
+const test = suite('cost of a start');
+const built = fileURLToPath(new URL('../../../../', import.meta.url));
+const PROGRAM = join(built, '../test/cluster/kafka/brokers/list-loaded.cjs');
+
+const EVERY_THREAD = ['comlink', 'piscina', 'node:perf_hooks', 'node:vm', 'node:zlib'];
+/** What each thread may load, beyond the Node modules that a bare thread has. Newer versions have more of those. */
+const ALLOWED: Record<string, string[]> = {
+  host: [
+    'crc-32',
+    'node:assert',
+    'node:module',
+    'node:net',
+    'node:os',
+    'node:timers/promises',
+    'node:util/types',
+    'node:v8',
+  ],
+  // Node's `listen` loads the last four.
+  broker: ['crc-32', 'node:net', 'node:child_process', 'node:cluster', 'node:dgram', 'node:dns'],
+  'metadata-store': ['immer', 'node:util/types'],
+  'raft-node': [],
+  'transport-link': [],
+};
+
+interface Loaded {
+  readonly modules: string[];
+  readonly files: string[];
+}
+
+/** The package of a file. The source map of a bundle names the packages inside it. */
+function packagesOf(file: string): string[] {
+  const map = `${file}.map`;
+  const isBundle = file.startsWith(built) && existsSync(map);
+  const paths = isBundle ? (JSON.parse(readFileSync(map, 'utf8')) as { sources: string[] }).sources : [file];
+  return paths.flatMap((path) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []);
+}
+
+test('by the first message, no thread has loaded a package or a Node module that is not listed for it', () =>
+  withDataDir(async (folder) => {
+    const environment = ['-u', 'NODE_V8_COVERAGE', `CONCLAVE_CODE_CACHE=${folder}`, 'CONCLAVE_THREAD_PRELOADS=on'];
+    const command = [process.execPath, '--require', PROGRAM, PROGRAM, join(built, 'library/index.js')];
+    const { stdout } = await runProgram(built, 'env', [...environment, ...command], 60_000);
+    const kinds = new Set<string>();
+    for (const line of stdout.trim().split('\n')) {
+      const { modules, files } = JSON.parse(line) as Loaded;
+      const bundles = files.filter((file) => file.startsWith(built)).map((file) => basename(file, '.cjs'));
+      const kind = bundles.find((name) => name in ALLOWED) ?? 'host';
+      kinds.add(kind);
+      const loaded = new Set([...modules.map((name) => `node:${name}`), ...files.flatMap(packagesOf)]);
+      assert.ok(loaded.has('comlink') && loaded.has('node:zlib'), `the list of ${kind} is complete`);
+      for (const name of [...EVERY_THREAD, ...(ALLOWED[kind] ?? [])]) loaded.delete(name);
+      assert.equal({ kind, unexpected: [...loaded] }, { kind, unexpected: [] });
+      assert.not.match(bundles.join(), /schema|drill|service|known-faults|all-exports|apply/);
+    }
+    assert.equal([...kinds].sort(), Object.keys(ALLOWED).sort());
+  }));
+
+test('the bundles are ASCII, which V8 keeps with one byte for each character', () => {
+  const bundles = ['threads', 'commonjs'].flatMap((folder) =>
+    readdirSync(join(built, folder)).flatMap((name) => (name.endsWith('.cjs') ? join(built, folder, name) : [])),
+  );
+  assert.ok(bundles.length > 0);
+  assert.equal(
+    bundles.filter((file) => !isAscii(readFileSync(file))),
+    [],
+  );
+});
+
+test('the exports that are loaded at their first call are functions, and give the same results', async () => {
+  const bundled = (await import(pathToFileURL(join(built, 'library/index.js')).href)) as typeof compiled;
+  const kinds = (library: object): string[] =>
+    Object.entries(library).map(([name, value]) => `${name}: ${typeof value}, ${/^class/.test(String(value))}`);
+  assert.equal(kinds(bundled), kinds(compiled));
+  assert.equal(bundled.defaultTopicConfig(), compiled.defaultTopicConfig());
+  assert.instance(await bundled.readMetadata('').catch((error: unknown) => error), bundled.ClusterError);
+});
+
+test('random UUIDs have version 4, and differ', () => {
+  const uuids = new Set(Array.from({ length: 100 }, randomUuid));
+  assert.is(uuids.size, 100);
+  for (const uuid of uuids) assert.match(uuid, /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
+});
+
+test.run();
