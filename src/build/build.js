@@ -37,7 +37,7 @@ const isSource = (path) => path.endsWith('.ts') && !path.startsWith('test/recipe
 const isDeclaration = (path) => path.endsWith('.d.ts');
 const programSources = () => filesBelow('src', 'actors', 'bench').filter((path) => isSource(path) && !isPage(path));
 const programOutput = () => filesBelow('dist/src', 'dist/actors', 'dist/bench').filter((path) => !isPage(path));
-const testSources = () => filesBelow('test', 'src/page/state').filter(isSource);
+const testSources = () => filesBelow('test', 'src/console/state').filter(isSource);
 
 const launcher = (name) => `dist/src/launchers/node/${name}.js`;
 /** The entry points of the package that both `import` and `require` can load. */
@@ -71,7 +71,7 @@ const program = {
 const tests = {
   name: 'tests',
   sources: testSources,
-  written: () => filesBelow('dist/test', 'dist/src/page'),
+  written: () => filesBelow('dist/test', 'dist/src/console'),
   make: ({ changed }) => transpile(tests, changed),
 };
 const threads = {
@@ -100,10 +100,10 @@ const library = {
 };
 const page = {
   name: 'page',
-  sources: () => [...filesBelow('src/page'), ...recordedSources(page)],
+  sources: () => [...filesBelow('src/console'), ...recordedSources(page)],
   written: () => filesBelow('dist/page'),
   async make({ addSource }) {
-    for (const path of filesBelow('src/page')) addSource(path);
+    for (const path of filesBelow('src/console')) addSource(path);
     const { build } = await import('vite');
     // The page also imports packages, and a few files from other folders.
     const plugin = {
@@ -115,7 +115,7 @@ const page = {
     };
     for (const mode of ['production', 'trace']) {
       const { output } = await build({
-        configFile: 'src/page/vite.config.ts',
+        configFile: 'src/console/vite.config.ts',
         mode,
         logLevel: 'warn',
         plugins: [plugin],

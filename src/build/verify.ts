@@ -16,7 +16,7 @@ const STEPS: readonly Step[] = [
   { line: 'node dist/test/launchers/lint.js' },
   { line: 'node node_modules/typescript-native/bin/tsc --noEmit' },
   { line: 'oxfmt --check' },
-  { line: 'node node_modules/typescript-native/bin/tsc -p src/page' },
+  { line: 'node node_modules/typescript-native/bin/tsc -p src/console' },
   { line: 'depcruise src actors test bench' },
   { line: 'knip' },
   { line: 'node dist/src/build/package/named-versions.js' },

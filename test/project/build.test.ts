@@ -48,14 +48,14 @@ async function buildAndSave(path: string, text: string, trigger: string): Promis
 const test = suite('build');
 
 test.before(() => {
-  for (const path of ['src/build', 'src/page/vite.config.ts', 'package-lock.json', 'tsconfig.json']) {
+  for (const path of ['src/build', 'src/console/vite.config.ts', 'package-lock.json', 'tsconfig.json']) {
     cpSync(join(root, path), inFolder(path), { recursive: true, filter: (source) => !source.endsWith('package') });
   }
   symlinkSync(join(root, 'node_modules'), inFolder('node_modules'));
   write('package.json', '{ "name": "small", "type": "module" }');
-  write('src/page/index.html', '<title>small</title>');
-  write('src/page/trace/main.tsx', "document.title = 'small';\n");
-  write('src/page/state/numbers.ts', 'export {};\n');
+  write('src/console/index.html', '<title>small</title>');
+  write('src/console/trace/main.tsx', "document.title = 'small';\n");
+  write('src/console/state/numbers.ts', 'export {};\n');
   write('src/runtime/thread.ts', "export { two } from './two.js';\n");
   write('src/runtime/two.ts', 'export const two = 2;\n');
   write('src/runtime/load-library.ts', 'export {};\n');
@@ -146,30 +146,30 @@ test("a change of the compiler's options is a change of the program", async () =
 
 test('a change reaches the page from a file outside its folder', async () => {
   write('src/base/text/title.ts', "export const title = 'before';\n");
-  write('src/page/trace/main.tsx', "import { title } from '../../text/title.js';\ndocument.title = title;\n");
-  write('src/page/tsconfig.json', '{}');
+  write('src/console/trace/main.tsx', "import { title } from '../../text/title.js';\ndocument.title = title;\n");
+  write('src/console/tsconfig.json', '{}');
   await build();
   write('src/base/text/title.ts', "export const title = 'after';\n");
   await build();
   assert.match(read('dist/page/trace.js'), 'after');
-  write('src/page/trace/main.tsx', "document.title = 'small';\n");
+  write('src/console/trace/main.tsx', "document.title = 'small';\n");
 });
 
 test('a source of the page that is saved during a build reaches the next build', async () => {
-  const config = read('src/page/vite.config.ts');
+  const config = read('src/console/vite.config.ts');
   const save = `writeFileSync('src/base/text/heading.ts', "export const heading = 'saved later';")`;
   const plugins = `plugins: mode === 'trace' ? [{ name: 'editor', closeBundle: () => ${save} }] : [],`;
   write(
-    'src/page/vite.config.ts',
+    'src/console/vite.config.ts',
     `import { writeFileSync } from 'node:fs';\n${config.replace('base:', `${plugins} base:`)}`,
   );
   write('src/base/text/heading.ts', "export const heading = 'saved first';");
-  write('src/page/trace/main.tsx', "import { heading } from '../../text/heading.js';\ndocument.title = heading;\n");
+  write('src/console/trace/main.tsx', "import { heading } from '../../text/heading.js';\ndocument.title = heading;\n");
   await build();
   assert.match(read('dist/page/trace.js'), 'saved first');
   await build();
   assert.match(read('dist/page/trace.js'), 'saved later');
-  write('src/page/vite.config.ts', config);
+  write('src/console/vite.config.ts', config);
 });
 
 test('a module that changes after the library has bundled it reaches the next build', async () => {
@@ -201,23 +201,23 @@ test('an edit of types alone reaches the source maps of the bundles', async () =
 test('the licence of a bundled package lies beside its bundle, for as long as the bundle has the package', async () => {
   const licences = (): string[] => listFiles(inFolder('dist')).filter((path) => /licen[cs]e/i.test(path));
   const ofLibrary = ['commonjs/piscina.LICENSE'];
-  write('src/page/trace/main.tsx', "import { h } from 'preact';\nconsole.log(h);\n");
+  write('src/console/trace/main.tsx', "import { h } from 'preact';\nconsole.log(h);\n");
   write('actors/broker.ts', "export { produce } from 'immer';\nexport default 0;\n");
   await build();
   assert.equal(licences(), [...ofLibrary, 'page/preact.LICENSE', 'threads/immer.LICENSE']);
   assert.is(read('dist/page/preact.LICENSE'), read('node_modules/preact/LICENSE'));
-  write('src/page/trace/main.tsx', "document.title = 'small';\n");
+  write('src/console/trace/main.tsx', "document.title = 'small';\n");
   write('actors/broker.ts', 'export default 0;\n');
   await build();
   assert.equal(licences(), ofLibrary);
 });
 
 test('a bundled package without a licence fails the build', async () => {
-  write('src/page/node_modules/@some/thing/index.js', "document.title = 'thing';\n");
-  write('src/page/trace/main.tsx', "import '@some/thing';\n");
+  write('src/console/node_modules/@some/thing/index.js', "document.title = 'thing';\n");
+  write('src/console/trace/main.tsx', "import '@some/thing';\n");
   const error = await build().catch((failure: unknown) => failure);
   assert.match(String(error), 'The bundled package @some/thing has no licence file');
-  write('src/page/trace/main.tsx', "document.title = 'small';\n");
+  write('src/console/trace/main.tsx', "document.title = 'small';\n");
 });
 
 test('a missing output file is written again', async () => {

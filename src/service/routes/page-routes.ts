@@ -27,7 +27,7 @@ const pageHeaders = {
   'Cross-Origin-Resource-Policy': 'same-origin',
 };
 
-/** Serves the live page: the files that the build made from `src/page`. They load nothing from other servers. */
+/** Serves the live page: the files that the build made from `src/console`. They load nothing from other servers. */
 export function addPageRoutes(app: RouteTable): void {
   for (const [path, { file, type }] of Object.entries(pageFiles)) {
     app.get(path, async (context) =>

@@ -1,5 +1,5 @@
 /**
- * Takes the pictures in `src/page/screenshots`, of a real cluster with clients: `node
+ * Takes the pictures in `src/console/screenshots`, of a real cluster with clients: `node
  * dist/test/support/service/take-screenshots.js`. With a folder as its argument, it fills that instead with pictures to
  * look through: each view, light and dark, wide and narrow, of an empty cluster, a busy one, and one with 5,000 topics.
  */
@@ -20,7 +20,7 @@ import { withCluster } from '../clusters.js';
 import { repositoryRoot } from '../project/repository.js';
 import { withService, type Subject } from './service.js';
 
-const MANUAL = fileURLToPath(new URL('src/page/screenshots/', repositoryRoot));
+const MANUAL = fileURLToPath(new URL('src/console/screenshots/', repositoryRoot));
 /** Time for the answers that a view waits for. */
 const SETTLE_MS = 1_500;
 const WIDE = { width: 1440, height: 900 };

@@ -3,10 +3,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
 import type { ClusterEvent, DirectionReport } from '../../src/index.js';
-import { eventLine, MAX_LINES } from '../../src/page/state/event-line.js';
-import { STEPS } from '../../src/page/state/history.js';
-import { initialState, withNews, type PageState } from '../../src/page/state/page-state.js';
-import { sampleMessages } from '../../src/page/state/traffic.js';
+import { eventLine, MAX_LINES } from '../../src/console/state/event-line.js';
+import { STEPS } from '../../src/console/state/history.js';
+import { initialState, withNews, type PageState } from '../../src/console/state/page-state.js';
+import { sampleMessages } from '../../src/console/state/traffic.js';
 import type { DashboardState } from '../../src/service/live/dashboard-state.js';
 import { direction, node, dashboard } from './canned-dashboard.js';
 

@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import type { Locator, Page } from 'playwright-core';
 import { must } from '../../src/base/errors/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
-import { placeNodes, RING } from '../../src/page/state/ring.js';
+import { placeNodes, RING } from '../../src/console/state/ring.js';
 import { startService, type Service } from '../../src/service/service.js';
 import { registerBrokers } from '../support/clusters.js';
 import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.js';

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { compareLines, folded, type Line } from '../../src/page/state/line-difference.js';
+import { compareLines, folded, type Line } from '../../src/console/state/line-difference.js';
 
 const test = suite('the difference of two texts');
 
