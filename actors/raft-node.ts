@@ -14,7 +14,13 @@ import type { LinkToNode, NodeToLink } from '../src/consensus/transport/messages
 import { groupByPeer } from '../src/consensus/transport/packing.js';
 import { ClusterError } from '../src/base/errors/errors.js';
 import { flattenCommit, unflattenProposal, type FlatProposal } from '../src/consensus/ports/flat-messages.js';
-import type { ClientToNode, HostToNode, LogExcerpt, NodeToStore, RaftNodeControl } from '../src/consensus/ports/messages.js';
+import type {
+  ClientToNode,
+  HostToNode,
+  LogExcerpt,
+  NodeToStore,
+  RaftNodeControl,
+} from '../src/consensus/ports/messages.js';
 import { RaftNodeMeters, type RaftNodeMetrics } from '../src/consensus/metrics/raft-node-meters.js';
 import type { ClientId, NodeEffect, NodeTimer } from '../src/consensus/node/effects.js';
 import { DEFAULT_POLICIES } from '../src/consensus/node/policies.js';

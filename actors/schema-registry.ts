@@ -7,7 +7,13 @@ import { setTimeout } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
 import { listen, type Listening } from '../src/base/platform/listen.js';
 import { RegistryError } from '../src/kafka/registry/errors.js';
-import { isSelected, LOOKUPS, takeFault, type RegistryCall, type RegistryDisturbance } from '../src/kafka/registry/faults.js';
+import {
+  isSelected,
+  LOOKUPS,
+  takeFault,
+  type RegistryCall,
+  type RegistryDisturbance,
+} from '../src/kafka/registry/faults.js';
 import type { RegistryConfig, RegistryControl, RegistryNotice } from '../src/kafka/registry/host-messages.js';
 import { serveRequest, type HttpOptions } from '../src/kafka/registry/http.js';
 import type { Change, Fields } from '../src/kafka/registry/records.js';

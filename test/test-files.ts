@@ -37,7 +37,7 @@ export function findTestFiles(sources = new URL('../../test/', import.meta.url))
 /** More files in one process would set the time of the whole run. Fewer would each load and optimise the same code. */
 const MAX_FILES_PER_PROCESS = 20;
 
-/** The paths of the files that share a process, by its name: a long file, `store/`, or `cluster/ (2 of 5)`. */
+/** The paths of the files that share a process, by its name: a long file, `offline/`, or `cluster/ (2 of 5)`. */
 export function groupByProcess(files: readonly TestFile[]): Map<string, string[]> {
   const byFolder = new Map<string, string[]>();
   for (const { path, isLong, isProof } of files) {

@@ -23,7 +23,7 @@ const commonSources = () => [
   'package-lock.json',
 ];
 
-const isPage = (path) => /^(dist\/)?src\/page\//.test(path);
+const isPage = (path) => /^(dist\/)?src\/console\//.test(path);
 
 function filesBelow(...folders) {
   return folders

@@ -2,7 +2,11 @@
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import type { ClusterError } from '../base/errors/errors.js';
 import { throwAtCaller } from '../base/errors/user-frames.js';
-import { MachineClients, type MachineClientOptions, type MachineWatchOptions } from '../definitions/client/machine-clients.js';
+import {
+  MachineClients,
+  type MachineClientOptions,
+  type MachineWatchOptions,
+} from '../definitions/client/machine-clients.js';
 import type { CallOptions, ReadOptions } from '../consensus/client/options.js';
 import { createProposer } from '../consensus/client/proposer.js';
 import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../definitions/definition.js';

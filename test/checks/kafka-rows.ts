@@ -96,7 +96,9 @@ export const CLUSTER = {
       assert.equal(await cluster.clear({ keptTopics: ['prices'] }), { busy: [] });
     }),
   },
-  reset: { 'waits for groups to rejoin': shownBy('cluster/kafka/helpers/idle', 'a reset can wait until', 'rejoinTimeoutMs') },
+  reset: {
+    'waits for groups to rejoin': shownBy('cluster/kafka/helpers/idle', 'a reset can wait until', 'rejoinTimeoutMs'),
+  },
   age: { 'expires messages': shownBy('cluster/kafka/helpers/ageing', 'ages add up', '.age(') },
   moveLeader: {
     'moves the leader': shownBy(STATE_FAULTS, 'a write that is held while its leader moves', '.moveLeader('),
@@ -214,7 +216,9 @@ export const TOPIC: MethodRows<TopicHandle> = {
       await topic.empty();
     }),
   },
-  compact: { 'removes replaced messages': shownBy('cluster/kafka/helpers/ageing', 'every replica compacts', '.compact(') },
+  compact: {
+    'removes replaced messages': shownBy('cluster/kafka/helpers/ageing', 'every replica compacts', '.compact('),
+  },
   offsets: PLAIN,
   describeOffsets: PLAIN,
 };

@@ -11,7 +11,7 @@ import { digestOfLog, RECORDED } from './released-logs.js';
 
 const [format = '1', checkout = '.', logs = '40'] = process.argv.slice(2);
 const release = (await import(
-  pathToFileURL(resolve(checkout, 'dist/src/definitions/state-machine.js')).href
+  pathToFileURL(resolve(checkout, 'dist/library/state-machine.js')).href
 )) as typeof Release;
 const digests = Array.from({ length: Number(logs) }, (_, log) =>
   digestOfLog(release.defineStateMachine, Number(format) as FormatVersion, log + 1),

@@ -30,7 +30,10 @@ export const PARTS: readonly Part[] = [
       'upgrade/change-of-rules',
     ],
   },
-  { folder: 'src/consensus/node', tests: ['consensus/node/', 'simulation/seeds', 'simulation/etcd-readers', 'simulation/etcd-snapshots'] },
+  {
+    folder: 'src/consensus/node',
+    tests: ['consensus/node/', 'simulation/seeds', 'simulation/etcd-readers', 'simulation/etcd-snapshots'],
+  },
   { folder: 'src/etcd/log', tests: ['etcd/log/', 'simulation/etcd-', 'consensus/node/result-check'] },
   {
     folder: 'src/offline',

@@ -81,7 +81,8 @@ test("only the jar for the embedded broker replaces Spring's classes, and it nee
 });
 
 test('the runtime has no types, maps, documents, native modules or tools of development', () => {
-  const surplus = /\.([cm]?ts|map|node)$|(?<!licen[cs]e)\.md$|^dist\/(test|code-cache|src\/(build|launchers|page))\//i;
+  const surplus =
+    /\.([cm]?ts|map|node)$|(?<!licen[cs]e)\.md$|^dist\/(test|code-cache|src\/(build|launchers|console))\//i;
   assert.equal(
     Object.keys(runtime).filter((path) => surplus.test(path)),
     [],

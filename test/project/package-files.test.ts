@@ -34,7 +34,7 @@ test('the runtime has the sources that the program reads and the licences of the
     [],
   );
   assert.equal(
-    paths.filter((path) => /\.(md|png|ts|map)$|^test\/|^dist\/(test|src\/(build|launchers|page))\//.test(path)),
+    paths.filter((path) => /\.(md|png|ts|map)$|^test\/|^dist\/(test|src\/(build|launchers|console))\//.test(path)),
     [],
   );
 });

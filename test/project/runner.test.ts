@@ -87,7 +87,7 @@ runner('the stack trace of a failure names the line of the TypeScript', async ()
     `import { must } from '${import.meta.resolve('../../src/base/errors/assert.js')}';
      sample('a', () => must(undefined, 'nothing')); sample.run();`,
   );
-  const [, path = '', line] = /(\/\S+\/src\/errors\/assert\.ts):(\d+):\d+/.exec(output) ?? [];
+  const [, path = '', line] = /(\/\S+\/src\/base\/errors\/assert\.ts):(\d+):\d+/.exec(output) ?? [];
   assert.match(readFileSync(path, 'utf8').split('\n')[Number(line) - 1] ?? '', 'throw new');
 });
 

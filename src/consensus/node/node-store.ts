@@ -18,11 +18,7 @@ import type { ReplicatedState } from '../state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../state-machine/read-queue.js';
 import type { HostedStateMachine } from '../state-machine/state-machine.js';
-import {
-  adviseOnDifference,
-  DIVERGED_SNAPSHOT,
-  refuseSnapshot,
-} from '../state-machine/snapshot-not-saved.js';
+import { adviseOnDifference, DIVERGED_SNAPSHOT, refuseSnapshot } from '../state-machine/snapshot-not-saved.js';
 import { WatchedQueries } from '../state-machine/watched-queries.js';
 import type { SnapshotStore } from '../storage/snapshot-store.js';
 import type { ClientId } from './effects.js';

@@ -18,13 +18,7 @@ import type {
 } from '../engine.js';
 import type { CopiedEntry } from '../raft/copy-entries.js';
 import type { RaftLimits } from '../raft/limits.js';
-import type {
-  Configuration,
-  Member,
-  MembershipChange,
-  RefusalReason,
-  SnapshotDescription,
-} from '../raft/messages.js';
+import type { Configuration, Member, MembershipChange, RefusalReason, SnapshotDescription } from '../raft/messages.js';
 import type { RaftStatus } from '../raft/status.js';
 import type { ResultDifference } from '../state-machine/result-difference.js';
 import type { ResultRun } from '../state-machine/result-runs.js';

@@ -2,7 +2,12 @@
  * Which broker coordinates a group or a transactional id. Their state is in the metadata, so the choice only tells
  * clients where to send their requests. All brokers that know the same metadata make the same choice.
  */
-import { chooseCoordinator, chosenCoordinatorId, isServing, type InitialIds } from '../../metadata/coordinator-choice.js';
+import {
+  chooseCoordinator,
+  chosenCoordinatorId,
+  isServing,
+  type InitialIds,
+} from '../../metadata/coordinator-choice.js';
 import { coordinatorResource, type CoordinatorKind } from '../../metadata/settings/resource-settings.js';
 import { settingsKey, type BrokerInfo } from '../../metadata/model.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';

@@ -2,7 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listProjectFiles, listTrackedFiles, readProjectFile, repositoryRoot } from '../../support/project/repository.js';
+import {
+  listProjectFiles,
+  listTrackedFiles,
+  readProjectFile,
+  repositoryRoot,
+} from '../../support/project/repository.js';
 
 const test = suite('differences between systems');
 

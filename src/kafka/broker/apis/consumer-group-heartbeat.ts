@@ -3,7 +3,11 @@ import type { RequestOf } from '../../protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
 import { consumerGroupHeartbeat } from '../../protocol/schemas/groups.js';
 import { UPGRADE_RULE } from '../../../metadata/groups/claims.js';
-import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer, TopicPartitions } from '../../../metadata/groups/operations.js';
+import type {
+  ConsumerHeartbeat,
+  ConsumerHeartbeatAnswer,
+  TopicPartitions,
+} from '../../../metadata/groups/operations.js';
 import { isTopicPattern, topicPattern } from '../../../metadata/groups/consumer/topic-pattern.js';
 import { MAX_PARTITIONS_PER_TOPIC, MIN_SESSION_TIMEOUT_MS } from '../../../metadata/limits.js';
 import { withHint } from '../findings/error-hints.js';

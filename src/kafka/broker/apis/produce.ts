@@ -4,13 +4,7 @@ import type { RequestOf, ResponseOf } from '../../protocol/api.js';
 import { CODECS, ZSTD } from '../../protocol/compression.js';
 import { ErrorCode, errorName, type ErrorNumber } from '../../protocol/error-codes.js';
 import type { Request } from '../../protocol/frames.js';
-import {
-  compressionOf,
-  HEADER_BYTES,
-  onlyBatchIn,
-  readHeader,
-  sizeOfBatch,
-} from '../../protocol/record-batch.js';
+import { compressionOf, HEADER_BYTES, onlyBatchIn, readHeader, sizeOfBatch } from '../../protocol/record-batch.js';
 import { produce } from '../../protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { WRITE_RATE } from '../client-quotas.js';

@@ -5,7 +5,13 @@
  * in order, and that each term has one leader.
  */
 import { assert, must } from '../../../../src/base/errors/assert.js';
-import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../../src/base/random/random.js';
+import {
+  createRandom,
+  drawChance,
+  drawFraction,
+  drawInteger,
+  type Random,
+} from '../../../../src/base/random/random.js';
 import { payloadBytes } from '../../../../src/consensus/raft/entries.js';
 import type { RaftState } from '../../../../src/consensus/raft/state.js';
 import type { RaftLimits } from '../../../../src/consensus/raft/limits.js';

@@ -5,7 +5,15 @@ import { readTransactions } from '../../../../src/kafka/broker/apis/shared/trans
 import type { Cluster } from '../../../../src/index.js';
 import { withCluster } from '../../../support/clusters.js';
 import { within } from '../../../support/runtime/pause.js';
-import { ask, batchOf, endTxn, ErrorCode, initProducerId, NO_UUID, produce } from '../../../support/kafka/kafka-client.js';
+import {
+  ask,
+  batchOf,
+  endTxn,
+  ErrorCode,
+  initProducerId,
+  NO_UUID,
+  produce,
+} from '../../../support/kafka/kafka-client.js';
 import { BrokerNetwork } from '../broker-network.js';
 
 const WAIT = { timeoutMs: 30_000 };

@@ -3,7 +3,12 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../../src/base/errors/assert.js';
 import { APIS } from '../../../../src/kafka/broker/apis/handlers.js';
-import { Operation, PatternType, Permission, ResourceType } from '../../../../src/kafka/broker/security/access-rules.js';
+import {
+  Operation,
+  PatternType,
+  Permission,
+  ResourceType,
+} from '../../../../src/kafka/broker/security/access-rules.js';
 import { ByteReader } from '../../../../src/kafka/protocol/bytes.js';
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';

@@ -10,7 +10,11 @@ import {
 } from '../../../../src/kafka/broker/apis/shared/partition-limits.js';
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
-import { createPartitions, createTopics, describeConfigs } from '../../../../src/kafka/protocol/schemas/administration.js';
+import {
+  createPartitions,
+  createTopics,
+  describeConfigs,
+} from '../../../../src/kafka/protocol/schemas/administration.js';
 import { metadata } from '../../../../src/kafka/protocol/schemas/cluster.js';
 import { describeGroups, offsetCommit, offsetFetch } from '../../../../src/kafka/protocol/schemas/groups.js';
 import { initProducerId } from '../../../../src/kafka/protocol/schemas/records.js';

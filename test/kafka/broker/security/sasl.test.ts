@@ -10,7 +10,13 @@ import { saslAuthenticate, saslHandshake } from '../../../../src/kafka/protocol/
 import { apiVersions, metadata } from '../../../../src/kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
 import { makeProof, saltPassword, scramKeys } from '../../../../src/kafka/protocol/scram-proof.js';
-import { framed, readRequest, readResponse, writeRequest, writeResponse } from '../../../../src/kafka/protocol/frames.js';
+import {
+  framed,
+  readRequest,
+  readResponse,
+  writeRequest,
+  writeResponse,
+} from '../../../../src/kafka/protocol/frames.js';
 
 const test = suite('SASL');
 

@@ -2,7 +2,12 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Acknowledgement, Deliveries, type Acquired, type ShareRules } from '../../../../src/kafka/broker/share/deliveries.js';
+import {
+  Acknowledgement,
+  Deliveries,
+  type Acquired,
+  type ShareRules,
+} from '../../../../src/kafka/broker/share/deliveries.js';
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
 
 const test = suite('deliveries of a share partition');
