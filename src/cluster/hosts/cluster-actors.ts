@@ -13,9 +13,18 @@ import type {
 } from '../../consensus/ports/messages.js';
 import type { RegistryConfig, RegistryControl } from '../../kafka/registry/host-messages.js';
 
+/** What the metadata state machine needs, besides what every store does. */
+export interface MetadataStoreConfig extends StateStoreConfig {
+  readonly brokerSessionTimeoutMs: number;
+  /** The brokers that the cluster has started with. */
+  readonly initialBrokerIds?: Uint32Array;
+  /** The memory of the cluster's `OffsetVersions`. */
+  readonly offsetVersions?: SharedArrayBuffer;
+}
+
 export interface ClusterActors {
   'raft-node': { config: RaftNodeConfig; ports: 'host' | 'store'; control: RaftNodeControl };
-  'metadata-store': { config: StateStoreConfig; ports: 'host' | 'node'; control: StateStoreControl };
+  'metadata-store': { config: MetadataStoreConfig; ports: 'host' | 'node'; control: StateStoreControl };
   'transport-link': { config: LinkConfig; ports: never; control: TransportLinkControl };
   broker: { config: BrokerConfig; ports: 'host'; control: BrokerControl };
   'schema-registry': { config: RegistryConfig; ports: 'findings'; control: RegistryControl };

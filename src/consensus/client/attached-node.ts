@@ -4,7 +4,6 @@
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import type { Read, ReadLane, ReadLink } from './reads.js';
-import type { SubscriptionLink } from '../../metadata/store/subscriptions.js';
 import type { HostToEngine, ParkedRead, ReadBatch } from '../engine.js';
 import { flattenProposal, unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import {
@@ -24,7 +23,7 @@ export interface Target {
   post(message: HostToEngine): void;
 }
 
-export class AttachedNode implements ReadLink, SubscriptionLink {
+export class AttachedNode implements ReadLink {
   attached = true;
   readonly reads: ReadLink['reads'] = { linearizable: new Map(), local: new Map() };
   readonly parked = new Map<string, Read>();

@@ -3,6 +3,7 @@ import type { StateMachineError } from '../state-machine/state-machine.js';
 import { ClusterError, invalid, toClusterError, type ErrorValue } from '../../base/errors/errors.js';
 import { asSentence } from '../../base/text/words.js';
 import type { Interruption, TimedCall } from './call.js';
+import { clientLimits } from './limits.js';
 import type { Write } from './write.js';
 import { ADVICE, type MajorityFault } from '../../base/errors/advice.js';
 import { parseGeneratedRequestId } from '../state-machine/request-id.js';
@@ -118,4 +119,11 @@ export function withTimeoutCauses(error: ClusterError, { call, stall, lostMajori
 
 export function overloaded(what: string): ClusterError {
   return new ClusterError('Overloaded', `Too many ${what} are pending.`);
+}
+
+export function tooLarge(): ClusterError {
+  return new ClusterError(
+    'TooLarge',
+    `An operation or request can have at most ${clientLimits.maxOperationBytes} bytes.`,
+  );
 }

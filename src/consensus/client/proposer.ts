@@ -6,7 +6,7 @@ import { isUint8Array } from 'node:util/types';
 import { crc32 } from 'node:zlib';
 import { AssertionError } from '../../base/errors/assert.js';
 import { invalid } from '../../base/errors/errors.js';
-import { tooLarge } from '../../metadata/store/arguments.js';
+import { tooLarge } from './outcomes.js';
 import type { ResultForm } from './call.js';
 import { clientLimits } from './limits.js';
 import { readCallArguments, unreadable, type CallOptions, type ReadOptions } from './options.js';

@@ -14,7 +14,6 @@ import {
   type ReadBatch,
 } from '../engine.js';
 import { ClusterError, toClusterError } from '../../base/errors/errors.js';
-import { CollectedResult, type ResultPiece } from '../../metadata/queries/result-pieces.js';
 import { clearTimeout, setImmediate, setTimeout } from '../../base/time/real-time.js';
 import { BatchPacer, type PacerHost } from './batch-pacer.js';
 import type { AbortWatch, ResultForm, Call, Interruption, TimedCall } from './call.js';
@@ -35,10 +34,18 @@ export interface ReadLink {
   askForMore(read: ParkedRead): void;
 }
 
+/** Joins the pieces of one large result. */
+export interface ResultCollector {
+  take(piece: unknown): void;
+  /** `last`: the last piece taken. */
+  finish(last: unknown): unknown;
+}
+
 export interface ReadsHost extends PacerHost {
   readonly aborts: AbortWatch;
   leaderId(): number | null;
   neverSent(cause: Interruption, call: TimedCall): ClusterError;
+  collectResult(): ResultCollector;
   /** The node that can answer reads of this lane now. Null: none. */
   route(lane: ReadLane): ReadLink | null;
 }
@@ -48,7 +55,7 @@ export interface ReadLane {
   /** Null: the current leader. */
   readonly nodeId: number | null;
   readonly local: boolean;
-  /** Separate, since the controller may be in another process than the metadata. */
+  /** Separate, since the controller may be in another process than the state. */
   readonly toController: boolean;
   readonly waiting: Set<Read>;
   readonly pacer: BatchPacer;
@@ -70,7 +77,7 @@ export interface Read extends Call, TimedCall {
   /** The read's identifier at the node while it is parked there. */
   parked: ParkedRead | null;
   /** The chunks of the result that have arrived. Null if there are none. */
-  collected: CollectedResult | null;
+  collected: ResultCollector | null;
 }
 
 /** A `ResultForm` returns this to have its read repeated after a pause. */
@@ -210,12 +217,12 @@ export class Reads {
     if (read === undefined) return;
     // Requested first, so that the next piece is made while this one is read.
     if (!last) link.askForMore({ batch, position });
-    read.collected ??= new CollectedResult();
-    read.collected.take(piece as ResultPiece);
+    read.collected ??= this.#host.collectResult();
+    read.collected.take(piece);
     if (!last) return;
     link.parked.delete(name);
     read.parked = null;
-    this.#resolve(link, read, index, read.collected.finish(piece as ResultPiece));
+    this.#resolve(link, read, index, read.collected.finish(piece));
   }
 
   refused(link: ReadLink, batches: readonly number[]): void {

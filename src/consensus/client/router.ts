@@ -1,18 +1,15 @@
 /**
  * The host's connection to every node: owns the data ports to their raft-nodes and metadata-stores, knows the leader,
  * and sends writes and reads there. It never relays messages between actors. One router serves all stores of a cluster.
- * The thread of each broker has a router of its own.
+ * Each attached client has a router of its own.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { ParkedRead } from '../engine.js';
 import type { StateMachineError } from '../state-machine/state-machine.js';
 import { assert } from '../../base/errors/assert.js';
 import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../../base/errors/errors.js';
-import { isControllerRequest } from '../../metadata/controller-requests.js';
 import { unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
-import { unpackResults } from '../../metadata/store/packed-results.js';
-import type { Encoding } from '../../metadata/store/encode-operation.js';
 import { REAL_CLOCK, type Clock } from '../../base/time/clock.js';
 import { nextTick, performance, setImmediate } from '../../base/time/real-time.js';
 import {
@@ -39,13 +36,11 @@ import type { CallArguments } from './options.js';
 import { Proposals, type Explain, type Trace } from './proposals.js';
 import { Reads } from './reads.js';
 import type { Read, ReadLane, ReadLink } from './reads.js';
-import { Subscriptions } from '../../metadata/store/subscriptions.js';
-import { Views } from '../../metadata/store/view-feed.js';
-import { Watches } from '../../metadata/store/watches.js';
+import type { ExtensionHost, RouterExtension } from './router-extension.js';
 import type { EncodedCommand, Write, Writer } from './write.js';
 import { INDEX_REQUEST } from '../engine.js';
 
-export interface RouterOptions extends Encoding {
+export interface RouterOptions {
   /** The deadline of calls without their own. */
   readonly proposalTimeoutMs: number;
   /** Names a method of the user's state machine that has not returned, if there is one. */
@@ -54,7 +49,7 @@ export interface RouterOptions extends Encoding {
   readonly describeLostMajority?: (timeoutMs?: number) => LostMajority | null;
   /** The failure of the user's state machine that has ended this node, if any. */
   readonly crashOf?: (nodeId: number) => StateMachineError | null;
-  /** Absent in a broker, whose errors no user sees. */
+  /** Absent in an attached client, whose errors no user sees. */
   readonly callSites?: CallSites;
   readonly onWritten?: OnSuccess;
   /** Absent unless the log level is `trace`. */
@@ -67,11 +62,10 @@ export interface Leader {
   readonly committedInTerm: boolean;
 }
 
-export class Router {
+export class Router<Extension extends RouterExtension = RouterExtension> {
   readonly options: RouterOptions;
   readonly event = new NodeEvent();
-  readonly watches: Watches;
-  readonly views: Views;
+  readonly extension: Extension;
   /** Why nothing can be written or confirmed now, if the engine reports it. */
   problem: ErrorValue | null = null;
   /** Sentences that a test fixture adds to refusals, by their code. */
@@ -82,7 +76,6 @@ export class Router {
   readonly #aborts = new AbortWatch();
   readonly #proposals: Proposals;
   readonly #reads: Reads;
-  readonly #subscriptions: Subscriptions;
   readonly #deadlines: DeadlineWatch;
   #leaderLink: AttachedNode | null = null;
   #target: Target | null = null;
@@ -94,7 +87,7 @@ export class Router {
   #machineError: StateMachineError | null = null;
 
   /** `clock` paces the batches. Deadlines always use real time. */
-  constructor(options: RouterOptions, clock: Clock = REAL_CLOCK) {
+  constructor(options: RouterOptions, extend: (host: ExtensionHost) => Extension, clock: Clock = REAL_CLOCK) {
     this.options = options;
     const host = {
       clock,
@@ -103,23 +96,21 @@ export class Router {
       neverSent: (cause: Interruption, call: TimedCall) => this.neverSent(cause, call),
       explainTimeout: (error: ClusterError, call: TimedCall) => this.explainTimeout(error, call),
       trace: options.trace,
+      collectResult: () => this.extension.collectResult(),
       route: (lane: ReadLane) => this.#route(lane),
       scheduleFlush: () => this.#scheduleFlush(),
     };
     this.#proposals = new Proposals(host);
     this.#reads = new Reads(host);
     this.#deadlines = new DeadlineWatch((now) => {
-      return Math.min(this.#proposals.endDue(now), this.#reads.endDue(now), this.views.endDue(now));
+      return Math.min(this.#proposals.endDue(now), this.#reads.endDue(now), this.extension.endDue(now));
     });
-    this.#subscriptions = new Subscriptions({ leader: () => this.#leaderLink, links: () => this.#links.values() });
-    const subscribing = { aborts: this.#aborts, subscriptions: this.#subscriptions };
-    this.watches = new Watches({
-      ...subscribing,
+    this.extension = extend({
+      aborts: this.#aborts,
+      leader: () => this.#leaderLink,
+      links: () => this.#links.values(),
       checkNotLost: () => this.checkNotLost(),
       now: (signal) => this.#now(signal),
-    });
-    this.views = new Views({
-      ...subscribing,
       watchDeadline: (deadline) => this.#deadlines.add(deadline),
     });
   }
@@ -175,7 +166,7 @@ export class Router {
     if (!lost) return;
     this.#proposals.endAll(leaderLostForGood);
     this.#reads.endAll(leaderLostForGood, false);
-    this.watches.failAll(leaderLostForGood());
+    this.extension.failAll(leaderLostForGood());
   }
 
   /** A failure of the user's state machine has left no majority running. Calls fail at once, until null is set. */
@@ -218,7 +209,7 @@ export class Router {
     const caller = new Caller(this.options.callSites?.capture(calledAtMs));
     const refusal = this.#refusal(call, local);
     if (refusal === null) {
-      const lane = this.#reads.laneOf({ nodeId, local, toController: isControllerRequest(request) });
+      const lane = this.#reads.laneOf({ nodeId, local, toController: this.extension.isControllerRequest(request) });
       this.#reads.submit(lane, request, { calledAtMs, method, deadline, signal, form, caller });
       this.#deadlines.add(deadline);
     } else caller.reject(refusal);
@@ -262,8 +253,7 @@ export class Router {
     if (this.#ended === 'stopped') return;
     this.#ended = 'stopped';
     this.#stopReason = reason;
-    this.watches.stop();
-    this.views.closeAll();
+    this.extension.stop();
     this.#proposals.endAll(reason, explain);
     this.#reads.endAll(reason, true);
     assert(this.#proposals.pending === 0 && this.#reads.pending === 0, 'a stop settles every call');
@@ -337,14 +327,13 @@ export class Router {
   }
 
   #receiveFromStore(link: AttachedNode, message: StoreToHost): void {
-    if (message.kind === 'packedAnswers') this.#receiveFromStore(link, unpackResults(message));
+    if (message.kind === 'packedAnswers') this.#receiveFromStore(link, this.extension.unpack(message));
     else if (message.kind === 'answers') this.#proposals.answered(message.runs);
     else if (message.kind === 'readAnswers' || message.kind === 'parkedAnswers') this.#reads.received(link, message);
     else if (message.kind === 'answerPiece') this.#reads.receivedPiece(link, message);
-    else this.#subscriptions.received(message);
+    else this.extension.received(message);
   }
 
-  /** Resolves with the current index. No write is sent until it is known, so that later writes have a higher index. */
   async #now(signal: AbortSignal | undefined): Promise<number> {
     this.#beginnings += 1;
     try {
@@ -359,7 +348,7 @@ export class Router {
     const leader = this.#findLeader();
     this.#leaderLink = leader;
     this.#reads.leaderChanged();
-    this.#subscriptions.reroute();
+    this.extension.reroute();
     const target = leader === null ? null : leader.target();
     if (target === this.#target) return;
     this.#target = target;

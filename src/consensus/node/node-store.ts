@@ -4,10 +4,9 @@
  * a result leaves before the work that follows it, such as a snapshot.
  */
 import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../engine.js';
-import type { HostToStore, StoreInput, StoreToHost } from '../ports/messages.js';
+import type { HostToStore, StoreInput, StoreToHost, SubscriberMessage } from '../ports/messages.js';
 import { unreachable } from '../../base/errors/assert.js';
 import { toClusterError } from '../../base/errors/errors.js';
-import type { Publisher } from '../../metadata/watching/publisher.js';
 import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
 import { halveRuns, payloadBytes, type EntryRun } from '../raft/entries.js';
 import type { SnapshotRead, SnapshotWrite } from '../raft/messages.js';
@@ -42,7 +41,16 @@ const LATE_HASHES_MS = 1_000;
 /** Sends a message to the host or to one broker. */
 export type Post = (message: StoreToHost) => void;
 
-/** A state machine, and the parts that only the metadata has. */
+/** Sends the changes of a state to its subscribers. A client is known by its `Post`. */
+export interface Publisher {
+  applied(index: number): void;
+  /** A snapshot was restored, so the individual changes are unknown. */
+  restored(index: number): void;
+  receive(message: SubscriberMessage, post: Post): void;
+  unsubscribeAll(post: Post): void;
+}
+
+/** A state machine, and its optional parts. */
 export interface Hosted {
   readonly machine: HostedStateMachine;
   readonly controller: HostedController | null;
@@ -101,9 +109,8 @@ export class NodeStore {
   readonly #snapshotsOnlyOnRequest: boolean;
   readonly #pullAgainBytes: number;
   readonly #maxUnsplitEntries: number;
-  /** Null for a custom state machine, which has no controller. */
   readonly #controllerHolder: ControllerHolder | null;
-  /** Publishes changes of the metadata. Null for a custom state machine, whose watches repeat a query instead. */
+  /** Without one, watches repeat a query. */
   readonly #publisher: Publisher | null;
   /** Chunks of the snapshot being received. */
   #received: Uint8Array[] = [];

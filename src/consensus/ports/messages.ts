@@ -25,8 +25,6 @@ import type { ResultRun } from '../state-machine/result-runs.js';
 import type { NodeFiles } from '../storage/storage.js';
 import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from '../transport/messages.js';
 import type { ErrorValue } from '../../base/errors/errors.js';
-import type { StoreToSubscriber, SubscriberToStore } from '../../metadata/watching/messages.js';
-import type { PackedRecords } from '../../metadata/watching/packed-records.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
 import type { RaftNodeMetrics } from '../metrics/raft-node-meters.js';
 import type { ThreadUsage } from '../metrics/thread-meter.js';
@@ -91,19 +89,28 @@ export type HostToStore =
   | { readonly kind: 'forget'; readonly reads: readonly ParkedRead[] }
   /** Asks for the next piece of this read's answer. */
   | { readonly kind: 'more'; readonly read: ParkedRead }
-  | SubscriberToStore;
+  | SubscriberMessage;
 
-export type StoreToHost = ListedResults | PackedResults | ParkedResults | PostedPiece | StoreToSubscriber;
+export type StoreToHost = ListedResults | PackedResults | ParkedResults | PostedPiece | PublisherMessage;
 
 export type ListedResults =
   | { readonly kind: 'answers'; readonly runs: readonly ResultRun[] }
   | Exclude<AnsweredReads, ParkedResults>;
 
-/** See `metadata/store/packed-results.ts`. `frame`: the message with its arrays emptied. */
+// A state machine extends these three with their content. Only its own client and its publisher read that.
+
+export interface SubscriberMessage {
+  readonly kind: 'subscribe' | 'want' | 'credit' | 'unsubscribe';
+}
+
+export interface PublisherMessage {
+  readonly kind: 'changes' | 'image' | 'unsubscribed';
+}
+
+/** Results in a form that is faster to clone. `frame`: the message with its arrays emptied. */
 export interface PackedResults {
   readonly kind: 'packedAnswers';
   readonly frame: ListedResults;
-  readonly records: PackedRecords;
 }
 
 // ---------------------------------------------------------------- configurations of actors
@@ -135,11 +142,6 @@ export interface StateStoreConfig {
   readonly nodes: number;
   /** The default timeout of calls. */
   readonly proposalTimeoutMs: number;
-  readonly brokerSessionTimeoutMs: number;
-  /** The brokers that the cluster has started with. */
-  readonly initialBrokerIds?: Uint32Array;
-  /** The memory of the cluster's `OffsetVersions`. */
-  readonly offsetVersions?: SharedArrayBuffer;
   /**
    * Other processes apply the same log, and may run an older program. So this store does not put new rules in force by
    * itself.

@@ -2,11 +2,12 @@
  * Copies the arguments of a call: their known fields, as plain JSON data. Each field is read only once, so that the
  * checked values are the ones sent.
  */
-import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { invalid } from '../../base/errors/errors.js';
 import { warnOnce } from '../../base/errors/warn.js';
 import { unknownName } from '../../base/input/known-names.js';
 import type { Shape } from './known-arguments.js';
 import { clientLimits } from '../../consensus/client/limits.js';
+import { tooLarge } from '../../consensus/client/outcomes.js';
 import { isReturnedField } from './returned-records.js';
 import { misplaced } from '../../consensus/client/misplaced-argument.js';
 
@@ -136,11 +137,4 @@ function define(record: Record<string, unknown>, name: string, value: unknown): 
   } else {
     record[name] = value;
   }
-}
-
-export function tooLarge(): ClusterError {
-  return new ClusterError(
-    'TooLarge',
-    `An operation or request can have at most ${clientLimits.maxOperationBytes} bytes.`,
-  );
 }

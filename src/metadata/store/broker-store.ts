@@ -20,7 +20,7 @@ import { Date } from '../../base/time/real-time.js';
 import type { GroupApi } from './group-calls.js';
 import type { MetadataStore } from './metadata-store.js';
 import { createMetadataStore } from './routed-store.js';
-import { Router, type RouterOptions } from '../../consensus/client/router.js';
+import { createMetadataRouter, type MetadataRouter, type MetadataRouterOptions } from './metadata-router.js';
 import type { ViewFeed } from './view-feed.js';
 import { deadlineIn, endsBy } from '../../consensus/client/waiting.js';
 
@@ -35,15 +35,15 @@ type GroupTable = {
 };
 
 export class BrokerStore {
-  readonly #router: Router;
+  readonly #router: MetadataRouter;
   readonly #store: MetadataStore & StoreCalls;
   readonly #feed: ViewFeed;
   readonly #quorumWaits = new Set<(quorum: Quorum) => void>();
 
-  constructor(options: RouterOptions, onImage: ViewFeed['onImage']) {
-    this.#router = new Router(options);
+  constructor(options: MetadataRouterOptions, onImage: ViewFeed['onImage']) {
+    this.#router = createMetadataRouter(options);
     this.#store = Object.assign(createMetadataStore(this.#router), { describeQuorum: () => this.#describeQuorum() });
-    this.#feed = this.#router.views.join({ close: () => undefined }, null);
+    this.#feed = this.#router.extension.views.join({ close: () => undefined }, null);
     this.#feed.onImage = onImage;
     // Follow only changes to the image. Otherwise each offset commit would wake every broker.
     this.#feed.want(0);

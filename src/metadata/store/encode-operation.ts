@@ -10,7 +10,7 @@ import { operationToText, type PlainOperation } from '../operation-codec.js';
 import type { OperationType } from '../operations.js';
 import { drawInteger, type Random } from '../../base/random/random.js';
 import { Date } from '../../base/time/real-time.js';
-import { tooLarge } from './arguments.js';
+import { tooLarge } from '../../consensus/client/outcomes.js';
 import { clientLimits } from '../../consensus/client/limits.js';
 import { misplaced } from '../../consensus/client/misplaced-argument.js';
 import type { EncodedCommand } from '../../consensus/client/write.js';

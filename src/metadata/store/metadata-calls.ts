@@ -23,7 +23,7 @@ import { outcomeUnknown, stopped } from '../../consensus/client/outcomes.js';
 import { pick, plainCopy } from './arguments.js';
 import { OPERATION, OPERATIONS, QUERIES, type Shape } from './known-arguments.js';
 import type { Read } from '../../consensus/client/reads.js';
-import type { Router } from '../../consensus/client/router.js';
+import type { MetadataRouter } from './metadata-router.js';
 import { withStaleRecordCheck } from './stale-records.js';
 import { StoreViews } from './store-views.js';
 import type { Holding } from './store-views.js';
@@ -70,7 +70,7 @@ export interface Sequel {
 }
 
 /** If the wait is interrupted, the caller must repeat the request to get its result. */
-function holdWrites(router: Router): Holding<Write> {
+function holdWrites(router: MetadataRouter): Holding<Write> {
   return {
     held: ({ session, sequence }) => session.addUnknown(sequence),
     released: ({ session, sequence }) => session.dropUnknown(sequence),
@@ -101,7 +101,7 @@ interface Method {
 const CONDITION_OPTIONS = ['expect'];
 
 export class MetadataCalls {
-  readonly #router: Router;
+  readonly #router: MetadataRouter;
   readonly #encoding: Encoding;
   readonly #writer: Writer;
   readonly #views: StoreViews;
@@ -109,7 +109,7 @@ export class MetadataCalls {
   readonly #readForms: Forms<Read>;
   #closed = false;
 
-  constructor(router: Router, nodeId: number | null, encoding: Encoding = router.options) {
+  constructor(router: MetadataRouter, nodeId: number | null, encoding: Encoding = router.extension.encoding) {
     this.#router = router;
     this.#encoding = encoding;
     this.#writer = { nodeId, session: null };
@@ -210,7 +210,7 @@ export class MetadataCalls {
   watch(options: unknown): Watch {
     const { fromIndex, signal } = readWatchOptions(options);
     if (this.#closed) throw stopped();
-    return this.#router.watches.open({ store: this, nodeId: this.#writer.nodeId, fromIndex, signal });
+    return this.#router.extension.watches.open({ store: this, nodeId: this.#writer.nodeId, fromIndex, signal });
   }
 
   view(options: unknown): Promise<MetadataView> {
@@ -218,12 +218,12 @@ export class MetadataCalls {
   }
 
   drawPlacementSeed(): number {
-    return drawPlacementSeed(this.#router.options.random);
+    return drawPlacementSeed(this.#router.extension.encoding.random);
   }
 
   close(): void {
     this.#closed = true;
-    this.#router.watches.endAllOf(this);
+    this.#router.extension.watches.endAllOf(this);
     this.#views.close();
   }
 

@@ -8,7 +8,7 @@ import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
 import type { CallLimits, Interruption } from '../../consensus/client/call.js';
 import { readCallArguments, readLogIndex, unreadable } from '../../consensus/client/options.js';
 import type { Wait } from '../../consensus/client/options.js';
-import type { Router } from '../../consensus/client/router.js';
+import type { MetadataRouter } from './metadata-router.js';
 import type { ViewFeed } from './view-feed.js';
 
 /**
@@ -38,7 +38,7 @@ export interface MetadataView extends Disposable {
 }
 
 export interface OpenViewOptions {
-  readonly router: Router;
+  readonly router: MetadataRouter;
   readonly nodeId: number | null;
   /** The view no longer reads this feed. */
   closed(feed: ViewFeed): void;
@@ -51,7 +51,7 @@ export class OpenView implements MetadataView {
 
   constructor(options: OpenViewOptions) {
     this.#options = options;
-    this.#feed = options.router.views.join(this, options.nodeId);
+    this.#feed = options.router.extension.views.join(this, options.nodeId);
   }
 
   /** Throws `Stopped` if the view is closed. */
@@ -118,7 +118,7 @@ export class OpenView implements MetadataView {
     if (feed === null) return;
     this.#feed = null;
     feed.endWaits(this, 'Stopped');
-    this.#options.router.views.leave(this);
+    this.#options.router.extension.views.leave(this);
     this.#options.closed(feed);
   }
 

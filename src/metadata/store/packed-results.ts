@@ -4,15 +4,19 @@
  */
 import type { OperationResult } from '../operation-result.js';
 import type { PartitionInfo } from '../model.js';
-import { RecordPacker, RecordReader } from '../watching/packed-records.js';
+import { RecordPacker, RecordReader, type PackedRecords } from '../watching/packed-records.js';
 import type { ListedResults, PackedResults, StoreToHost } from '../../consensus/ports/messages.js';
+
+export interface PackedRecordResults extends PackedResults {
+  readonly records: PackedRecords;
+}
 
 const Kind = { partition: 0, nothing: 1, other: 2 } as const;
 
 const packer = new RecordPacker();
 
 /** Other messages stay as they are, and so does a message with at most one result in each array. */
-export function packedIfMany(message: StoreToHost): StoreToHost {
+export function packedIfMany(message: StoreToHost): StoreToHost | PackedRecordResults {
   if (message.kind !== 'answers' && message.kind !== 'readAnswers') return message;
   const lists = message.kind === 'answers' ? message.runs.map(({ results }) => results) : [message.values];
   if (lists.every(({ length }) => length <= 1)) return message;
@@ -24,7 +28,7 @@ export function packedIfMany(message: StoreToHost): StoreToHost {
   return { kind: 'packedAnswers', frame, records: packer.take() };
 }
 
-export function unpackResults({ frame, records }: PackedResults): ListedResults {
+export function unpackResults({ frame, records }: PackedRecordResults): ListedResults {
   const reader = new RecordReader(records, 'own');
   return withLists(frame, () => {
     const results: unknown[] = [];

@@ -34,28 +34,28 @@ import type { MetadataView } from './metadata-view.js';
 import type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from '../../consensus/client/options.js';
 import { pickForTopic } from './arguments.js';
 import { OPERATIONS } from './known-arguments.js';
-import type { Router } from '../../consensus/client/router.js';
+import type { MetadataRouter } from './metadata-router.js';
 
 /**
  * `node`: only this node is asked. Writes reject with `NotLeader` unless it leads, and with `OutcomeUnknown` if it ends
  * before it answers.
  */
-export function createMetadataStore(router: Router, options: { readonly node?: number } = {}): MetadataStore {
+export function createMetadataStore(router: MetadataRouter, options: { readonly node?: number } = {}): MetadataStore {
   return new RoutedStore(router, options.node ?? null);
 }
 
 /**
  * For the host's own operations. The log refuses a malformed one, so a start need not load the code that applies them.
  */
-export function createHostStore(router: Router): MetadataStore {
-  return new RoutedStore(router, null, { ...router.options, refuseMalformed: null });
+export function createHostStore(router: MetadataRouter): MetadataStore {
+  return new RoutedStore(router, null, { ...router.extension.encoding, refuseMalformed: null });
 }
 
 export class RoutedStore implements MetadataStore {
   readonly groups: GroupApi;
   readonly #calls: MetadataCalls;
 
-  constructor(router: Router, nodeId: number | null, encoding?: Encoding) {
+  constructor(router: MetadataRouter, nodeId: number | null, encoding?: Encoding) {
     this.#calls = new MetadataCalls(router, nodeId, encoding);
     this.groups = new GroupCalls(this.#calls);
   }

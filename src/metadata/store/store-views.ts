@@ -9,7 +9,7 @@ import type { MetadataView } from './metadata-view.js';
 import { readCallArguments, unreadable } from '../../consensus/client/options.js';
 import type { CallArguments } from '../../consensus/client/options.js';
 import { stopped } from '../../consensus/client/outcomes.js';
-import type { Router } from '../../consensus/client/router.js';
+import type { MetadataRouter } from './metadata-router.js';
 import type { ViewFeed } from './view-feed.js';
 
 /** A call whose response has arrived. */
@@ -29,7 +29,7 @@ export interface Holding<Asked extends Call> {
 }
 
 export class StoreViews {
-  readonly #router: Router;
+  readonly #router: MetadataRouter;
   readonly #nodeId: number | null;
   /** Views being opened, and open ones. Results are held back only for open ones. */
   readonly #views = new Set<OpenView>();
@@ -40,7 +40,7 @@ export class StoreViews {
   #settledIndex = 0;
   #closed = false;
 
-  constructor(router: Router, nodeId: number | null) {
+  constructor(router: MetadataRouter, nodeId: number | null) {
     this.#router = router;
     this.#nodeId = nodeId;
   }

@@ -11,7 +11,8 @@ import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
 import { unflatten, type FlatFrame } from '../../../src/consensus/transport/flat-frames.js';
 import type { LinkConfig } from '../../../src/consensus/transport/link-state.js';
 import type { NodeToLink } from '../../../src/consensus/transport/messages.js';
-import type { RaftNodeConfig, StateStoreConfig } from '../../../src/consensus/ports/messages.js';
+import type { MetadataStoreConfig } from '../../../src/cluster/hosts/cluster-actors.js';
+import type { RaftNodeConfig } from '../../../src/consensus/ports/messages.js';
 import { leaderAndFollowers, withCluster } from '../../support/clusters.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
@@ -20,7 +21,7 @@ const test = suite('the configurations of actors');
 
 interface Spawned {
   readonly raft: RaftNodeConfig[];
-  readonly store: StateStoreConfig[];
+  readonly store: MetadataStoreConfig[];
   readonly link: LinkConfig[];
 }
 

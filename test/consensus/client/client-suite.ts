@@ -4,7 +4,7 @@ import { createMetadataStore } from '../../../src/metadata/store/routed-store.js
 import type { MetadataStore } from '../../../src/metadata/store/metadata-store.js';
 import type { CallOptions, ReadOptions } from '../../../src/consensus/client/options.js';
 import { createProposer } from '../../../src/consensus/client/proposer.js';
-import { Router } from '../../../src/consensus/client/router.js';
+import { createMetadataRouter, type MetadataRouter } from '../../../src/metadata/store/metadata-router.js';
 import type { ErrorCode } from '../../../src/base/errors/errors.js';
 import { ClusterError } from '../../../src/base/errors/errors.js';
 import { refuseMalformed } from '../../../src/metadata/apply.js';
@@ -18,13 +18,13 @@ import { FakeNode } from './fake-node.js';
 const settleDeadlineMs = 10_000;
 
 export class Bench {
-  readonly router: Router;
+  readonly router: MetadataRouter;
   readonly #nodes: FakeNode[] = [];
   readonly #proposer: ReturnType<typeof createProposer>;
 
   constructor(clock?: Clock) {
     // Calls without a deadline of their own outlast a test, so that no test passes only because of a default deadline.
-    this.router = new Router(
+    this.router = createMetadataRouter(
       { proposalTimeoutMs: 10 * settleDeadlineMs, random: createRandom(1), refuseMalformed },
       clock,
     );

@@ -13,7 +13,7 @@ import type { ReplicatedState } from '../../../src/consensus/state-machine/exact
 import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
 import { flattenAnswers, unflattenProposal, type FlatProposal } from '../../../src/consensus/ports/flat-messages.js';
 import type { ErrorValue } from '../../../src/base/errors/errors.js';
-import type { HostToStore, NodeToHost, StoreToHost } from '../../../src/consensus/ports/messages.js';
+import type { HostToStore, NodeToHost, StoreToHost, SubscriberMessage } from '../../../src/consensus/ports/messages.js';
 import type { ResultPiece } from '../../../src/metadata/queries/result-pieces.js';
 import type { SubscriberToStore } from '../../../src/metadata/watching/messages.js';
 import type { Router } from '../../../src/consensus/client/router.js';
@@ -65,7 +65,7 @@ export class FakeNode {
     this.#nodePort.on('message', (posted: HostToEngine | FlatProposal) => {
       this.#receive(unflattenProposal(posted));
     });
-    this.#storePort.on('message', (message: HostToStore) => {
+    this.#storePort.on('message', (message: Exclude<HostToStore, SubscriberMessage> | SubscriberToStore) => {
       if (message.kind === 'forget') {
         this.forgotten.push(...message.reads);
         return;

@@ -42,7 +42,7 @@ test(
     const operation = { type: 'complete_transaction', data: { transactionalId: 't', number: 1 } };
     const complete = (): void => {
       const call = readCallArguments(undefined, 10_000);
-      void router.propose(writer, encodeOperation(operation, router.options), call, (index) => index);
+      void router.propose(writer, encodeOperation(operation, router.extension.encoding), call, (index) => index);
     };
     const answerAll = async (count: number): Promise<void> => {
       await node.receives(count);

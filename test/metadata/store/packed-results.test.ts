@@ -10,7 +10,7 @@ import { createTester } from '../metadata-tester.js';
 /** Returns the number of answers that were cloned as objects. */
 function assertReceived(message: ListedResults): number {
   const posted = structuredClone(packedIfMany(message));
-  if (posted.kind !== 'packedAnswers') throw new Error('the answers were not packed');
+  if (!('records' in posted)) throw new Error('the answers were not packed');
   assert.equal(unpackResults(posted), message);
   return posted.records.objects.length;
 }

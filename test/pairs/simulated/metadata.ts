@@ -4,7 +4,7 @@ import { createController } from '../../../src/metadata/controller/controller.js
 import { decodeOperation } from '../../../src/metadata/operation-codec.js';
 import { SimulatedMetadata, type Proposed } from '../../../src/simulation/replication/simulated-metadata.js';
 import { createMetadataStore } from '../../../src/metadata/store/routed-store.js';
-import type { Router } from '../../../src/consensus/client/router.js';
+import type { MetadataRouter } from '../../../src/metadata/store/metadata-router.js';
 import type { VirtualTime } from './time.js';
 import { Publisher } from '../../../src/metadata/watching/publisher.js';
 
@@ -44,7 +44,8 @@ export class ControlledMetadata extends SimulatedMetadata {
         there(() => isOpen() && work(answer));
       });
     const router = {
-      options: { proposalTimeoutMs: 5_000, random: this.#time.random, refuseMalformed: null },
+      options: { proposalTimeoutMs: 5_000 },
+      extension: { encoding: { random: this.#time.random, refuseMalformed: null } },
       withAdvice: (error: Error) => error,
       propose: (_writer: unknown, { bytes }: { bytes: Uint8Array }, _call: unknown, form: Form) =>
         call(form, (answer) => {
@@ -58,7 +59,7 @@ export class ControlledMetadata extends SimulatedMetadata {
           if ((request as { type: string }).type.endsWith('heartbeat')) this.#control();
         }),
     };
-    return createMetadataStore(router as unknown as Router);
+    return createMetadataStore(router as unknown as MetadataRouter);
   }
 
   #read(request: unknown, answer: (value: unknown) => void) {

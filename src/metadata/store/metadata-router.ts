@@ -1,0 +1,66 @@
+/** A router for the metadata: it also has watches, views, packed results, and requests to the controller. */
+import type { ClusterError } from '../../base/errors/errors.js';
+import type { Clock } from '../../base/time/clock.js';
+import type { ExtensionHost, RouterExtension } from '../../consensus/client/router-extension.js';
+import { Router, type RouterOptions } from '../../consensus/client/router.js';
+import type { ListedResults } from '../../consensus/ports/messages.js';
+import { isControllerRequest } from '../controller-requests.js';
+import { CollectedResult } from '../queries/result-pieces.js';
+import type { StoreToSubscriber } from '../watching/messages.js';
+import type { Encoding } from './encode-operation.js';
+import { unpackResults, type PackedRecordResults } from './packed-results.js';
+import { Subscriptions } from './subscriptions.js';
+import { Views } from './view-feed.js';
+import { Watches } from './watches.js';
+
+export type MetadataRouter = Router<MetadataExtension>;
+export type MetadataRouterOptions = RouterOptions & Encoding;
+
+export function createMetadataRouter(options: MetadataRouterOptions, clock?: Clock): MetadataRouter {
+  return new Router(options, (host) => new MetadataExtension(options, host), clock);
+}
+
+class MetadataExtension implements RouterExtension {
+  readonly isControllerRequest = isControllerRequest;
+  readonly encoding: Encoding;
+  readonly watches: Watches;
+  readonly views: Views;
+  readonly #subscriptions: Subscriptions;
+
+  constructor(encoding: Encoding, host: ExtensionHost) {
+    const subscriptions = new Subscriptions(host);
+    this.encoding = encoding;
+    this.watches = new Watches({ ...host, subscriptions });
+    this.views = new Views({ ...host, subscriptions });
+    this.#subscriptions = subscriptions;
+  }
+
+  collectResult(): CollectedResult {
+    return new CollectedResult();
+  }
+
+  unpack(results: PackedRecordResults): ListedResults {
+    return unpackResults(results);
+  }
+
+  received(message: StoreToSubscriber): void {
+    this.#subscriptions.received(message);
+  }
+
+  reroute(): void {
+    this.#subscriptions.reroute();
+  }
+
+  endDue(now: number): number {
+    return this.views.endDue(now);
+  }
+
+  failAll(error: ClusterError): void {
+    this.watches.failAll(error);
+  }
+
+  stop(): void {
+    this.watches.stop();
+    this.views.closeAll();
+  }
+}
