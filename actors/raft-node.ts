@@ -1,4 +1,4 @@
-/** The thread of one Raft node: connects the pure `RaftNode` (`src/consensus/node`) to its ports, one timer and the disk. */
+/** The thread of one Raft node: connects the pure `RaftNode` to its ports, one timer and the disk. */
 import type { MessagePort } from 'node:worker_threads';
 import { must, unreachable } from '../src/base/errors/assert.js';
 import type { StoreToEngine } from '../src/consensus/engine.js';
@@ -55,8 +55,8 @@ class RaftNodeActor implements RaftNodeControl {
   readonly #meters = new RaftNodeMeters();
   readonly #deadlines = createDeadlines<NodeTimer>(() => this.#scheduleTurn());
   readonly #links = new Map<number, PeerLink>();
-  /** Keyed by the incarnation of the broker's thread. */
-  readonly #brokers = new Map<number, MessagePort>();
+  /** Keyed by the incarnation of the client's thread. */
+  readonly #attachedClients = new Map<number, MessagePort>();
   /** The control calls that wait for the node's response, by request id. */
   readonly #requests = new Map<number, (refused: RefusalReason | null) => void>();
   #lastId = 0;
@@ -154,28 +154,28 @@ class RaftNodeActor implements RaftNodeControl {
     this.#deadlines.close();
     this.#storage.close();
     for (const link of this.#links.values()) link.port.close();
-    for (const port of this.#brokers.values()) port.close();
+    for (const port of this.#attachedClients.values()) port.close();
   }
 
   // ------------------------------------------------------------ inputs
 
   #receiveFromHost(message: HostToNode): void {
-    if (message.kind === 'attachBroker') this.#attachBroker(message.broker, message.nodePort, message.storePort);
-    else if (message.kind === 'detachBroker') {
-      this.#brokers.get(message.broker)?.close();
-      this.#brokers.delete(message.broker);
-      this.#node.detachBroker(message.broker);
+    if (message.kind === 'attachClient') this.#attachClient(message.client, message.nodePort, message.storePort);
+    else if (message.kind === 'detachClient') {
+      this.#attachedClients.get(message.client)?.close();
+      this.#attachedClients.delete(message.client);
+      this.#node.detachClient(message.client);
       this.#performEffects();
     } else this.#receiveFromClient(message, null);
   }
 
-  #attachBroker(broker: number, port: MessagePort, storePort: MessagePort): void {
-    this.#brokers.set(broker, port);
-    this.#store.postMessage({ kind: 'attachBroker', broker, port: storePort } satisfies NodeToStore, [storePort]);
+  #attachClient(client: number, port: MessagePort, storePort: MessagePort): void {
+    this.#attachedClients.set(client, port);
+    this.#store.postMessage({ kind: 'attachClient', client, port: storePort } satisfies NodeToStore, [storePort]);
     port.on('message', (posted: ClientToNode | FlatProposal) =>
-      this.#receiveFromClient(unflattenProposal(posted), broker),
+      this.#receiveFromClient(unflattenProposal(posted), client),
     );
-    this.#node.attachBroker(broker);
+    this.#node.attachClient(client);
     this.#performEffects();
   }
 
@@ -249,7 +249,7 @@ class RaftNodeActor implements RaftNodeControl {
         this.#store.postMessage(flattenCommit(effect.message));
         return;
       case 'toClient':
-        (effect.client === null ? this.#host : this.#brokers.get(effect.client))?.postMessage(effect.message);
+        (effect.client === null ? this.#host : this.#attachedClients.get(effect.client))?.postMessage(effect.message);
         return;
       case 'answers':
         for (const { id, refused } of effect.answers) {

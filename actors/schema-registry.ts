@@ -1,5 +1,6 @@
 /**
- * The thread of the schema registry: its HTTP server, and its ports to the brokers. `src/kafka/registry` contains the logic.
+ * The thread of the schema registry: its HTTP server, and its ports to the brokers.
+ * `src/kafka/registry` contains the logic.
  */
 import { setMaxListeners } from 'node:events';
 import { createServer, type Server } from 'node:http';

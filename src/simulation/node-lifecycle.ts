@@ -51,7 +51,7 @@ export function startNode(world: World, node: SimulatedNode): void {
     random,
     isTracing: false,
   });
-  node.raft.attachBroker(BROKER);
+  node.raft.attachClient(BROKER);
   node.state = node.raft.state;
   node.machine = createMachine(machineOptions(world), disk.snapshot);
   node.store = new SimulatedStore(world, node);

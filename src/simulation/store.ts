@@ -70,7 +70,7 @@ export class SimulatedStore implements StoreThread {
       postHost: (message) => this.#postClient(null, message),
       isTracing: false,
     });
-    this.#store.attachBroker(BROKER, (message) => this.#postClient(BROKER, message));
+    this.#store.attachClient(BROKER, (message) => this.#postClient(BROKER, message));
   }
 
   post(message: StoreInput): void {

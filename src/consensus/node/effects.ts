@@ -7,7 +7,7 @@ import type { NodeToHost, StoreInput } from '../ports/messages.js';
 export type PolicyTimer = 'heldMessages' | 'deferredProposals' | 'collectedCommits';
 export type NodeTimer = TimerName | PolicyTimer;
 
-/** The incarnation of a broker's thread, or null for the host. */
+/** The incarnation of an attached client's thread, or null for the host. */
 export type ClientId = number | null;
 
 export type LogFields = Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 /**
  * A node's store without its thread: applies what the engine commits, responds to the writes and reads of the host and
- * the brokers, runs the controller, and takes and restores snapshots. Its effects are calls of a `StoreShell`, so that
- * a result leaves before the work that follows it, such as a snapshot.
+ * the attached clients, runs the controller, and takes and restores snapshots. Its effects are calls of a
+ * `StoreShell`, so that a result leaves before the work that follows it, such as a snapshot.
  */
 import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../engine.js';
 import type { HostToStore, StoreInput, StoreToHost, SubscriberMessage } from '../ports/messages.js';
@@ -38,7 +38,7 @@ const PULL_AGAIN_SHARE = 1 / 4;
 /** How long after an entry of another process a snapshot waits for the hash of its result. */
 const LATE_HASHES_MS = 1_000;
 
-/** Sends a message to the host or to one broker. */
+/** Sends a message to one client. */
 export type Post = (message: StoreToHost) => void;
 
 /** Sends the changes of a state to its subscribers. A client is known by its `Post`. */
@@ -85,7 +85,7 @@ export interface NodeStoreOptions extends Hosted {
 
 type Committed = Extract<EngineToStore, { kind: 'committed' }>;
 
-/** The host or a broker. */
+/** The host or an attached client. */
 interface Client {
   readonly post: Post;
   readonly reads: ReadQueue;
@@ -96,9 +96,9 @@ export class NodeStore {
   readonly captures: StateCaptures;
   readonly #shell: StoreShell;
   readonly #host: Client;
-  /** Keyed by the incarnation of the broker's thread. */
-  readonly #brokers = new Map<number, Client>();
-  /** The sessions of brokers. All others belong to the host. */
+  /** Keyed by the incarnation of the client's thread. */
+  readonly #attachedClients = new Map<number, Client>();
+  /** The sessions of attached clients. All others belong to the host. */
   readonly #sessions = new Map<string, Client>();
   readonly #machine: HostedStateMachine;
   readonly #state: NodeStoreOptions['state'];
@@ -206,16 +206,16 @@ export class NodeStore {
       case 'forwardedReads':
         this.#read(this.#forwarded, message);
         return;
-      case 'brokerReads':
-        this.#read(this.#brokers.get(message.broker)?.reads, message);
+      case 'clientReads':
+        this.#read(this.#attachedClients.get(message.client)?.reads, message);
         return;
-      case 'brokerSession': {
-        const broker = this.#brokers.get(message.broker);
-        if (broker !== undefined) this.#sessions.set(message.session, broker);
+      case 'clientSession': {
+        const client = this.#attachedClients.get(message.client);
+        if (client !== undefined) this.#sessions.set(message.session, client);
         return;
       }
-      case 'detachBroker':
-        this.#detachBroker(message.broker);
+      case 'detachClient':
+        this.#detachClient(message.client);
         return;
       case 'leadership':
         if (this.#controllerHolder?.update(message.leadership, this.#moment()) === true) this.#retryParked();
@@ -318,13 +318,13 @@ export class NodeStore {
 
   // ------------------------------------------------------------ clients
 
-  attachBroker(broker: number, post: Post): void {
-    this.#brokers.set(broker, this.#openClient(post));
+  attachClient(client: number, post: Post): void {
+    this.#attachedClients.set(client, this.#openClient(post));
   }
 
-  /** Ignores a broker that was detached, whose closed port may still deliver what it had queued. */
+  /** Ignores a client that was detached, whose closed port may still deliver what it had queued. */
   receiveFromClient(message: HostToStore, from: ClientId): void {
-    const client = from === null ? this.#host : this.#brokers.get(from);
+    const client = from === null ? this.#host : this.#attachedClients.get(from);
     if (client === undefined) return;
     if (message.kind === 'query') client.reads.answerLocal(message.batch);
     else if (message.kind === 'forget') client.reads.forget(message.reads);
@@ -340,16 +340,16 @@ export class NodeStore {
     return { post, reads };
   }
 
-  #detachBroker(instanceId: number): void {
-    const broker = this.#brokers.get(instanceId);
-    if (broker === undefined) return;
-    this.#brokers.delete(instanceId);
-    this.#readQueues.delete(broker.reads);
-    this.#publisher?.unsubscribeAll(broker.post);
-    for (const [session, client] of this.#sessions) if (client === broker) this.#sessions.delete(session);
+  #detachClient(instanceId: number): void {
+    const client = this.#attachedClients.get(instanceId);
+    if (client === undefined) return;
+    this.#attachedClients.delete(instanceId);
+    this.#readQueues.delete(client.reads);
+    this.#publisher?.unsubscribeAll(client.post);
+    for (const [session, owner] of this.#sessions) if (owner === client) this.#sessions.delete(session);
   }
 
-  /** The read queue is undefined if the broker has ended. Its last heartbeat must then not unfence it. */
+  /** The read queue is undefined if the client has ended. The controller must then not take a read as a sign of life. */
   #read(
     readQueue: ReadQueue | undefined,
     { index, batch }: { readonly index: number; readonly batch: ReadBatch },

@@ -55,9 +55,9 @@ export class RaftNode {
   #emitted = 0;
   /** The running timers of the policies. */
   readonly #isRunning = { heldMessages: false, deferredProposals: false, collectedCommits: false };
-  /** The session of each attached broker's latest write. */
-  readonly #brokers = new Map<number, string>();
-  /** The latest leadership report, kept for brokers that attach later. */
+  /** The session of each attached client's latest write. */
+  readonly #attachedClients = new Map<number, string>();
+  /** The latest leadership report, kept for clients that attach later. */
   #leadership: NodeToHost | null = null;
   readonly #reads: PendingReads;
   /** The last term in which this incarnation was the leader. Its store posts the results of that term's entries. */
@@ -99,16 +99,16 @@ export class RaftNode {
     } else this.#postClient(client, { kind: 'status', status: raftStatus(this.state) });
   }
 
-  attachBroker(broker: number): void {
+  attachClient(client: number): void {
     this.#assertEffectsPerformed();
-    this.#brokers.set(broker, '');
-    if (this.#leadership !== null) this.#postClient(broker, this.#leadership);
+    this.#attachedClients.set(client, '');
+    if (this.#leadership !== null) this.#postClient(client, this.#leadership);
   }
 
-  detachBroker(broker: number): void {
+  detachClient(client: number): void {
     this.#assertEffectsPerformed();
-    this.#brokers.delete(broker);
-    this.#postStore({ kind: 'detachBroker', broker });
+    this.#attachedClients.delete(client);
+    this.#postStore({ kind: 'detachClient', client });
   }
 
   /** The link to this peer is disconnected, so the next commit may need a spare follower. */
@@ -163,14 +163,14 @@ export class RaftNode {
     } else this.#queue(proposal);
   }
 
-  #reportSessions(broker: number, payloads: PackedPayloads): void {
+  #reportSessions(client: number, payloads: PackedPayloads): void {
     // A closed port may still deliver what it had queued.
-    if (!this.#brokers.has(broker)) return;
+    if (!this.#attachedClients.has(client)) return;
     for (let position = 0; position < payloads.count; position += 1) {
       const { session } = must(openEnvelope(payloadAt(payloads, position)), 'an envelope');
-      if (session === this.#brokers.get(broker)) continue;
-      this.#brokers.set(broker, session);
-      this.#postStore({ kind: 'brokerSession', broker, session });
+      if (session === this.#attachedClients.get(client)) continue;
+      this.#attachedClients.set(client, session);
+      this.#postStore({ kind: 'clientSession', client, session });
     }
   }
 
@@ -305,7 +305,7 @@ export class RaftNode {
   #releaseRead({ batch, client }: ClientRead, index: number | null): void {
     if (index === null) this.#postClient(client, { kind: 'readsRefused', batches: [batch.id] });
     else if (client === null) this.#postStore({ kind: 'reads', index, batch });
-    else this.#postStore({ kind: 'brokerReads', broker: client, index, batch });
+    else this.#postStore({ kind: 'clientReads', client: client, index, batch });
   }
 
   /** A read at the leader waits for this index. A later leader's read index covers the proposals that have survived. */
@@ -319,7 +319,7 @@ export class RaftNode {
     this.#meters?.learned(leadership);
     this.#log('info', 'leadership', { ...leadership });
     this.#leadership = report;
-    for (const broker of this.#brokers.keys()) this.#postClient(broker, report);
+    for (const client of this.#attachedClients.keys()) this.#postClient(client, report);
     this.#postClient(null, report);
     this.#postStore(report);
   }

@@ -1,5 +1,5 @@
 /**
- * The messages between the host, a Raft node and its metadata store, one section for each port, and the rule for
+ * The messages between the host, a Raft node and its store, one section for each port, and the rule for
  * transferring bytes. All messages survive structured clone, and every typed array owns its buffer. Each incarnation of
  * an actor gets new ports, so a port identifies the incarnations at both ends, and messages for one that has ended are
  * discarded.
@@ -44,20 +44,20 @@ export function buffersToMove(bytes: readonly ArrayBufferView[]): ArrayBuffer[] 
 
 // ---------------------------------------------------------------- host and raft-node
 
-/** A client of a node is the host or a broker. Each has its own ports, which carry the same messages. */
+/** A client of a node is the host, or another thread that is attached to it. Each has its own ports. */
 export type ClientToNode = HostToEngine | { readonly kind: 'status' };
 
-/** `broker`: the incarnation of a broker's thread. */
+/** `client`: the incarnation of an attached client's thread. */
 export type HostToNode =
   | ClientToNode
   | {
-      readonly kind: 'attachBroker';
-      readonly broker: number;
+      readonly kind: 'attachClient';
+      readonly client: number;
       readonly nodePort: MessagePort;
       readonly storePort: MessagePort;
     }
-  /** Reads of this broker that are still unanswered are dropped, before any later message of the host has an effect. */
-  | { readonly kind: 'detachBroker'; readonly broker: number };
+  /** Reads of this client that are still unanswered are dropped, before any later message of the host has an effect. */
+  | { readonly kind: 'detachClient'; readonly client: number };
 
 export type NodeToHost =
   | EngineToHost
@@ -68,17 +68,17 @@ export type NodeToHost =
 
 // ---------------------------------------------------------------- raft-node and metadata-store
 
-/** A broker's port reaches the store through the node, so that it arrives before the broker's reads and writes. */
+/** A client's port reaches the store through the node, so that it arrives before the client's reads and writes. */
 export type NodeToStore =
   | StoreInput
-  | { readonly kind: 'attachBroker'; readonly broker: number; readonly port: MessagePort };
+  | { readonly kind: 'attachClient'; readonly client: number; readonly port: MessagePort };
 
 export type StoreInput =
   | EngineToStore
-  | { readonly kind: 'detachBroker'; readonly broker: number }
-  /** The results of this session's writes go to that broker. */
-  | { readonly kind: 'brokerSession'; readonly broker: number; readonly session: string }
-  | { readonly kind: 'brokerReads'; readonly broker: number; readonly index: number; readonly batch: ReadBatch };
+  | { readonly kind: 'detachClient'; readonly client: number }
+  /** The results of this session's writes go to that client. */
+  | { readonly kind: 'clientSession'; readonly client: number; readonly session: string }
+  | { readonly kind: 'clientReads'; readonly client: number; readonly index: number; readonly batch: ReadBatch };
 
 // ---------------------------------------------------------------- host and metadata-store
 

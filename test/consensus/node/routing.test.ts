@@ -32,7 +32,7 @@ function propose(driven: DrivenNode, sessions: number[], client: ClientId = null
 
 function leaderWithBroker(): DrivenNode {
   const leader = new DrivenNode().lead();
-  leader.node.attachBroker(BROKER);
+  leader.node.attachClient(BROKER);
   assert.equal(toBroker(leader.run()), ['leadership']);
   return leader;
 }
@@ -41,10 +41,10 @@ test("the store learns each of a broker's sessions before its writes commit, unt
   const leader = leaderWithBroker();
   assert.equal(
     toStore([...propose(leader, [1]), ...propose(leader, [2, 2, 3], BROKER)]),
-    [2, 3].map((session) => ({ kind: 'brokerSession', broker: BROKER, session: sessionOf(session) })),
+    [2, 3].map((session) => ({ kind: 'clientSession', client: BROKER, session: sessionOf(session) })),
   );
-  leader.node.detachBroker(BROKER);
-  assert.equal(toStore([...leader.run(), ...propose(leader, [4], BROKER)]), [{ kind: 'detachBroker', broker: BROKER }]);
+  leader.node.detachClient(BROKER);
+  assert.equal(toStore([...leader.run(), ...propose(leader, [4], BROKER)]), [{ kind: 'detachClient', client: BROKER }]);
 });
 
 test("a broker's read waits for a quorum, and is handed back if the leader is deposed first", () => {
@@ -55,7 +55,7 @@ test("a broker's read waits for a quorum, and is handed back if the leader is de
   };
   read();
   const confirmed = leader.from(2, { kind: 'heartbeatResponse', term: 1, round: 1 });
-  assert.equal(toStore(confirmed), [{ kind: 'brokerReads', broker: BROKER, index: 1, batch }]);
+  assert.equal(toStore(confirmed), [{ kind: 'clientReads', client: BROKER, index: 1, batch }]);
   read();
   const deposed = leader.from(3, NEW_LEADER);
   assert.equal(toBroker(deposed).sort(), ['leadership', 'readsRefused']);

@@ -61,9 +61,9 @@ for (const [index, text] of [
 test('the confirmed reads of the host, a broker and another process wait for their index', () => {
   const driven = new DrivenStore().commit('+a');
   const toBroker: StoreToHost[] = [];
-  driven.store.attachBroker(7, (message) => toBroker.push(message));
+  driven.store.attachClient(7, (message) => toBroker.push(message));
   driven.store.receiveFromNode({ kind: 'reads', index: 3, batch });
-  driven.store.receiveFromNode({ kind: 'brokerReads', broker: 7, index: 4, batch });
+  driven.store.receiveFromNode({ kind: 'clientReads', client: 7, index: 4, batch });
   driven.store.receiveFromNode({ kind: 'forwardedReads', index: 5, batch });
   driven.store.receiveFromClient({ kind: 'query', batch }, 7);
   driven.commit('b').commit('c').commit('d');
@@ -92,19 +92,19 @@ test('results go to the owner of their session, and nothing goes to a broker tha
   const driven = new DrivenStore();
   const ending: StoreToHost[] = [];
   const staying: StoreToHost[] = [];
-  for (const [broker, messages] of [
+  for (const [client, messages] of [
     [2, ending],
     [3, staying],
   ] as const) {
-    driven.store.attachBroker(broker, (message) => messages.push(message));
-    driven.store.receiveFromNode({ kind: 'brokerSession', broker, session: sessionOf(broker) });
+    driven.store.attachClient(client, (message) => messages.push(message));
+    driven.store.receiveFromNode({ kind: 'clientSession', client, session: sessionOf(client) });
   }
   driven.commit('+a').commit('+b', { session: 2 });
   assert.equal([driven.toHost, ending.splice(0)].map(sessionsIn), [new Set([sessionOf(1)]), new Set([sessionOf(2)])]);
-  driven.store.receiveFromNode({ kind: 'brokerReads', broker: 2, index: 5, batch });
-  driven.store.receiveFromNode({ kind: 'detachBroker', broker: 2 });
+  driven.store.receiveFromNode({ kind: 'clientReads', client: 2, index: 5, batch });
+  driven.store.receiveFromNode({ kind: 'detachClient', client: 2 });
   driven.store.receiveFromClient({ kind: 'query', batch }, 2);
-  driven.store.receiveFromNode({ kind: 'brokerReads', broker: 2, index: 1, batch });
+  driven.store.receiveFromNode({ kind: 'clientReads', client: 2, index: 1, batch });
   driven.commit('c', { session: 2 }).commit('+d', { session: 3 });
   assert.equal([ending, sessionsIn(staying)], [[], new Set([sessionOf(3)])]);
 });

@@ -148,7 +148,7 @@ export class BrokerIncarnation {
 
   /** Gives the thread its own ports to this node's current incarnation. */
   attachNode(node: NodeHost): void {
-    const ports = this.#phase === 'closed' ? null : node.attachBroker(this.actor.instanceId);
+    const ports = this.#phase === 'closed' ? null : node.attachClient(this.actor.instanceId);
     if (ports !== null) this.#channel.postMessage(ports, [ports.nodePort, ports.storePort]);
   }
 
@@ -229,7 +229,7 @@ export class BrokerIncarnation {
     this.#options.disturbances.loseBroker(this.#id);
     this.#options.lost();
     // A heartbeat that is handled after the fencing would unfence the broker.
-    for (const node of nodes.values()) node.detachBroker(this.actor.instanceId);
+    for (const node of nodes.values()) node.detachClient(this.actor.instanceId);
     // A thread that never registered must not remove the broker from its ISRs.
     if (!isRegistered) return;
     try {
