@@ -19,10 +19,10 @@ import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import { forgotten, machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
 import type { Target } from './attached-node.js';
+import { SendWindow } from './send-window.js';
+import { StoreSession } from './store-session.js';
+import { WriteList } from './write-list.js';
 import {
-  SendWindow,
-  StoreSession,
-  WriteList,
   nobody,
   openingOptions,
   Write,

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PendingWindow } from '../../../src/consensus/client/write.js';
+import { PendingWindow } from '../../../src/consensus/client/pending-window.js';
 
 const test = suite('pending window');
 

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { StoreSession } from '../../../src/consensus/client/write.js';
+import { StoreSession } from '../../../src/consensus/client/store-session.js';
 import { clientLimits } from '../../../src/consensus/client/limits.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { packPayloads } from '../../../src/consensus/raft/entries.js';
