@@ -125,13 +125,17 @@ export function entriesFrom(runs: readonly EntryRun[], firstIndex: number): Entr
     .map((run) => sliceRun(run, Math.max(run.firstIndex, firstIndex), lastIndexOf(run)));
 }
 
-/** The last entry of the best log, as far as known (paper 5.4.1). */
+/** The election restriction: the log with the later last term wins, and then the longer one (paper 5.4.1). */
+export function isFurther(last: LogPosition, other: LogPosition): boolean {
+  return last.term > other.term || (last.term === other.term && last.index > other.index);
+}
+
+/** The last entry of the best log, as far as known. */
 export function endOf(logs: readonly SurvivingLog[]): LogPosition {
   let highest: LogPosition = { index: 0, term: 0 };
   for (const { stretches, end } of logs) {
     for (const position of [...stretches.slice(-1).map(lastOf), ...(end === null ? [] : [end])]) {
-      if (position.term > highest.term || (position.term === highest.term && position.index > highest.index))
-        highest = position;
+      if (isFurther(position, highest)) highest = position;
     }
   }
   return highest;

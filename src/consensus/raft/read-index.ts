@@ -111,7 +111,6 @@ export function resendReadIndexRequests(state: RaftState): void {
   }
 }
 
-/** Refuses reads that wait for a leader as soon as the leader changes or is unknown. */
 function sendReadIndexRequest(state: RaftState, ids: readonly number[]): void {
   const to = must(state.leader, 'a leader to ask');
   send(state, { kind: 'readIndexRequest', to, from: state.self, term: state.term, id: must(ids[0], 'a read') });
