@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { median } from '../../bench/report/figure.js';
 import { must } from '../../src/base/errors/assert.js';
 import { createMetadataStore } from '../../src/metadata/store/routed-store.js';
-import { RunningCluster } from '../../src/cluster/running-cluster.js';
+import { RunningCluster } from '../../src/cluster/kafka/running-cluster.js';
 import { startHost } from '../../src/cluster/start-cluster.js';
 import { ClusterError, type MetadataStore } from '../../src/index.js';
 import { equalState, leaderAndFollowers, registerBrokers } from '../support/clusters.js';

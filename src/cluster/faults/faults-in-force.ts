@@ -1,6 +1,7 @@
 /** Lists the active faults, for the live page, the CLI and test reports. */
 import { faultPhrase } from './link-fault-text.js';
-import type { BrokerLinkHandle, BrokerLinkStatus, Cluster } from '../cluster.js';
+import type { Cluster } from '../cluster.js';
+import type { BrokerLinkHandle, BrokerLinkStatus } from '../kafka/cluster.js';
 import type { BrokerMetrics, ClusterMetrics, LinkMetrics } from '../metrics/metrics.js';
 import type { ClusterStatus, NodeStatus } from '../status.js';
 import type { DisturbedRequests, RequestFault } from '../kafka/faults/disturbed-requests.js';

@@ -12,14 +12,7 @@ import type { ClusterHost } from './cluster-host.js';
 const PAUSE_FACTOR = 3;
 const MAX_PAUSE_MS = 1_000;
 
-type Until = (poll: () => Promise<true | null>) => Promise<true>;
-
-export async function transferLeadership(
-  host: ClusterHost,
-  to: number,
-  deadline: Deadline,
-  until: Until,
-): Promise<void> {
+export async function transferLeadership(host: ClusterHost, to: number, deadline: Deadline): Promise<void> {
   let causes: string[] = [];
   let nextAttemptAt = 0;
   const attempt = async (leaderId: number): Promise<void> => {
@@ -55,7 +48,7 @@ export async function transferLeadership(
       await attempt(leaderId);
     return null;
   };
-  await until(poll).catch(async (error: unknown) => {
+  await host.until(poll, deadline).catch(async (error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
     const { problems, reasons } = await host.status(false, 0);
     throw new ClusterError('Timeout', timeoutMessage(deadline, [...causes, ...problems]), { reasons });

@@ -212,3 +212,5 @@ export class Changes {
     }
   }
 }
+
+export type Until = Changes['until'];

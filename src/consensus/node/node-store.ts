@@ -349,7 +349,7 @@ export class NodeStore {
     for (const [session, owner] of this.#sessions) if (owner === client) this.#sessions.delete(session);
   }
 
-  /** The read queue is undefined if the client has ended. The controller must then not take a read as a sign of life. */
+  /** The read queue is undefined if the client has ended. Its last heartbeat must then not reach the controller. */
   #read(
     readQueue: ReadQueue | undefined,
     { index, batch }: { readonly index: number; readonly batch: ReadBatch },

@@ -305,7 +305,7 @@ export class RaftNode {
   #releaseRead({ batch, client }: ClientRead, index: number | null): void {
     if (index === null) this.#postClient(client, { kind: 'readsRefused', batches: [batch.id] });
     else if (client === null) this.#postStore({ kind: 'reads', index, batch });
-    else this.#postStore({ kind: 'clientReads', client: client, index, batch });
+    else this.#postStore({ kind: 'clientReads', client, index, batch });
   }
 
   /** A read at the leader waits for this index. A later leader's read index covers the proposals that have survived. */

@@ -1,7 +1,8 @@
 /** Runs the user's test once, with or without a fault, on a cluster in its initial state. */
 import type { Finding } from '../../kafka/broker/findings/findings.js';
-import type { Baseline, Cluster } from '../../cluster/cluster.js';
-import { ownRegistries } from '../../cluster/kafka/own-registry.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import type { Baseline } from '../../cluster/kafka/cluster.js';
+import { internalsOf } from '../../cluster/internals.js';
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { Date } from '../../base/time/real-time.js';
@@ -251,5 +252,5 @@ async function untilOverdue(
 }
 
 function lookupsOf(cluster: Cluster, since: number): number[] {
-  return ownRegistries.get(cluster)?.lookupsSince(since) ?? [];
+  return internalsOf(cluster)?.registry.lookupsSince(since) ?? [];
 }

@@ -1,5 +1,5 @@
 /** Splits a baseline into parts that can change separately, so that a change can be carried to another baseline. */
-import type { BaselineContent } from '../../cluster/kafka/isolation/baseline.js';
+import type { BaselineContent } from '../../cluster/kafka/isolation/isolation-state.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { ResourceSettings } from '../../metadata/model.js';
 import { fullSubject } from '../../kafka/registry/contexts.js';

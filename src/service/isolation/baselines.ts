@@ -3,8 +3,8 @@
  * module or a fixture reverts them when it ends.
  */
 import type { FaultInForce } from '../../cluster/faults/faults-in-force.js';
-import { baselineInForce, contentOf, makeBaseline } from '../../cluster/kafka/isolation/baseline.js';
-import { memberRestorers } from '../../cluster/kafka/isolation/members.js';
+import { contentOf, makeBaseline } from '../../cluster/kafka/isolation/baseline.js';
+import { internalsOf } from '../../cluster/internals.js';
 import type { Baseline, Cluster, MetadataStore } from '../../index.js';
 import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
 import { invalid, Refusal } from '../requests/error-response.js';
@@ -65,7 +65,7 @@ class Baselines {
   }
 
   get baseline(): Baseline | null {
-    return baselineInForce(this.#cluster);
+    return internalsOf(this.#cluster)?.baseline() ?? null;
   }
 
   /** Makes the present state of the cluster its baseline. */
@@ -76,7 +76,7 @@ class Baselines {
 
   /** Undoes the membership changes of a test, in a cluster that has only Raft nodes. */
   async restoreMembers(): Promise<void> {
-    if (this.#cluster.brokerIds.length === 0) await memberRestorers.get(this.#cluster)?.(this.#nodeIds);
+    if (this.#cluster.brokerIds.length === 0) await internalsOf(this.#cluster)?.restoreMembers(this.#nodeIds);
   }
 
   /** Replaces the baseline for the cluster's next user, who inherits no scope and no set-up. */

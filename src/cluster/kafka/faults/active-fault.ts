@@ -4,13 +4,10 @@ import type { CaughtRequest, Disturbance, FaultNotice } from '../../../kafka/bro
 import { ClusterError } from '../../../base/errors/errors.js';
 import { Date } from '../../../base/time/real-time.js';
 import type { Wait } from '../../../consensus/client/options.js';
-import { callerDeadline, type Deadline } from '../../../consensus/client/waiting.js';
+import { callerDeadline, type Until } from '../../../consensus/client/waiting.js';
 import type { DisturbedRequests } from './disturbed-requests.js';
 import type { CheckedFault } from './request-faults.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.js';
-
-/** Resolves with the first value of `poll` that is not null. Rejects when the cluster stops. */
-export type Until = <T>(poll: () => T | null, deadline: Deadline) => Promise<T>;
 
 export class ActiveFault {
   readonly broker: number | null;

@@ -3,7 +3,8 @@ import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../../kafka/broker/
 import type { Disturbance, FaultNotice, FaultReply } from '../../../kafka/broker/faults/fault-messages.js';
 import { ClusterError } from '../../../base/errors/errors.js';
 import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import { ActiveFault, type Until } from './active-fault.js';
+import type { Until } from '../../../consensus/client/waiting.js';
+import { ActiveFault } from './active-fault.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
 import { readFault } from './request-faults.js';
 

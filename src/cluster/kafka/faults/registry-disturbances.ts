@@ -7,10 +7,9 @@ import { isObject } from '../../../base/input/objects.js';
 import type { RegistryCall, RegistryDisturbance } from '../../../kafka/registry/faults.js';
 import { readFlag, type Wait } from '../../../consensus/client/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../../consensus/client/start-options.js';
-import { callerDeadline } from '../../../consensus/client/waiting.js';
+import { callerDeadline, type Until } from '../../../consensus/client/waiting.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.js';
 import { Date } from '../../../base/time/real-time.js';
-import type { Until } from './active-fault.js';
 import type { RequestFault } from './disturbed-requests.js';
 import { LONGEST_DELAY_MS, readCount } from './request-faults.js';
 

@@ -8,7 +8,7 @@ import { refuseUnknown } from '../../../base/input/known-names.js';
 import { readFlag, readOptions, type Wait } from '../../../consensus/client/options.js';
 import { callerDeadline } from '../../../consensus/client/waiting.js';
 import { causeOf } from '../../../base/errors/system-errors.js';
-import type { KafkaHelpers } from '../../cluster.js';
+import type { KafkaHelpers } from '../cluster.js';
 import { readRegistryUrl } from './other-registry.js';
 import { createTopic } from './topic-handle.js';
 

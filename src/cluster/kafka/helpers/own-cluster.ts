@@ -16,7 +16,7 @@ export function connectOwnCluster(host: ClusterHost, groups: () => GroupApi, clo
     reachRegistry: () => host.registry.reach(),
     createPollDelay(deadline) {
       const sleep = async (ms: number): Promise<void> => {
-        if (host.stopped) throw new ClusterError('Stopped', 'The cluster is stopped.');
+        host.checkRuns();
         if (brokers.ids.length === 0) {
           throw new ClusterError('BrokerNotFound', 'This cluster has no brokers. Start it with the brokers option.');
         }

@@ -7,7 +7,7 @@ import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import { readFlag, readOptions } from '../../../consensus/client/options.js';
 import { integer } from '../../../consensus/client/start-options.js';
 import { callerDeadline, remainingMs } from '../../../consensus/client/waiting.js';
-import type { MovedOffset, OffsetReset } from '../../cluster.js';
+import type { MovedOffset, OffsetReset } from '../cluster.js';
 import { checkGroupId, readTopics } from '../waits/group-waits.js';
 import { withClient, type HelperContext } from './helper-client.js';
 import { findOffsets } from './topic-calls.js';

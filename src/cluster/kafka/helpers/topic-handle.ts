@@ -8,7 +8,7 @@ import { invalid } from '../../../base/errors/errors.js';
 import { readFlag, readOptions, type Wait } from '../../../consensus/client/options.js';
 import { integer, textOption } from '../../../consensus/client/start-options.js';
 import { callerDeadline } from '../../../consensus/client/waiting.js';
-import type { TopicHelpers, TopicHandle } from '../../cluster.js';
+import type { TopicHelpers, TopicHandle } from '../cluster.js';
 import type { HelperContext } from './helper-client.js';
 import { readMessages } from './new-messages.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';

@@ -2,7 +2,7 @@
 import { invalid } from '../../../base/errors/errors.js';
 import { refuseUnknown } from '../../../base/input/known-names.js';
 import { integer } from '../../../consensus/client/start-options.js';
-import type { BrokerLinkHandle } from '../../cluster.js';
+import type { BrokerLinkHandle } from '../cluster.js';
 
 export interface BrokerLinkFaults {
   readonly isCut: boolean;

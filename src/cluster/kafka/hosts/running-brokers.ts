@@ -22,7 +22,7 @@ import { MAX_RUNNING_BROKERS } from '../../../kafka/broker/settings/catalog.js';
 import { HEARTBEATS_PER_SESSION } from '../../../kafka/broker/shell.js';
 import type { BrokerPlan } from '../options/broker-plans.js';
 import { stepMs } from '../../hosts/cluster-folder.js';
-import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from '../../cluster.js';
+import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from '../cluster.js';
 import { MAX_PORT } from '../options/listener-options.js';
 import type { BrokerMetrics } from '../../metrics/metrics.js';
 import type { NodeHost } from '../../hosts/node-host.js';

@@ -1,23 +1,17 @@
 /** `cluster.setBaseline()`: takes the state to which resets return, and hides it behind an opaque value. */
 import { invalid } from '../../../base/errors/errors.js';
 import type { MetadataBaseline } from '../../../metadata/baseline.js';
-import type { Change } from '../../../kafka/registry/records.js';
 import { clientLimits } from '../../../consensus/client/limits.js';
 import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import { retryAfterStall } from '../../../consensus/client/waiting.js';
-import type { Baseline, Cluster } from '../../cluster.js';
+import type { Baseline } from '../cluster.js';
+import type { BaselineContent } from './isolation-state.js';
 import type { ClusterHost } from '../../hosts/cluster-host.js';
-
-export interface BaselineContent {
-  readonly metadata: MetadataBaseline;
-  readonly schemas: readonly Change[];
-}
 
 /** The size limit of a baseline, which leaves room in the operation for the list of brokers. */
 const MAX_BYTES = clientLimits.maxOperationBytes - 8 * 1024;
 
 const contents = new WeakMap<Baseline, BaselineContent>();
-const inForce = new WeakMap<Cluster, Baseline | null>();
 
 export async function takeBaseline(host: ClusterHost, store: MetadataStore): Promise<Baseline> {
   const ask = (timeoutMs: number): Promise<{ value: unknown }> => store.query({ type: 'baseline' }, { timeoutMs });
@@ -29,15 +23,6 @@ export function makeBaseline({ metadata, schemas }: BaselineContent): Baseline {
   const baseline: Baseline = Object.freeze({ [Symbol.toStringTag]: 'Baseline' as const });
   contents.set(baseline, { metadata: fitted(metadata), schemas });
   return baseline;
-}
-
-export function noteInForce(cluster: Cluster, baseline: Baseline | null): void {
-  inForce.set(cluster, baseline);
-}
-
-/** Returns the cluster's current baseline, which the public `Cluster` interface does not expose. */
-export function baselineInForce(cluster: Cluster): Baseline | null {
-  return inForce.get(cluster) ?? null;
 }
 
 export function contentOf(baseline: Baseline): BaselineContent {

@@ -5,7 +5,7 @@ import { topicIdOf } from '../../../metadata/topic-id.js';
 import { timeoutMessage, deadlineIn, remainingMs, type Deadline } from '../../../consensus/client/waiting.js';
 import type { RegistryHost } from '../hosts/registry-host.js';
 import type { ClusterParts, WatchedCluster } from '../waits/cluster-snapshot.js';
-import type { BaselineContent } from './baseline.js';
+import type { BaselineContent } from './isolation-state.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 
 /** The partitions in one operation. This many fit even with the longest names. */

@@ -1,4 +1,7 @@
 /** What the clears and waits of one cluster remember from call to call. */
+import type { Change } from '../../../kafka/registry/records.js';
+import type { MetadataBaseline } from '../../../metadata/baseline.js';
+import type { Baseline } from '../cluster.js';
 import type { ChangedSince } from '../../../metadata/queries/changed-since.js';
 import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import type { ClientUses } from '../hosts/client-uses.js';
@@ -30,7 +33,14 @@ const NO_CLEAR: LastClear = {
   openTransactions: new Map(),
 };
 
+export interface BaselineContent {
+  readonly metadata: MetadataBaseline;
+  readonly schemas: readonly Change[];
+}
+
 export class IsolationState {
+  /** The state to which resets and clears return, and the value by which the user knows it. */
+  baseline: (BaselineContent & { readonly handle: Baseline }) | null = null;
   readonly commitModes = new CommitModes();
   /** The entries of `waitForCommits` that have matched a group, or got a warning. Groups come and go with tests. */
   readonly checkedPatterns = new Set<string>();

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ClusterError } from '../../../base/errors/errors.js';
 import { Date } from '../../../base/time/real-time.js';
-import type { TestWatch } from '../../cluster.js';
+import type { TestWatch } from '../cluster.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { UnmetWait } from './causes.js';
 import type { TestStart, ReportedCluster } from './test-activity.js';

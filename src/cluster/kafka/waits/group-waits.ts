@@ -11,7 +11,7 @@ import { performance } from '../../../base/time/real-time.js';
 import { readOptions } from '../../../consensus/client/options.js';
 import { integer } from '../../../consensus/client/start-options.js';
 import { callerDeadline } from '../../../consensus/client/waiting.js';
-import type { ConsumersWait } from '../../cluster.js';
+import type { ConsumersWait } from '../cluster.js';
 import { waitWithClient, type GroupFacts, type PositionWatch, type HelperContext } from '../helpers/helper-client.js';
 import { topicNotFound } from '../helpers/topic-calls.js';
 import type { GroupWait } from '../helpers/topic-messages.js';

@@ -1,0 +1,412 @@
+/**
+ * Implements the part of `Cluster` that concerns Kafka, on top of the Raft cluster. It checks arguments and enforces
+ * deadlines. Most of the work is in files that the first call loads.
+ */
+import { channel } from 'node:diagnostics_channel';
+import { toPublicClient, type ClientInfo } from '../../kafka/broker/clients/client-info.js';
+import type { Finding } from '../../kafka/broker/findings/findings.js';
+import type { Rebalance } from '../../kafka/broker/findings/given-reasons.js';
+import type { AccessControl } from '../../kafka/broker/security/access-rules.js';
+import { invalid } from '../../base/errors/errors.js';
+import { warn } from '../../base/errors/warn.js';
+import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../../metadata/store/consumer-groups.js';
+import type { MetadataStore } from '../../metadata/store/metadata-store.js';
+import { readOptions, type ReadOptions, type Wait } from '../../consensus/client/options.js';
+import { integer, MAX_DELAY_MS } from '../../consensus/client/start-options.js';
+import { callerDeadline, checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
+import { RunningRaftCluster } from '../running-cluster.js';
+import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { Cluster } from '../cluster.js';
+import type {
+  AddedBroker,
+  Baseline,
+  BrokerHandle,
+  BrokerLinkHandle,
+  Cleared,
+  ConsumersWait,
+  IdleWait,
+  MovedOffset,
+  OffsetReset,
+  TestOptions,
+  TestWatch,
+  TopicHandle,
+} from './cluster.js';
+import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
+import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
+import { CallLog, type HelperCall } from './report/call-log.js';
+import { contentOf, takeBaseline } from './isolation/baseline.js';
+import type { TopicDefaults } from './helpers/effective-settings.js';
+import type { HelperContext } from './helpers/helper-client.js';
+import { connectOwnCluster } from './helpers/own-cluster.js';
+import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
+import type { ClusterParts } from './waits/cluster-snapshot.js';
+import { resetCluster } from './isolation/reset.js';
+import { onRevivedNodes } from '../revive-nodes.js';
+import { TestReports } from './report/test-reports.js';
+import { createTopic, withTrace } from './helpers/topic-handle.js';
+import type { GroupWait } from './helpers/topic-messages.js';
+import { MAX_AGE_MS } from '../../metadata/ages.js';
+import type { AgedCluster } from './helpers/ageing.js';
+import { REAL_CLOCK } from '../../base/time/clock.js';
+import { CLIENT_WAIT_TIMEOUT_MS, fitTimeoutMs } from '../../base/time/default-timeouts.js';
+import { fits } from '../../base/text/wildcards.js';
+import { readTestDefaults, readTestOptions, TEST_OPTION_NAMES } from './isolation/test-options.js';
+import { COMMITS_TIMEOUT_MS, RETRY_TIMEOUT_MS } from '../../base/time/wait-durations.js';
+
+/** Tells Conclave's own tests what each poll of a wait or a clear has waited for. */
+const BUSY_CHANNEL = channel('conclave:busy');
+
+const ERROR_GRACE_MS = 100;
+
+export class RunningCluster extends RunningRaftCluster implements Cluster {
+  readonly #host: ClusterHost;
+  readonly #reached: HelperContext;
+  /** Resets and changes of the baseline run one after the other. Never rejects. */
+  #lastTurn: Promise<unknown> = Promise.resolve();
+  #testOptions: TestOptions = {};
+  #helperStore: MetadataStore | undefined;
+  readonly #calls = new CallLog();
+  readonly #reports = new TestReports(() => ({ ...this.#watched(), cluster: this }), this.#calls);
+
+  constructor(host: ClusterHost) {
+    super(host);
+    this.#host = host;
+    this.#reached = {
+      ...connectOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),
+      note: this.#calls.note,
+      explain: (awaited, waiting) => this.#reports.explain(awaited, waiting),
+    };
+  }
+
+  get brokerIds(): readonly number[] {
+    return this.#host.brokers.ids;
+  }
+
+  get bootstrapServers(): string[] {
+    return this.#host.brokers.addresses;
+  }
+
+  get caCertificate(): string | undefined {
+    return this.#host.brokers.caCertificate;
+  }
+
+  get topicDefaults(): TopicDefaults {
+    const { givenCounts } = this.#host.options.brokers;
+    const { replicationFactor: factor } = givenCounts;
+    return {
+      ...givenCounts,
+      ...(factor !== undefined && {
+        replicationFactor: Math.min(factor, this.#host.brokers.servingIds.length || factor),
+      }),
+      ...this.#host.brokers.topicDefaults,
+    };
+  }
+
+  get schemaRegistryUrl(): string | undefined {
+    return this.#host.registry.url;
+  }
+
+  async startSchemaRegistry(options: SchemaRegistryOptions = {}): Promise<string> {
+    this.#host.checkRuns();
+    return this.#host.registry.spawn(registryOptions(options, this.brokerIds.length))();
+  }
+
+  broker(id: number): BrokerHandle {
+    return this.#host.brokers.handle(id);
+  }
+
+  brokerLink(a: number, b: number): BrokerLinkHandle {
+    return this.#host.brokers.link(a, b);
+  }
+
+  addBroker(options?: AddedBroker): Promise<BrokerHandle> {
+    this.#host.checkRuns();
+    this.#host.checkMetadata();
+    return this.#host.brokers.add(options);
+  }
+
+  /** Declares no parameter: Jest would wait for a `done` callback if this method were passed to it as a hook. */
+  async reset(...more: unknown[]): Promise<void> {
+    const options = readOptions(optionsOfHook(more), ['rejoinTimeoutMs']);
+    const rejoinTimeoutMs = integer(options['rejoinTimeoutMs'], 'rejoinTimeoutMs', 0, [0, MAX_DELAY_MS]);
+    const reset = async (): Promise<void> => {
+      await resetCluster(this, this.#host);
+      this.#host.isolation.noteEmptied(this.#host.brokers.clientUses());
+      this.#reports.restart();
+    };
+    const done = this.#inTurn(async () => {
+      if (rejoinTimeoutMs === 0) await reset();
+      else {
+        const { resetAndRejoin } = await import('./isolation/rejoin.js');
+        await resetAndRejoin(this.#watched(), reset, rejoinTimeoutMs);
+      }
+      this.#host.brokers.clientUses().stopExpecting();
+    });
+    await this.#calls.note({ name: 'reset', subject: '' }, done);
+  }
+
+  async clear(...more: unknown[]): Promise<Cleared> {
+    const given = optionsOfHook(more);
+    const names = ['idleTimeoutMs', ...TEST_OPTION_NAMES];
+    const options = readOptions(given, names);
+    const { quietMs, ...lists } = readTestOptions(options, this.#testOptions);
+    const defaultMs = lists.waitForCommits.length > 0 ? Math.min(COMMITS_TIMEOUT_MS + quietMs, MAX_DELAY_MS) : 0;
+    const idleTimeoutMs = integer(options['idleTimeoutMs'], 'idleTimeoutMs', defaultMs, [0, MAX_DELAY_MS]);
+    const retryMs = fitTimeoutMs(RETRY_TIMEOUT_MS, this.#host.options.linkDelayMs);
+    const timeoutMs = Math.min(retryMs + 2 * idleTimeoutMs, MAX_DELAY_MS);
+    const deadline = callerDeadline(given, timeoutMs, 'the cluster to be cleared', names);
+    const { registry, brokers, isolation } = this.#host;
+    const cleared = this.#inTurn(async () => {
+      const { clearCluster } = await import('./isolation/clear.js');
+      checkDeadline(deadline);
+      brokers.clientUses().forgetAbsent();
+      const clear = (): Promise<string[]> =>
+        clearCluster({
+          ...this.#watched(lists),
+          registry,
+          baseline: isolation.baseline,
+          idleTimeoutMs,
+          quietMs,
+          deadline,
+        });
+      const busy = await onRevivedNodes(this, this.#host, deadline, clear);
+      this.#reports.restart();
+      return { busy };
+    });
+    // The clear's own timeout errors are more specific, so they get a moment to arrive.
+    const ended = endsBy(cleared, { ...deadline, at: deadline.at + ERROR_GRACE_MS });
+    return this.#calls.note({ name: 'clear', subject: '' }, ended);
+  }
+
+  async waitForIdle(options?: IdleWait): Promise<void> {
+    const { quietMs, ...lists } = readTestOptions(readOptions(options, TEST_OPTION_NAMES), this.#testOptions);
+    const timeoutMs = Math.min(Math.max(CLIENT_WAIT_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
+    const deadline = callerDeadline(options, timeoutMs, 'the cluster to become idle', TEST_OPTION_NAMES);
+    const { waitForIdle } = await import('./waits/idle.js');
+    return this.#noteWait({ name: 'waitForIdle', subject: '' }, waitForIdle(this.#watched(lists), quietMs, deadline));
+  }
+
+  /** For a wait that depends on what clients do. */
+  #noteWait(call: Pick<HelperCall, 'name' | 'subject'>, waiting: Promise<void>): Promise<void> {
+    const explain = async (error: unknown): Promise<never> =>
+      (await import('./report/stuck-clients.js')).nameStuckClients(this.#host.brokers, this.#host.isolation, error);
+    return this.#calls.note(call, waiting.catch(explain));
+  }
+
+  setTestOptions(options: TestOptions): void {
+    this.#testOptions = readTestDefaults(readOptions(options, TEST_OPTION_NAMES));
+    this.#host.isolation.checkedPatterns.clear();
+  }
+
+  watchTest(): TestWatch {
+    return this.#reports.watch();
+  }
+
+  #watched({ keptTopics = [], waitForCommits = [] }: TestOptions = this.#testOptions): ClusterParts {
+    const { brokers, changes, isolation: state } = this.#host;
+    const sleep = async (ms: number, deadline: Deadline): Promise<void> => {
+      this.#host.checkRuns();
+      await changes.next(deadline, ms);
+    };
+    this.#host.checkRuns();
+    const isKept = (topic: string): boolean => keptTopics.some((pattern) => fits(pattern, topic));
+    const store = (this.#helperStore ??= this.store());
+    return {
+      store,
+      brokers,
+      state,
+      clock: REAL_CLOCK,
+      sleep,
+      isKept,
+      warn,
+      onBusy: (reasons) => BUSY_CHANNEL.publish({ cluster: this, reasons }),
+      ...(waitForCommits.length > 0 && { waitForCommits }),
+    };
+  }
+
+  setBaseline(earlier?: Baseline): Promise<Baseline>;
+  setBaseline(earlier: Baseline | null): Promise<Baseline | null>;
+  async setBaseline(earlier?: Baseline | null): Promise<Baseline | null> {
+    return this.#inTurn(async () => {
+      this.#host.checkRuns();
+      const baseline = earlier === undefined ? await takeBaseline(this.#host, this.store()) : earlier;
+      this.#host.isolation.baseline = baseline === null ? null : { handle: baseline, ...contentOf(baseline) };
+      return baseline;
+    });
+  }
+
+  async age(ms: number, options?: Wait): Promise<void> {
+    if (!Number.isInteger(ms) || ms < 1 || ms > MAX_AGE_MS)
+      throw invalid(`age() takes an integer number of milliseconds from 1 to ${MAX_AGE_MS}.`);
+    const aged = this.#aged(options, 'the cleanup after age() to finish');
+    this.#host.brokers.advisor.noteFault();
+    await this.#inTurn(async () => (await import('./helpers/ageing.js')).age(aged, ms));
+  }
+
+  #aged(options: Wait | undefined, what: string): AgedCluster {
+    const deadline = callerDeadline(options, this.#reached.timeoutMs, what);
+    return {
+      store: this.store(),
+      brokers: this.#host.brokers,
+      clock: REAL_CLOCK,
+      deadline,
+      until: (poll) => this.#host.until(poll, deadline),
+    };
+  }
+
+  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#host.checkMetadata();
+    const done = this.#lastTurn.then(work);
+    this.#lastTurn = done.catch(() => undefined);
+    return done;
+  }
+
+  topic(name: string, ...more: unknown[]): TopicHandle {
+    return {
+      ...withTrace(createTopic(this.#reached, name, more), this.#reached, this.#host.brokers),
+      compact: async (options) => {
+        const aged = this.#aged(options, `topic "${name}" to be compacted`);
+        await (await import('./helpers/ageing.js')).compact(aged, name, this.topicDefaults);
+      },
+    };
+  }
+
+  async countMessages(topics: readonly string[]): Promise<(number | null)[]> {
+    const { countMessages } = await import('./helpers/count-messages.js');
+    return countMessages(this.store(), (partitions) => this.#host.brokers.endOffsets(partitions), topics);
+  }
+
+  async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
+    const { waitForGroup } = await import('./waits/group-waits.js');
+    return this.#noteWait({ name: 'waitForGroup', subject: groupId }, waitForGroup(this.#reached, groupId, options));
+  }
+
+  async waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void> {
+    const { waitForConsumers } = await import('./waits/group-waits.js');
+    return this.#noteWait(
+      { name: 'waitForConsumers', subject: groupId },
+      waitForConsumers(this.#reached, groupId, options),
+    );
+  }
+
+  async resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]> {
+    return (await import('./helpers/reset-offsets.js')).resetOffsets(this.#reached, this.store(), groupId, options);
+  }
+
+  findings(): Finding[] {
+    this.#host.registry.drainNotices();
+    return this.#host.brokers.findings();
+  }
+
+  async clients(options?: unknown): Promise<ClientInfo[]> {
+    readOptions(options);
+    return (await this.#host.brokers.clients()).map(toPublicClient);
+  }
+
+  hasHadClients(): boolean {
+    return this.#host.brokers.hasHadClients();
+  }
+
+  async moveCoordinator(target: unknown, brokerId?: number): Promise<number> {
+    if (brokerId !== undefined) this.broker(brokerId);
+    this.#host.brokers.advisor.noteFault();
+    const { moveCoordinator } = await import('./faults/move-coordinator.js');
+    return moveCoordinator(this.#reached, this.store(), { target, brokerId, brokerIds: this.brokerIds });
+  }
+
+  async moveLeader(topicPartition: unknown, brokerId?: number): Promise<number> {
+    const hasBrokers = this.brokerIds.length > 0;
+    if (hasBrokers && brokerId !== undefined) this.broker(brokerId);
+    return (await import('./faults/move-leader.js')).moveLeader(
+      hasBrokers ? this.#host.brokers : null,
+      this.store(),
+      topicPartition,
+      brokerId,
+    );
+  }
+
+  async evictMember(groupId: string, member?: string): Promise<string> {
+    this.#host.brokers.advisor.noteFault();
+    return (await import('./faults/group-faults.js')).evictMember(this.store(), groupId, member);
+  }
+
+  async rebalanceGroup(groupId: string, options?: Wait): Promise<void> {
+    this.#host.brokers.advisor.noteFault();
+    return (await import('./faults/group-faults.js')).rebalanceGroup(this.#reached, this.store(), groupId, options);
+  }
+
+  async expireTransaction(transactionalId: string): Promise<void> {
+    return (await import('./faults/expire-transaction.js')).expireTransaction(
+      this.#reached,
+      this.store(),
+      transactionalId,
+    );
+  }
+
+  async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
+    this.#host.checkRuns();
+    const { disturbances, advisor } = this.#host.brokers;
+    const store = (): MetadataStore => (this.#helperStore ??= this.store());
+    const disturbed = await disturbances.disturb(fault, this.#host.until, store);
+    advisor.noteFault(disturbed);
+    return disturbed;
+  }
+
+  disturbances(): DisturbedRequests[] {
+    return this.#host.brokers.disturbances.inForce(this.#host.until);
+  }
+
+  async disturbRegistry(fault: RegistryFault): Promise<DisturbedRegistry> {
+    this.#host.checkRuns();
+    return this.#host.registry.disturb(fault, this.#host.until);
+  }
+
+  registryDisturbances(): DisturbedRegistry[] {
+    return this.#host.registry.disturbances(this.#host.until);
+  }
+
+  async acls(options?: unknown): Promise<AccessControl> {
+    readOptions(options);
+    return this.#host.brokers.acls();
+  }
+
+  async recordRequests(options?: unknown): Promise<RequestRecord> {
+    readOptions(options);
+    this.#host.checkRuns();
+    const record = await this.#host.brokers.disturbances.record();
+    const calls: HelperCall[] = [];
+    this.#calls.lists.add(calls);
+    return {
+      get isCut() {
+        return record.isCut;
+      },
+      requests: (api) => record.requests(api),
+      calls: () => calls.map((call) => ({ ...call })),
+      stop: () => {
+        this.#calls.lists.delete(calls);
+        return record.stop();
+      },
+    };
+  }
+
+  async consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]> {
+    const { brokers } = this.#host;
+    return consumerGroups(this.store().groups, (partitions) => brokers.endOffsets(partitions), options);
+  }
+
+  async rebalances(groupId: string, options?: ReadOptions): Promise<Rebalance[]> {
+    return (await import('./report/rebalances.js')).listRebalances(this.store(), this.#host.brokers, groupId, options);
+  }
+}
+
+/**
+ * Returns the options, ignoring the context object that a test runner passes when the method is used directly as a
+ * hook.
+ */
+function optionsOfHook([first]: readonly unknown[]): Wait | undefined {
+  if (Array.isArray(first) || typeof first === 'string')
+    throw invalid(
+      'reset() and clear() empty all topics. To empty one, use topic(name).empty(), or pass keptTopics to clear().',
+    );
+  return first?.constructor === Object ? first : undefined;
+}
