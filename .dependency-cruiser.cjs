@@ -1,7 +1,16 @@
 /** Which folder may import which. Imports point one way, from the shells to the pure core. */
 
 /** The small folders that every other one may import. */
-const leaves = '^src/(errors|text|input|time|random|collections|versions|platform)/';
+const leaves = '^src/base/';
+
+/** What a node is made of. */
+const core = ['raft', 'engine', 'storage', 'transport', 'state-machine'].map((part) => `consensus/${part}`);
+/** The kernel's client, and those of the two state machines. */
+const clients = ['consensus/client', 'definitions/client', 'metadata/store'];
+const belowClients = [
+  ...['raft', 'engine', 'state-machine', 'ports', 'metrics'].map((part) => `consensus/${part}`),
+  'runtime',
+];
 
 /**
  * The parts of `src`, from the bottom up. `may` lists what a part imports, and `types` what it takes only types from.
@@ -9,117 +18,112 @@ const leaves = '^src/(errors|text|input|time|random|collections|versions|platfor
  */
 const parts = {
   runtime: {},
-  'kafka/protocol': {},
-  'kafka/client': { may: ['kafka/protocol'] },
-  'kafka/migration': { may: ['kafka/protocol', 'kafka/client'] },
-  registry: { may: ['kafka'] },
   'consensus/raft': {},
   'consensus/engine': { types: ['consensus/raft'] },
   'consensus/storage': { may: ['consensus/raft'] },
   'consensus/transport': { may: ['consensus/raft'] },
   'consensus/state-machine': { may: ['consensus/raft', 'consensus/engine'] },
-  typed: {
+  'consensus/metrics': { types: ['consensus/raft'] },
+  'consensus/ports': { types: [...core, 'consensus/metrics'] },
+  'consensus/node': { may: core, types: ['consensus/metrics', 'consensus/ports'] },
+  'consensus/client': { may: belowClients },
+  definitions: {
     may: ['consensus/state-machine/state-machine', 'consensus/state-machine/result-hash'],
     types: ['consensus/state-machine/state-difference'],
   },
-  metrics: { types: ['consensus/raft'] },
+  'definitions/client': { may: [...belowClients, 'consensus/client', 'definitions'] },
+  // It imports nothing, and stands here for the one exception to the layers: `metadata-knows-no-protocol`.
+  'kafka/protocol': {},
   metadata: { may: ['consensus/state-machine'], types: ['kafka/protocol'] },
-  ports: { types: ['consensus', 'metadata', 'metrics'] },
-  node: { may: ['consensus'], types: ['metadata', 'metrics', 'ports'] },
-  store: {
-    may: [
-      'consensus/raft',
-      'consensus/engine',
-      'consensus/state-machine',
-      'metadata',
-      'ports',
-      'metrics',
-      'runtime',
-      'typed',
-    ],
+  'metadata/store': { may: [...belowClients, 'consensus/client', 'metadata'] },
+  'kafka/client': { may: ['kafka/protocol'] },
+  'kafka/migration': { may: ['kafka/protocol', 'kafka/client'] },
+  'kafka/registry': { may: ['kafka/protocol', 'kafka/client', 'kafka/migration'] },
+  'kafka/broker': {
+    may: ['kafka/protocol', 'metadata', 'consensus/storage'],
+    types: ['consensus/client', 'metadata/store', 'consensus/metrics'],
   },
-  broker: { may: ['kafka/protocol', 'metadata', 'consensus/storage'], types: ['store', 'metrics'] },
   offline: {
-    may: ['consensus', 'metadata', 'runtime', 'node', 'typed'],
+    may: [...core, 'metadata', 'runtime', 'consensus/node', 'definitions'],
   },
   simulation: {
-    may: ['consensus', 'node', 'metadata', 'kafka/protocol', 'broker', 'typed'],
-    types: ['store', 'ports'],
+    may: [...core, 'consensus/node', 'metadata', 'kafka/protocol', 'kafka/broker', 'definitions'],
+    types: [...clients, 'consensus/ports'],
   },
   cluster: {
     may: [
-      'consensus',
+      ...core,
       'metadata',
-      'ports',
-      'metrics',
+      'consensus/ports',
+      'consensus/metrics',
       'runtime',
-      'store',
-      'broker',
+      ...clients,
+      'kafka/broker',
       'kafka/client',
       'kafka/protocol/error-codes',
       'kafka/protocol/releases',
       'offline',
-      'registry',
-      'typed',
+      'kafka/registry',
+      'definitions',
     ],
   },
   etcd: {
     may: [
-      'consensus',
+      ...core,
       'metadata',
       'runtime',
-      'store',
+      ...clients,
       'cluster',
       'offline',
-      'node/result-check',
-      'typed/calls/methods',
+      'consensus/node/result-check',
+      'definitions/calls/methods',
     ],
-    types: ['ports', 'metrics', 'typed/definition'],
+    types: ['consensus/ports', 'consensus/metrics', 'definitions/definition'],
   },
   drill: {
-    may: ['cluster', 'store', 'kafka/protocol/member-apis', 'registry/faults', 'registry/codec'],
-    types: ['broker', 'metadata'],
+    may: ['cluster', ...clients, 'kafka/protocol/member-apis', 'kafka/registry/faults', 'kafka/registry/codec'],
+    types: ['kafka/broker', 'metadata'],
   },
   index: {
-    may: ['cluster', 'drill', 'etcd', 'offline', 'store', 'metadata'],
-    types: ['broker', 'consensus', 'ports', 'metrics', 'runtime', 'registry'],
+    may: ['cluster', 'drill', 'etcd', 'offline', ...clients, 'metadata'],
+    types: ['kafka/broker', ...core, 'consensus/ports', 'consensus/metrics', 'runtime', 'kafka/registry'],
   },
   service: {
     may: [
       'cluster/faults/faults-in-force',
-      'cluster/broker-health',
-      'cluster/faults/move-leader',
-      'cluster/isolation/members',
-      'cluster/isolation/baseline',
+      'cluster/kafka/broker-health',
+      'cluster/kafka/faults/move-leader',
+      'cluster/kafka/isolation/baseline',
       'cluster/metrics/prometheus',
-      'cluster/own-registry',
+      'cluster/internals',
       'consensus/state-machine/request-id',
       'consensus/state-machine/result-difference',
-      'metrics/histogram',
-      'store/limits',
+      'consensus/metrics/histogram',
+      'consensus/client/limits',
       'etcd/is-etcd',
-      'typed/calls/arguments',
-      'typed/calls/json-schemas',
-      'typed/calls/methods',
-      'typed/calls/results',
-      'typed/values/json-value',
+      'definitions/calls/arguments',
+      'definitions/calls/json-schemas',
+      'definitions/calls/methods',
+      'definitions/calls/results',
+      'definitions/values/json-value',
       'index',
-      'registry/files',
-      'registry/contexts',
+      'kafka/registry/files',
+      'kafka/registry/contexts',
     ],
     types: [
+      'cluster/kafka/isolation/isolation-state',
       'metadata',
-      'typed/definition',
-      'typed/format',
-      'typed/state-pages',
-      'registry/records',
-      'registry/formats',
-      'registry/host-messages',
+      'definitions/definition',
+      'definitions/format',
+      'definitions/state-pages',
+      'kafka/registry/records',
+      'kafka/registry/formats',
+      'kafka/registry/host-messages',
     ],
   },
-  page: {
+  console: {
     may: ['cluster/faults/link-fault-text'],
-    types: ['cluster/faults/faults-in-force', 'index', 'service', 'drill/trace', 'typed/state-pages'],
+    types: ['cluster/faults/faults-in-force', 'index', 'service', 'drill/trace', 'definitions/state-pages'],
   },
   cli: {
     may: [
@@ -133,8 +137,8 @@ const parts = {
       'cluster/stalled-machine',
       'cluster/start-cluster',
       'cluster/own-cluster-note',
-      'cluster/isolation/baseline',
-      'cluster/broker-health',
+      'cluster/kafka/isolation/baseline',
+      'cluster/kafka/broker-health',
       'consensus/state-machine/result-difference',
       'offline/back-up',
       'offline/verify-folder',
@@ -145,15 +149,17 @@ const parts = {
       'etcd/log/layout',
       'etcd/migration/etcd-keys',
       'runtime/load-library',
-      'store/waiting',
-      'typed/calls/call-text',
-      'typed/calls/methods',
+      'consensus/client/waiting',
+      'definitions/calls/call-text',
+      'definitions/calls/methods',
       'index',
       'drill',
       'service',
-      'kafka',
+      'kafka/protocol',
+      'kafka/client',
+      'kafka/migration',
       'metadata',
-      'registry/files',
+      'kafka/registry/files',
     ],
   },
   'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },
@@ -161,21 +167,21 @@ const parts = {
     may: [
       'cli',
       'index',
-      'cluster/error-advice',
-      'cluster/helpers',
+      'cluster/internals',
+      'cluster/kafka/helpers',
       'cluster/replicas/machine-failures',
       'cluster/start-cluster',
       'service/isolation/set-up-faults',
-      'store/method-forms',
-      'typed/calls/methods',
+      'metadata/store/method-forms',
+      'definitions/calls/methods',
     ],
-    types: ['cluster/cluster', 'cluster/events', 'service'],
+    types: ['cluster/cluster', 'cluster/kafka/cluster', 'cluster/events', 'service'],
   },
   build: {},
 };
 
 /**
- * The folders of `src/broker`, from the bottom up. None imports a later one, and the files at its top import none of
+ * The folders of `src/kafka/broker`, from the bottom up. None imports a later one, and the files at its top import none of
  * the instruments. So no handler of a request knows what watches or disturbs it.
  */
 const instruments = ['clients', 'faults', 'control'];
@@ -187,11 +193,17 @@ const drillParts = ['service', 'places', 'faults', 'plan', 'evidence', 'verdicts
 /** The folders of `src/service`, in the same order. */
 const serviceParts = ['requests', 'results', 'api', 'isolation', 'live', 'waiting', 'routes', 'http'];
 
-const pathOf = (part) => `^src/${part}[/.]`;
+/** A part does not include the parts within its folder. So a grant of a state machine is none of its client. */
+function pathOf(part) {
+  const inner = Object.keys(parts).filter((other) => other.startsWith(`${part}/`));
+  return `^src/${inner.map((other) => `(?!${other}/)`).join('')}${part}[/.]`;
+}
 
 function rulesOf([part, { may = [], types = [] }], place) {
   const later = Object.keys(parts).slice(place + 1);
-  const cyclic = later.find((other) => [...may, ...types].some((name) => `${other}/`.startsWith(`${name}/`)));
+  const cyclic = later.find((other) =>
+    [...may, ...types].some((name) => new RegExp(pathOf(name)).test(`src/${other}/`)),
+  );
   if (cyclic !== undefined) throw new Error(`${part} cannot import ${cyclic}, which comes later in the table`);
   const from = pathOf(part);
   const imports = only({ name: `imports-of-${part}`, from, may: [...may, ...types].map(pathOf) });
@@ -242,13 +254,19 @@ const folders = [
     from: { path: '^src/', pathNot: [leaves, ...Object.keys(parts).map(pathOf)] },
     to: {},
   },
-  ...inOrder('broker', brokerParts),
+  ...inOrder('kafka/broker', brokerParts),
   ...inOrder('drill', drillParts),
   ...inOrder('service', serviceParts),
   {
     name: 'broker-knows-no-instrument',
-    from: { path: '^src/broker/([^/]+$|share/|settings/)' },
-    to: { path: instruments.map((part) => pathOf(`broker/${part}`)) },
+    from: { path: '^src/kafka/broker/([^/]+$|share/|settings/)' },
+    to: { path: instruments.map((part) => pathOf(`kafka/broker/${part}`)) },
+  },
+  {
+    name: 'metadata-knows-no-protocol',
+    comment: 'Only the records of the offsets topic take its types, since a copy of them would be a twin.',
+    from: { path: '^src/metadata/', pathNot: '^src/metadata/offsets-topic/' },
+    to: { path: '^src/kafka/' },
   },
   only({
     name: 'leaves-import-leaves',
@@ -259,7 +277,7 @@ const folders = [
   {
     name: 'only-a-node-runs-raft',
     comment: 'Others take the types of Raft and its entry format. A call of the core would make them a second shell.',
-    from: { path: ['^src/(consensus/(?!raft)|store/|etcd/)', '^actors/(?!raft-node)'] },
+    from: { path: ['^src/(consensus/(?!raft/|node/)|etcd/)', ...clients.map(pathOf), '^actors/(?!raft-node)'] },
     to: { path: '^src/consensus/raft/(?!entries|well-formed)', dependencyTypesNot: ['type-only'] },
   },
   {
@@ -276,20 +294,20 @@ const folders = [
     from: '^actors/',
     may: [
       'offline',
-      'consensus',
+      ...core,
+      ...clients,
+      'consensus/ports',
+      'consensus/node',
+      'consensus/metrics',
       'metadata',
-      'ports',
-      'node',
       'runtime',
-      'metrics',
       'etcd',
-      'store',
-      'broker',
+      'kafka/broker',
       'kafka/protocol',
-      'registry',
+      'kafka/registry',
       'cluster/hosts/cluster-actors',
-      'typed/node-id',
-      'typed/nondeterminism',
+      'definitions/node-id',
+      'definitions/nondeterminism',
     ].map(pathOf),
     comment: 'The rest lives in the host thread.',
   }),
@@ -307,7 +325,7 @@ const folders = [
   },
   only({
     name: 'cluster-tests-use-the-public-api',
-    from: '^test/(cluster/(?!parts/).*|(etcd|linearizability)/[^/]+)$',
+    from: '^test/(cluster/(?!parts/|kafka/parts/).*|(etcd|linearizability)/[^/]+)$',
     may: ['^src/index\\.ts$', '^test/support/', '^test/metadata/(groups/naive-groups|naive-model)\\.ts$'],
     comment: 'They are the proof that the public API is enough.',
   }),
@@ -323,7 +341,7 @@ const packages = [
   packagesOnlyIn({
     name: 'immer-only-in-state-machines',
     packages: ['immer'],
-    in: '^(src/metadata|src/typed|src/simulation/workloads|test/typed)/',
+    in: [...['metadata', 'definitions', 'simulation/workloads'].map(pathOf), '^test/definitions/'],
     comment: 'Drafts must not leave the state machine: they cannot be posted, and have no rollback.',
   }),
   packagesOnlyIn({
@@ -347,7 +365,7 @@ const packages = [
   packagesOnlyIn({
     name: 'page-packages-only-in-page',
     packages: ['preact', 'vite', 'diff'],
-    in: '^src/(page|build)/',
+    in: '^src/(console|build)/',
     comment: 'They are built into the page; nobody installs them.',
   }),
   packagesOnlyIn({
@@ -359,21 +377,21 @@ const packages = [
   packagesOnlyIn({
     name: 'jose-only-for-signed-tokens',
     packages: ['jose'],
-    in: '^src/broker/security/(signed-token|signing-keys)\\.ts$|^test/',
+    in: '^src/kafka/broker/security/(signed-token|signing-keys)\\.ts$|^test/',
     comment: 'A broker without keys for tokens does not load it.',
   }),
   packagesOnlyIn({
     name: 'schema-libraries-only-in-formats',
     packages: ['protobufjs', '@cfworker/json-schema'],
-    in: '^src/registry/formats/|^test/',
+    in: '^src/kafka/registry/formats/|^test/',
     comment: 'A cluster without a registry loads none of them.',
   }),
   {
     name: 'registry-is-loaded-late',
     comment: 'A static import would load the libraries of its formats with the public API.',
-    from: { path: '^src/', pathNot: '^src/(registry/|cluster/helpers/schema-messages\\.ts$)' },
+    from: { path: '^src/', pathNot: '^src/(kafka/registry/|cluster/kafka/helpers/schema-messages\\.ts$)' },
     to: {
-      path: '^src/(registry/(?!files/|contexts|faults)|cluster/helpers/schema-messages\\.ts$)',
+      path: '^src/(kafka/registry/(?!files/|contexts|faults)|cluster/kafka/helpers/schema-messages\\.ts$)',
       dependencyTypesNot: ['dynamic-import', 'type-only'],
     },
   },
@@ -393,7 +411,7 @@ const packages = [
     name: 'no-development-package-in-product',
     comment:
       'A user installs without them. The types of Node are needed by the compiler only, and Vitest by its users. json-schema-faker is bundled.',
-    from: { path: '^(src|actors)/', pathNot: '^src/(page/|build/|launchers/node/vitest[.-])' },
+    from: { path: '^(src|actors)/', pathNot: '^src/(console/|build/|launchers/node/vitest[.-])' },
     to: {
       dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
       pathNot: '^node_modules/(@types/node|json-schema-faker)/',
@@ -404,7 +422,7 @@ const packages = [
     comment:
       'Pure folders import no built-in of Node but the digest, types and type checks; the linter forbids their globals.',
     from: {
-      path: '^src/(consensus/(raft|transport|state-machine)|node|metadata|simulation|etcd/log)/',
+      path: ['^src/(consensus/(raft|transport|state-machine|node)|simulation|etcd/log)/', pathOf('metadata')],
       pathNot: '^src/(simulation/(command/|workloads/user-)|consensus/state-machine/(digest|result-hash)\\.ts$)',
     },
     to: { dependencyTypes: ['core'], dependencyTypesNot: ['type-only'], pathNot: '^util/types$' },
@@ -424,7 +442,7 @@ const shape = [
     from: {
       orphan: true,
       pathNot:
-        '^(actors|test|bench)/|^src/(index|cli/main|runtime/without-break|build/(run|verify)|simulation/command/(main|worker)|page/vite\\.config)\\.ts$|\\.d\\.ts$',
+        '^(actors|test|bench)/|^src/(index|cli/main|runtime/without-break|build/(run|verify)|simulation/command/(main|worker)|console/vite\\.config)\\.ts$|\\.d\\.ts$',
     },
     to: {},
   },

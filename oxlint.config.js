@@ -27,13 +27,11 @@ const typeRules = errors(`
 `);
 
 const pureFolders = [
-  'consensus/{raft,transport,state-machine}',
-  'node',
+  'consensus/{raft,transport,state-machine,node}',
   'metadata',
   'simulation',
   'etcd/log',
-  'kafka/protocol',
-  'broker',
+  'kafka/{protocol,broker}',
 ];
 
 const impureGlobals = {
@@ -64,7 +62,7 @@ const realTimers = [
   'clearImmediate',
   'queueMicrotask',
 ];
-const TAKE_REAL_TIME = 'A test may have put a fake in its place: take that of src/time/real-time.ts.';
+const TAKE_REAL_TIME = 'A test may have put a fake in its place: take that of src/base/time/real-time.ts.';
 /** `node:util/types` and the synchronous functions of `node:zlib` only compute: they neither read nor write. */
 const nodeBuiltins = {
   group: ['node:*', 'node:*/**', '!node:zlib', '!node:util/types'],
@@ -160,10 +158,10 @@ export default defineConfig({
       files: ['src/**/*.{ts,tsx}', 'bench/**/*.ts'],
       excludeFiles: [
         'src/index.ts',
-        'src/typed/state-machine.ts',
-        'src/broker/apis/list.ts',
+        'src/definitions/state-machine.ts',
+        'src/kafka/broker/apis/list.ts',
         'src/runtime/thread.ts',
-        'src/page/vite.config.ts',
+        'src/console/vite.config.ts',
         'bench/index.ts',
         'bench/load/{no-op,jobs}-machine.ts',
         'src/launchers/node/{jest,node-test,public-types,uvu,vitest}.ts',
@@ -190,7 +188,7 @@ export default defineConfig({
     },
     // They run in the process of whoever embeds a cluster. The command and its HTTP service have their own.
     {
-      files: ['src/{store,cluster,runtime}/**/*.ts', 'src/etcd/*.ts'],
+      files: ['src/{consensus/client,definitions/client,metadata/store,cluster,runtime}/**/*.ts', 'src/etcd/*.ts'],
       rules: {
         'no-restricted-globals': ['error', ...realTimers.map((name) => ({ name, message: TAKE_REAL_TIME }))],
         'no-restricted-properties': ['error', { object: 'process', property: 'nextTick', message: TAKE_REAL_TIME }],
@@ -207,12 +205,12 @@ export default defineConfig({
     },
     {
       files: pureFolders.map((folder) => `src/${folder}/**/*.ts`),
-      excludeFiles: ['src/simulation/command/*.ts'],
+      excludeFiles: ['src/simulation/command/*.ts', 'src/metadata/store/**/*.ts'],
       rules: {
         'no-restricted-globals': ['error', ...restrictedGlobals, bufferGlobal],
         'no-restricted-properties': [
           'error',
-          { object: 'Math', property: 'random', message: 'Take a Random of src/random/random.ts.' },
+          { object: 'Math', property: 'random', message: 'Take a Random of src/base/random/random.ts.' },
         ],
         'no-restricted-imports': ['error', { patterns: [nodeBuiltins, realTime] }],
       },
@@ -220,17 +218,17 @@ export default defineConfig({
     // Codecs use Buffer, digests and logins node:crypto, comparisons node:util: all depend on their input alone.
     {
       files: [
-        'src/{consensus/state-machine,etcd/log,kafka/protocol,broker}/**/*.ts',
+        'src/{consensus/state-machine,etcd/log,kafka/protocol,kafka/broker}/**/*.ts',
         'src/metadata/{groups/bytes-as-text,topic-id}.ts',
-        'src/node/node-store.ts',
+        'src/consensus/node/node-store.ts',
       ],
       rules: { 'no-restricted-globals': ['error', ...restrictedGlobals] },
     },
     {
       files: [
         'src/consensus/state-machine/digest.ts',
-        'src/broker/control/host-messages.ts',
-        'src/broker/security/msk-login.ts',
+        'src/kafka/broker/control/host-messages.ts',
+        'src/kafka/broker/security/msk-login.ts',
         'src/kafka/protocol/scram-proof.ts',
         'src/simulation/workloads/user-{calls,definition,options,queries}.ts',
       ],
