@@ -146,7 +146,7 @@ test("a change of the compiler's options is a change of the program", async () =
 
 test('a change reaches the page from a file outside its folder', async () => {
   write('src/base/text/title.ts', "export const title = 'before';\n");
-  write('src/console/trace/main.tsx', "import { title } from '../../text/title.js';\ndocument.title = title;\n");
+  write('src/console/trace/main.tsx', "import { title } from '../../base/text/title.js';\ndocument.title = title;\n");
   write('src/console/tsconfig.json', '{}');
   await build();
   write('src/base/text/title.ts', "export const title = 'after';\n");
@@ -164,7 +164,7 @@ test('a source of the page that is saved during a build reaches the next build',
     `import { writeFileSync } from 'node:fs';\n${config.replace('base:', `${plugins} base:`)}`,
   );
   write('src/base/text/heading.ts', "export const heading = 'saved first';");
-  write('src/console/trace/main.tsx', "import { heading } from '../../text/heading.js';\ndocument.title = heading;\n");
+  write('src/console/trace/main.tsx', "import { heading } from '../../base/text/heading.js';\ndocument.title = heading;\n");
   await build();
   assert.match(read('dist/page/trace.js'), 'saved first');
   await build();

@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { must } from '../../src/base/errors/assert.js';
 import { IN_FULL } from '../support/in-full.js';
@@ -17,7 +17,7 @@ import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
 
-const PREVIOUS_RELEASE = '82b7f282';
+const PREVIOUS_RELEASE = '95c717c8';
 const FOLDERS = ['test/launchers/', 'test/recipes/'];
 const TIMEOUT_MS = 20 * 60_000;
 const root = fileURLToPath(repositoryRoot);
@@ -73,21 +73,18 @@ async function fillCopy(copy: string): Promise<void> {
   await runProgram(copy, process.execPath, ['dist/src/build/package/named-versions.js', '--write']);
 }
 
-/** The release's tests import internal files, some of which have since moved into a subfolder. */
+/** The release's tests import internal files, some of which have since moved. */
 function followMoves(copy: string): void {
   const git = (...words: string[]): string[] => execFileSync('git', words, { cwd: root, encoding: 'utf8' }).split('\n');
-  const changed = (kind: 'A' | 'D'): string[] =>
-    git('diff', '--name-only', '--no-renames', `--diff-filter=${kind}`, PREVIOUS_RELEASE);
-  const asImported = (path: string): string => path.replace(/^\w+(.*)\.ts$/, '$1.js');
-  const deleted = changed('D');
-  const moves = changed('A')
-    .map((to) => ({ from: join(dirname(to), '..', basename(to)), to }))
-    .filter(({ from }) => deleted.includes(from));
+  const asImported = (path: string): string => `../${path.replace(/^test\//, '').replace(/\.ts$/, '.js')}`;
+  const moves = git('diff', '--name-status', '--find-renames', '-l0', '--diff-filter=R', PREVIOUS_RELEASE)
+    .filter((line) => line !== '')
+    .map((line) => line.split('\t'));
   for (const path of git('ls-tree', '-r', '--name-only', PREVIOUS_RELEASE, ...FOLDERS).filter((each) =>
     /\.[cm]?[jt]s$/.test(each),
   )) {
     let text = readFileSync(join(copy, path), 'utf8');
-    for (const { from, to } of moves) text = text.replaceAll(asImported(from), asImported(to));
+    for (const [, from = '', to = ''] of moves) text = text.replaceAll(asImported(from), asImported(to));
     writeFileSync(join(copy, path), text);
   }
 }
