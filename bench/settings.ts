@@ -28,12 +28,19 @@ export class UsageError extends Error {}
 
 const defaultThresholdPercent = 20;
 
+const INTRODUCTION = `Measure the operations of the store, or your own load:
+  $ conclave bench ops                  every operation, within two minutes
+  $ conclave bench ops --only mix       a mix of writes, in half a minute
+  $ conclave bench ./load.mjs           the operation that your module exports
+  $ conclave bench ops --help           the options of both, such as --nodes
+
+Without ops or a module, it runs Conclave's own suite, which the rest describes.`;
+
 const help = (questions: readonly string[]): string => `
 Questions:
   ${questions.join(', ')}
 
 Examples:
-  $ conclave bench ops                              operations a second, within two minutes
   $ conclave bench --quick                          only the figures with a goal, in several minutes
   $ conclave bench --json before.json               everything, in over 20 minutes; 30 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
@@ -60,10 +67,8 @@ export function parseSettings(
 ): Settings | undefined {
   const command = new Command('conclave bench')
     .usage('ops [options]\n       conclave bench ./load.mjs [options]\n       conclave bench [options]')
-    .description(
-      'With ops, measures the operations of the store. With a module, measures your own load. See conclave bench ops --help.\n\n' +
-        "Otherwise runs Conclave's own suite, which these options are for.",
-    )
+    .description(INTRODUCTION)
+    .optionsGroup('Options of the suite:')
     .option('--quick', 'measure only figures with a goal, for a shorter time', false)
     .addOption(
       new Option('--only <questions>', 'these questions, comma-separated').argParser(listOf(questions, 'a question')),

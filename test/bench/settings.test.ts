@@ -115,4 +115,10 @@ tables('the changes: before, now, percent', () => {
   );
 });
 
+tables("the help begins with ops and a user's load, and only then describes the suite", () => {
+  let help = '';
+  parseSettings(['--help'], ['start'], (text) => (help += text), assert.unreachable);
+  assert.match(help, /\$ conclave bench ops .*\$ conclave bench \.\/load\.mjs .*own suite.*--quick/s);
+});
+
 tables.run();

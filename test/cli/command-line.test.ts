@@ -272,6 +272,7 @@ test('the commands for the folder of a stopped cluster, and for files of other t
     ['snapshot restore f --data d --nodes 5', { command: 'snapshot restore', file: 'f', data: 'd', nodes: 5 }],
     ['recover --data d --from-node 2 --accept-data-loss', { command: 'recover', data: 'd', fromNode: 2 }],
     ['repair d', { command: 'repair', data: 'd' }],
+    ['repair --data d', { command: 'repair', data: 'd' }],
     [
       'import d f',
       { command: 'import', location: { data: 'd' }, file: 'f', brokerOffset: 0, dryRun: false, ...importDefaults },
@@ -332,6 +333,7 @@ test('a command for a folder names the argument that is missing', () => {
   assert.match(complaint('recover --data d'), /Required option '--from-node <id>' not specified/);
   assert.match(complaint('recover --data d --from-node 2'), /loses all entries that node 2 lacks.*--accept-data-loss/);
   assert.match(complaint('repair'), /Missing required argument 'folder'/);
+  assert.match(complaint('repair d --data e'), /either as an argument or with --data/);
   assert.match(complaint('import'), /Missing required argument 'file'/);
   assert.match(complaint('import d f g'), /Too many arguments: import takes a file/);
   assert.match(complaint('export d --format kcat --url other:1'), /Use either a folder or --url/);
@@ -350,6 +352,29 @@ test('--help and --version print and start nothing', () => {
   assert.equal(parse('help up'), help);
   const { version } = JSON.parse(readProjectFile('package.json') ?? '') as { version: string };
   assert.is(parse('--version').printed, `${version}\n`);
+});
+
+test("the flags of up are in groups, which begin with the Raft nodes and end with Kafka's", () => {
+  const groups = parse('up --help').printed.split('\n\n');
+  const flags = [
+    '--nodes',
+    '--state-machine',
+    '--listen',
+    '--engine',
+    '--brokers',
+    '--schemas',
+    '--tls-cert',
+    '--help',
+  ];
+  const places = flags.map((flag) => groups.findIndex((group) => new RegExp(`\\n  (-h, )?${flag} `).test(group)));
+  assert.equal(places, [2, 3, 4, 5, 6, 8, 9, 10]);
+  assert.equal(groups[10]?.match(/(?<=\n  (-\w, )?)--[\w-]+/g), [
+    '--log-level',
+    '--timeout',
+    '--output',
+    '--detach',
+    '--help',
+  ]);
 });
 
 test('the help describes the product, and says how clients connect', () => {

@@ -164,7 +164,10 @@ test('a source of the page that is saved during a build reaches the next build',
     `import { writeFileSync } from 'node:fs';\n${config.replace('base:', `${plugins} base:`)}`,
   );
   write('src/base/text/heading.ts', "export const heading = 'saved first';");
-  write('src/console/trace/main.tsx', "import { heading } from '../../base/text/heading.js';\ndocument.title = heading;\n");
+  write(
+    'src/console/trace/main.tsx',
+    "import { heading } from '../../base/text/heading.js';\ndocument.title = heading;\n",
+  );
   await build();
   assert.match(read('dist/page/trace.js'), 'saved first');
   await build();

@@ -35,10 +35,17 @@ export function folderCommands(ask: (request: FolderRequest) => void): Command[]
     });
 
   const repair = new Command('repair')
-    .argument('<folder>')
+    .argument('[folder]')
     .description(
       'rebuild damaged logs from the intact records of all nodes; if entries are lost, list them and change nothing',
     )
-    .action((data: string) => ask({ command: 'repair', data }));
+    .addOption(dataOption().makeOptionMandatory(false))
+    .action((folder: string | undefined, options: { data?: string }) => {
+      if (folder !== undefined && options.data !== undefined)
+        throw usageError('Give the folder either as an argument or with --data.');
+      const data = folder ?? options.data;
+      if (data === undefined) throw usageError("Missing required argument 'folder'. You can also give it with --data.");
+      ask({ command: 'repair', data });
+    });
   return [log, recover, repair];
 }

@@ -3,6 +3,7 @@
 import { Option, type Command } from 'commander';
 import type { GivenOptions } from '../../drill/options.js';
 import { usageError } from '../errors.js';
+import { groupFlags } from '../help-groups.js';
 import { countUpTo, outputOption, parseDuration, type OutputFormat } from '../options.js';
 import { commandWithCluster, testCommandOf, type ParsedRunOptions, type TestCommand } from './run-command.js';
 import { repeatable } from '../remote/verbs.js';
@@ -155,12 +156,10 @@ export function drillCommand(ask: (request: DrillRequest) => void): Command {
   const command = commandWithCluster('drill', ownOptions())
     .description('run a passing test again under each fault of Kafka, and report which ones break it')
     .option('--no-eager', 'let clients wait as long as Apache Kafka does');
+  groupFlags(command, HELP_GROUPS, 'Configure the cluster:');
   const kept: string[] = [];
   for (const option of command.options) {
     const name = option.name();
-    option.helpGroup(
-      Object.entries(HELP_GROUPS).find(([, names]) => names.includes(name))?.[0] ?? 'Configure the cluster:',
-    );
     if (OF_FOLDERS.includes(name) || name === 'eager') option.hideHelp();
     if (name === 'nodes') option.description = 'Raft nodes (default: 1)';
     if (name === 'timeout') {

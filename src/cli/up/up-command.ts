@@ -1,4 +1,4 @@
-/** `conclave up`: its options, the rules between them, and its help. Turns words into a request. */
+/** `conclave up`: its options, and the rules between them. Turns words into a request. */
 
 import { Command, Option } from 'commander';
 import {
@@ -31,6 +31,8 @@ import {
   type ListenAddress,
   type OutputFormat,
 } from '../options.js';
+import { groupFlags } from '../help-groups.js';
+import { UP_FLAG_GROUPS, UP_HELP } from './up-help.js';
 import { checkServing } from './serving.js';
 import { addApplicationOptions, applicationOptionsOf, type ParsedApplicationOptions } from './application-options.js';
 import type { Regions } from '../../cluster/options/regions.js';
@@ -139,45 +141,9 @@ const START_ROUND_TRIPS = 50;
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 type LogLevel = (typeof LOG_LEVELS)[number];
 
-const UP_HELP = `
-Examples:
-  $ conclave up                           six brokers on three racks, sample topics
-  $ conclave up --brokers 1 --empty       one broker, no topics
-  $ conclave up --brokers 0 --nodes 5     only Raft nodes, with the metadata store
-  $ conclave up --nodes 5 --regions 1,2/3,4,5 --link-delay 70ms
-                                          two regions, with round trips of 140 ms between them
-  $ conclave up --state-machine bank.js   Raft nodes with your state machine; see conclave call
-  $ conclave up --topic orders:6          one topic with six partitions
-  $ conclave up --schema-registry         with a schema registry at 127.0.0.1:8081
-  $ conclave up --schemas src/main/avro   with a registry that has your schemas
-  $ conclave up --config-from-env         in place of a Kafka container, with its KAFKA_* variables
-  $ conclave up --topics shop.yaml        your own topics
-  $ conclave up --data ./cluster          keep it in a folder; the next start continues
-  $ conclave up --listen 127.0.0.1:0      serve HTTP on any free port
-  $ conclave up --engine etcd             keep only metadata, in an etcd cluster
-  $ conclave up --check                   run a failover check; exit code 0 if it succeeds
-  $ conclave up --check -o json | jq .failoverMs
-
-The first line of output has the bootstrap.servers for your Kafka client.
-
---config and --config-from-env describe one broker without sample topics. Each setting takes
-effect, is named as not needed, or is refused. --set counts first, then the environment.
-
-A topic file contains Strimzi KafkaTopic resources in YAML (several documents, a List,
-or an OpenShift Template), or the output of kcat -L -J with topics and brokers. Without
---check the cluster runs until Ctrl-C; a second Ctrl-C ends it at once. While it runs, it
-serves HTTP and a live page; an address that other machines can reach requires a --token.
-Brokers and topics that already exist in --data are not changed. With --engine etcd, all
-processes with the same --prefix share one store, and existing topics are not changed.
-
-Exit codes:
-  0    done                               124  a time limit passed
-  1    failed, or the nodes differ        130  stopped by Ctrl-C
-  2    wrong command line or topic file   143  stopped by SIGTERM`;
-
 export function upCommand(ask: (request: AnyUpRequest) => void): Command {
   const command = new Command('up').description(
-    'run Raft nodes until Ctrl-C, with Kafka brokers from 127.0.0.1:9092 on, or with your state machine',
+    'run Raft nodes until Ctrl-C, with your state machine, or with Kafka brokers from 127.0.0.1:9092 on',
   );
   addClusterOptions(command, UP_DEFAULTS)
     .option(
@@ -208,20 +174,20 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
     )
     .option('--check', 'run a failover check: kill a broker and the Raft leader, verify the data, exit')
     .addOption(
-      new Option('--engine <engine>', 'where the metadata is stored; with etcd, Kafka clients cannot connect')
+      new Option('--engine <engine>', 'where the log is stored; with etcd, Kafka clients cannot connect')
         .choices(['embedded', 'etcd'])
         .default('embedded'),
     );
-  return addEtcdOptions(addApplicationOptions(command), 'with --engine etcd')
-    .addHelpText('after', UP_HELP)
-    .action((given: ParsedUpOptions) => {
-      const hasOwnTimeout = command.getOptionValueSource('timeout') !== 'default';
-      const addedMs = hasOwnTimeout ? 0 : START_ROUND_TRIPS * 2 * (given.linkDelay ?? 0);
-      const options = { ...given, timeout: given.timeout + addedMs };
-      if (options.stateMachine !== undefined) ask(machineRequest(options, options.stateMachine));
-      else if (options.compareResults === false) throw usageError('--no-compare-results needs --state-machine.');
-      else ask(options.engine === 'etcd' ? etcdRequest(options) : embeddedRequest(options));
-    });
+  addEtcdOptions(addApplicationOptions(command), 'with --engine etcd');
+  groupFlags(command, UP_FLAG_GROUPS, 'Options:');
+  return command.addHelpText('after', UP_HELP).action((given: ParsedUpOptions) => {
+    const hasOwnTimeout = command.getOptionValueSource('timeout') !== 'default';
+    const addedMs = hasOwnTimeout ? 0 : START_ROUND_TRIPS * 2 * (given.linkDelay ?? 0);
+    const options = { ...given, timeout: given.timeout + addedMs };
+    if (options.stateMachine !== undefined) ask(machineRequest(options, options.stateMachine));
+    else if (options.compareResults === false) throw usageError('--no-compare-results needs --state-machine.');
+    else ask(options.engine === 'etcd' ? etcdRequest(options) : embeddedRequest(options));
+  });
 }
 
 /** Adds the options that describe a cluster. `clusterRequest` reads their values. */
@@ -253,7 +219,7 @@ function addWorkOptions(command: Command, defaults: ClusterDefaults): Command {
     .addOption(
       new Option(
         '--brokers <count>',
-        `brokers to start${mayLackBrokers ? ', or 0 for only Raft nodes' : ''}; with more than 9, all are only registered (default: ${brokers}, or those of the topic file or of --data)`,
+        `brokers to start${mayLackBrokers ? ', or 0 for only Raft nodes' : ''}; at most 9 can run, so with more, none runs and all are only records in the metadata (default: ${brokers}, or those of the topic file or of --data)`,
       ).argParser(countUpTo(1_000, mayLackBrokers ? 0 : 1)),
     )
     .option('--topics <file>', `file with the topics to create (default: ${hasSample ? 'sample topics' : 'none'})`)
@@ -261,7 +227,7 @@ function addWorkOptions(command: Command, defaults: ClusterDefaults): Command {
     .addOption(
       new Option(
         '--listen <address>',
-        `address for HTTP and the live page (default: ${hasFreePorts ? 'any free port' : '127.0.0.1:7400'})`,
+        `address for HTTP and the console (default: ${hasFreePorts ? 'any free port' : '127.0.0.1:7400'})`,
       ).argParser(parseListenAddress),
     )
     .addOption(
