@@ -1,5 +1,5 @@
 /**
- * Warns of commands that read the clock or a random source. It wraps those functions in the thread of a user's state
+ * Warns of commands that read `Date` or a random source. It wraps those functions in the thread of a user's state
  * machine, and leaves their values as they are: a command may spin on the clock, and loggers read it.
  */
 import { syncBuiltinESMExports } from 'node:module';
