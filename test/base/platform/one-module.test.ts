@@ -12,7 +12,9 @@ import {
 const test = suite('differences between systems');
 
 test('only src/base/platform and the build ask which system this is', () => {
-  const others = listProjectFiles().filter((path) => /^(?:actors|src(?!\/platform\/|\/build\/))\/.*\.ts$/.test(path));
+  const others = listProjectFiles().filter((path) =>
+    /^(?:actors|src(?!\/base\/platform\/|\/build\/))\/.*\.ts$/.test(path),
+  );
   const asking = /process\.platform|\bplatform\(\)/;
   assert.equal(
     others.filter((path) => asking.test(readProjectFile(path) ?? '')),
