@@ -181,8 +181,8 @@ const parts = {
 };
 
 /**
- * The folders of `src/kafka/broker`, from the bottom up. None imports a later one, and the files at its top import none of
- * the instruments. So no handler of a request knows what watches or disturbs it.
+ * The folders of `src/kafka/broker`, from the bottom up. None imports a later one, and the files at its top import
+ * none of the instruments. So no handler of a request knows what watches or disturbs it.
  */
 const instruments = ['clients', 'faults', 'control'];
 const brokerParts = ['log', 'replication', 'security', 'findings', 'shortcuts', 'apis', 'connection', ...instruments];

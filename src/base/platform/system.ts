@@ -1,6 +1,6 @@
 /**
- * Which operating system this is. Only `src/base/platform` asks: the other folders call its functions, which do the same
- * job on every system.
+ * Which operating system this is. Only `src/base/platform` asks: the other folders call its functions, which do the
+ * same job on every system.
  */
 
 export const onWindows: boolean = process.platform === 'win32';

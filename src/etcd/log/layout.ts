@@ -22,8 +22,8 @@
  * Processes watch the first five as one range, the hashes, and `snapshot`. Earlier releases ignore the keys with a
  * hyphen. These only help, so a value of another form counts as absent.
  *
- * The line of a batch that changes the rules (`src/base/versions/rules.ts`) has another form. Programs that know no versions
- * of rules would skip such an entry, but they refuse this form and stop.
+ * The line of a batch that changes the rules (`src/base/versions/rules.ts`) has another form. Programs that know no
+ * versions of rules would skip such an entry, but they refuse this form and stop.
  *
  * The log of a user's state machine has format 2: its head and the line of each batch name the state machine, in a form
  * that earlier programs refuse. The head alone would not do: a process that found the prefix empty sees batches first.
