@@ -17,7 +17,7 @@ test file's path. Without one, all files run except the long ones.
   -h, --help        print this help`;
 
 export interface RunnerOptions {
-  /** Each is a part of a path such as `test/cli/up.test.ts`. */
+  /** Each is a part of a path such as `test/cli/up/check.test.ts`. */
   readonly filters: readonly string[];
   readonly name: string | undefined;
   readonly watch: boolean;

@@ -85,7 +85,7 @@ export interface KafkaHelpers {
 }
 
 /** The members of `Cluster` that need brokers or Kafka's metadata. */
-export interface KafkaCluster extends KafkaHelpers {
+export interface KafkaFeatures extends KafkaHelpers {
   /** The ids of the brokers in this process. Empty unless the option `brokers` asked for some. */
   readonly brokerIds: readonly number[];
   /** The list of addresses to configure in a Kafka client. */

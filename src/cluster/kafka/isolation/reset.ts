@@ -1,7 +1,4 @@
-/**
- * `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. `clear()` begins the
- * same way.
- */
+/** `cluster.reset()`: once the nodes are back, restarts the brokers and returns to the baseline. */
 import { deadlineIn } from '../../../consensus/client/waiting.js';
 import type { ClusterHost } from '../../hosts/cluster-host.js';
 import type { Cluster } from '../../cluster.js';
