@@ -34,7 +34,8 @@ const INTRODUCTION = `Measure the operations of the store, or your own load:
   $ conclave bench ./load.mjs           the operation that your module exports
   $ conclave bench ops --help           the options of both, such as --nodes
 
-Without ops or a module, it runs Conclave's own suite, which the rest describes.`;
+Without ops or a module, it runs Conclave's own suite. The rest of this help is
+about that suite, whose benchmarks are called questions.`;
 
 const help = (questions: readonly string[]): string => `
 Questions:
@@ -45,7 +46,7 @@ Examples:
   $ conclave bench --json before.json               everything, in over 20 minutes; 30 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
   $ conclave bench --only clients,failover          only these questions
-  $ conclave bench --only kafka-warm                only beside a warm Apache Kafka, in about ten minutes
+  $ conclave bench --only kafka-warm                only the comparison with a warm Apache Kafka, in about ten minutes
   $ conclave bench --charts charts                  also draws SVG charts
 
 Each figure and what it is compared with are measured in turns, so that a busy machine slows both.

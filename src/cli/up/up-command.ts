@@ -207,7 +207,7 @@ export function addClusterOptions(command: Command, defaults: ClusterDefaults): 
   ).implies({ schemaRegistry: true });
   const unchecked = new Option(
     '--no-validate-new-schemas',
-    'run a schema registry that takes what older ones took, such as an Avro default of the wrong type',
+    'run a schema registry that accepts what older registries accepted, such as an Avro default of the wrong type',
   ).implies({ schemaRegistry: true });
   command.addOption(registry.argParser(parseListenAddress)).addOption(schemas).addOption(unchecked);
   return addSecurityOptions(command);
@@ -219,7 +219,7 @@ function addWorkOptions(command: Command, defaults: ClusterDefaults): Command {
     .addOption(
       new Option(
         '--brokers <count>',
-        `brokers to start${mayLackBrokers ? ', or 0 for only Raft nodes' : ''}; at most 9 can run, so with more, none runs and all are only records in the metadata (default: ${brokers}, or those of the topic file or of --data)`,
+        `brokers to start${mayLackBrokers ? ', or 0 for only Raft nodes' : ''}; above 9, none runs, and all are only registered in the metadata (default: ${brokers}, or those of the topic file or of --data)`,
       ).argParser(countUpTo(1_000, mayLackBrokers ? 0 : 1)),
     )
     .option('--topics <file>', `file with the topics to create (default: ${hasSample ? 'sample topics' : 'none'})`)
@@ -256,7 +256,7 @@ function addEmbeddedOptions(command: Command): Command {
         .default([], 'none'),
     )
     .option('--strict', 'refuse what Apache Kafka refuses by default, instead of only reporting it')
-    .option('--eager', 'spare clients the waits from which a test gains nothing');
+    .option('--eager', "skip waits that only slow a test, such as a closing consumer's last fetch");
 }
 
 function embeddedRequest(options: ParsedUpOptions): UpRequest {

@@ -63,7 +63,8 @@ A topic file contains Strimzi KafkaTopic resources in YAML (several documents, a
 or an OpenShift Template), or the output of kcat -L -J with topics and brokers.
 
 --config and --config-from-env describe one broker without sample topics. Each setting takes
-effect, is named as not needed, or is refused. --set counts first, then the environment.
+effect, is named as not needed, or is refused. --set overrides the environment, which
+overrides --config.
 
 Exit codes:
   0    done                               124  a time limit passed
