@@ -312,7 +312,14 @@ test('a replay whose results are compared gets no snapshot before its end', () =
   assert.equal(bench.capturedAt, [0]);
 });
 
-test('the first write after such a replay is saved', () => {
+test('a state machine with bytes gets snapshots during its replay too', () => {
+  const bench = new Bench({ ...SHARED, machine: {} as never, snapshotEntries: 1, checksResults: true });
+  bench.replayEnd = 2;
+  bench.apply({ answer: false });
+  assert.equal(bench.capturedAt, [0]);
+});
+
+test('the first write after a compared replay is saved', () => {
   const bench = new Bench({ ...SHARED, checksResults: true });
   bench.replayEnd = Infinity;
   bench.apply({ answer: false });

@@ -226,6 +226,25 @@ for (const isEarly of [true, false]) {
   });
 }
 
+test('a store warns of a saved snapshot only if it is its own, and its state has diverged', () => {
+  const [hashes] = new DrivenStore(SHARED).commit('+ab').toEngine('resultHashes');
+  assert.ok(hashes);
+  const warningsAfterSave = (suffix: string, isOwn: boolean): number => {
+    const { store, shell } = new DrivenStore(SHARED, suffix).commit('+ab', { answer: false });
+    store.receiveFromNode(hashes);
+    const before = shell.warnings.length;
+    store.receiveFromNode({ kind: 'snapshotSaved', index: 3, bytes: 1, isOwn });
+    return shell.warnings.length - before;
+  };
+  assert.equal([warningsAfterSave('!', true), warningsAfterSave('!', false), warningsAfterSave('', true)], [1, 0, 0]);
+});
+
+test('the rules are in force unless a controller has some to activate', () => {
+  const areInForce = (controller: unknown, pending: number | null): boolean =>
+    new DrivenStore({ controller: controller as never, pendingRules: () => pending }).store.areRulesInForce();
+  assert.equal([areInForce(null, null), areInForce({}, null), areInForce({}, 17)], [true, true, false]);
+});
+
 test("a snapshot of another process's writes leaves only when their hashes have come, or are overdue", () => {
   const [hashes] = new DrivenStore(SHARED).commit('+ab').toEngine('resultHashes');
   for (const arriving of [hashes, undefined]) {
