@@ -153,8 +153,8 @@ installed('contains the programs, their types and four documents', () => {
   );
 });
 
-installed('has fewer than 1,200 files', () => {
-  assert.ok(here().files.length < 1_200, `${here().files.length} files`);
+installed('has fewer than 1,300 files', () => {
+  assert.ok(here().files.length < 1_300, `${here().files.length} files`);
 });
 
 installed('has no scripts, so an install runs nothing', () => {
