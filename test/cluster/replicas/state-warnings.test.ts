@@ -152,8 +152,10 @@ test('an addNode() that fails at any of its writes leaves nothing behind', () =>
       for (; ; failures += 1) {
         let writes = 0;
         fs.writeSync = (...given: unknown[]) => {
-          writes += 1;
-          if (writes > failures) throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
+          // The lock's heartbeat comes at any time, and needs no space, since it overwrites text.
+          const needsSpace = typeof given[1] !== 'string';
+          if (needsSpace) writes += 1;
+          if (needsSpace && writes > failures) throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
           return Reflect.apply(writeSync, fs, given) as number;
         };
         const adding = cluster.addNode();
