@@ -35,7 +35,8 @@ test('the tests of the tools and of upgrades pass', async () => {
   const words = ['dist/test/run.js', 'test/offline/', 'upgrade/old-logs', 'upgrade/broker-folder'];
   // The further seeds would outlast the deadline of a program in Wine. The gate `marked` runs them on Linux.
   const env = { ...WITHOUT_KEEP_ALIVE, [IN_FULL]: 'false' };
-  await succeeded(runNode(words, { cwd: fileURLToPath(repositoryRoot), env }));
+  // These tests take four minutes of CPU time in Wine, and share the cores with the gate's other files.
+  await succeeded(runNode(words, { cwd: fileURLToPath(repositoryRoot), env, timeoutMs: 720_000 }));
 });
 
 run();
