@@ -17,6 +17,8 @@ import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 
 /** How often an idle thread shows the host that it is not blocked. */
 const PROGRESS_INTERVAL_MS = 1_000;
+/** The user's handlers may be slow, so results, other ports and timers get their turn after this much work. */
+const SLICE_MS = 20;
 
 export default function userStore(task: ActorTask<ClusterActors['metadata-store']>): Promise<ActorOutcome> {
   return serveActor(task, async (context) => {
@@ -41,6 +43,8 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
       publish: () => null,
       // A cheap `apply` would lose more through the additional messages than it gains.
       maxUnsplitEntries: Number.POSITIVE_INFINITY,
+      sliceMs: SLICE_MS,
+      abandonedReads: record.abandonedReads,
     });
   });
 }

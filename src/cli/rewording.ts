@@ -13,6 +13,7 @@ const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   forceMethod: 'conclave snapshot force',
   compareStates: 'Compare their states with conclave verify.',
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
+  maxPendingCalls: 'start conclave up with --max-pending-calls',
   startTimeout: 'Check that etcd runs and has a majority.',
   // Only `conclave call` has a flag for the request id, and it adds that advice itself.
   requestId: 'It may still take effect.',

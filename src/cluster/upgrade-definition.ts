@@ -1,7 +1,7 @@
 /** Puts the version of a user's definition in force: at the start of a cluster, and for `upgrade()` on etcd. */
 import { toClusterError } from '../base/errors/errors.js';
 import type { Actor } from '../runtime/actor-system.js';
-import type { CallOptions } from '../consensus/client/options.js';
+import { uncounted, type CallOptions } from '../consensus/client/options.js';
 import type { Proposer } from '../consensus/client/proposer.js';
 import { MAX_DELAY_MS } from '../consensus/client/start-options.js';
 import { checkDeadline, type StartDeadline } from '../consensus/client/waiting.js';
@@ -24,7 +24,7 @@ export async function proposeUpgrade(
   options?: CallOptions,
 ): Promise<boolean> {
   const entry = await prepareEntry(store, isShared);
-  if (entry !== null) await proposer.propose(entry, options);
+  if (entry !== null) await proposer.propose(entry, uncounted(options));
   return entry !== null;
 }
 
@@ -48,7 +48,7 @@ export async function upgradeAtStart(
   }
   // An aborted backup must not be followed by the upgrade.
   checkDeadline(deadline);
-  await proposer.propose(entry, { timeoutMs: MAX_DELAY_MS });
+  await proposer.propose(entry, uncounted({ timeoutMs: MAX_DELAY_MS }));
   deadline.advance();
 }
 

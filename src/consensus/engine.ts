@@ -42,9 +42,9 @@ export type HostToEngine =
    */
   | { readonly kind: 'read'; readonly batch: ReadBatch; readonly toController: boolean };
 
-/** A batch of reads, which is answered or refused as a whole. */
+/** A batch of reads, which is refused as a whole, and ends with one `readAnswers`. */
 export interface ReadBatch {
-  /** Unique within the host. */
+  /** The number of its first read. Each read of a host has its own number. */
   readonly id: number;
   readonly requests: readonly unknown[];
 }
@@ -131,7 +131,7 @@ export interface ReadResults {
   readonly parked: readonly number[];
 }
 
-/** Results of parked reads. `index` is the applied index at which the values hold. */
+/** Results of parked reads, or the first results of a slow batch. `index` is the applied index at which they hold. */
 export interface ParkedResults {
   readonly kind: 'parkedAnswers';
   readonly index: number;

@@ -62,6 +62,7 @@ export class DefinedReplica implements Replica<object> {
   #isNew = true;
   #lastWriteIndex = 0;
   #lastMigration: MigrationHash | null = null;
+  #onCall: ((name: string) => void) | undefined;
   readonly #warnings = new Warnings();
 
   constructor(definition: AnyDefinition) {
@@ -75,6 +76,7 @@ export class DefinedReplica implements Replica<object> {
     this[DEFINED] = {
       checksDeterminism: definition.checkDeterminism ?? true,
       warnWith: (warn) => this.#warnings.sendTo(warn),
+      onCall: (listener) => (this.#onCall = listener),
       version: () => this.#inForce.version,
       lacksVersion: () => findVersion(definition, this.#inForce.version) === undefined,
       lastWriteIndex: () => this.#lastWriteIndex,
@@ -105,6 +107,7 @@ export class DefinedReplica implements Replica<object> {
     const running = findVersion(this.#definition, version);
     const handler = findHandler(running?.queries ?? {}, name);
     if (handler !== undefined) {
+      this.#onCall?.(String(name));
       const warn = this.#warnings.about(`the query ${String(name)}()`);
       return this.#requireEngine().query({ handler, context: { now }, args, decodeArgs: () => argsIn(request), warn });
     }
@@ -189,6 +192,7 @@ export class DefinedReplica implements Replica<object> {
     }
     const handler = findHandler(requireVersion(this.#definition, version).commands, name);
     if (handler !== undefined) {
+      this.#onCall?.(String(name));
       const context: CommandContext = { now, index };
       const warn = this.#warnings.about(`the command ${String(name)}()`, index);
       const rules = FORMAT_RULES[this.#inForce.format];

@@ -9,6 +9,7 @@ export const ADVICE = {
   forceMethod: 'takeSnapshot({ force: true })',
   compareStates: 'Compare their states with conclave verify, or cluster.verify().',
   proposalTimeout: 'Keep less in the state, or set a larger proposalTimeoutMs.',
+  maxPendingCalls: 'set maxPendingCalls to',
   startTimeout: 'Set a larger startTimeoutMs to allow more time.',
   requestId: 'Retry it with the same request id. The error has it as details.requestId.',
   tlsFiles: 'check caFile, certFile and keyFile',

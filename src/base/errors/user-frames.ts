@@ -4,21 +4,40 @@
  */
 import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { causesOf, ClusterError, messageOf } from './errors.js';
+import { causesOf, ClusterError, messageOf, toClusterError, type ErrorValue } from './errors.js';
 import { warn } from './warn.js';
 
 const OWN_FOLDERS = ['dist/src', 'dist/threads', 'dist/commonjs', 'dist/library', 'dist/programs', 'src', 'actors'];
 const ROOT_URL = new URL('../../../../', import.meta.url).href;
 const SITE_FRAMES = 16;
 let ownPaths: readonly string[] | undefined;
+const withoutStack = new WeakSet<ClusterError>();
 
 /** The current stack. Conclave's own frames could fill V8's default limit. */
 export function captureSite(): Error {
+  return withStackLimit(SITE_FRAMES, () => new Error());
+}
+
+/** An error that gets its stack later, from `withAwaitingFrames` or a site. The stack is most of an error's cost. */
+export function errorWithoutStack(value: ErrorValue): ClusterError {
+  const error = withStackLimit(0, () => toClusterError(value));
+  withoutStack.add(error);
+  return error;
+}
+
+/** Gives an error the user's frames of the current stack, to which V8 adds the functions that await the call. */
+export function withAwaitingFrames(error: ClusterError): ClusterError {
+  if (!withoutStack.delete(error)) return withUserFrames(error, captureSite());
+  withStackLimit(SITE_FRAMES, () => Error.captureStackTrace(error));
+  return withUserFrames(error, error);
+}
+
+function withStackLimit<Result>(frames: number, work: () => Result): Result {
   const limit = Error.stackTraceLimit;
-  Reflect.set(Error, 'stackTraceLimit', SITE_FRAMES);
-  const site = new Error();
+  Reflect.set(Error, 'stackTraceLimit', frames);
+  const result = work();
   Reflect.set(Error, 'stackTraceLimit', limit);
-  return site;
+  return result;
 }
 
 /** The frames of an error and of its causes, innermost first, without those of Conclave and Node. */

@@ -32,6 +32,11 @@ export const performance = {
   timeOrigin: nodePerformance.timeOrigin,
 };
 
+/** A monotonic clock that all threads of the process share, and that never stops. */
+export function processNow(): number {
+  return performance.timeOrigin + realNow();
+}
+
 /** Stops `performance.now()`, and so every deadline of this thread, until the result is called. */
 export function stopClock(): () => void {
   const stop = {};

@@ -13,6 +13,7 @@ import {
   type ParsedSecurityOptions,
   type SecurityFiles,
 } from './broker-security.js';
+import { clientLimits } from '../../consensus/client/limits.js';
 import { usageError } from '../errors.js';
 import { parseToken } from '../remote/verbs.js';
 import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.js';
@@ -113,6 +114,7 @@ export interface UpMachineRequest extends NodesRequest {
   /** The URL of the module, as a string, since `--detach` serializes the request. */
   module: string;
   compareResults: boolean;
+  maxPendingCalls?: number;
   /** Null: Raft nodes order the entries. */
   etcd: EtcdTarget | null;
 }
@@ -163,6 +165,11 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
     )
     .addOption(stateMachineOption())
     .option('--no-compare-results', 'with --state-machine: turn off the automatic checks of results and state')
+    .option(
+      '--max-pending-calls <count>',
+      'with --state-machine: refuse a command with 429 while this many are unanswered, and likewise a query',
+      countUpTo(clientLimits.maxPendingOperations),
+    )
     .addOption(outputOption())
     .addOption(
       new Option(
@@ -186,6 +193,7 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
     const options = { ...given, timeout: given.timeout + addedMs };
     if (options.stateMachine !== undefined) ask(machineRequest(options, options.stateMachine));
     else if (options.compareResults === false) throw usageError('--no-compare-results needs --state-machine.');
+    else if (options.maxPendingCalls !== undefined) throw usageError('--max-pending-calls needs --state-machine.');
     else ask(options.engine === 'etcd' ? etcdRequest(options) : embeddedRequest(options));
   });
 }
@@ -341,6 +349,7 @@ function machineRequest(options: ParsedUpOptions, { href: module }: URL): UpMach
     module,
     etcd,
     compareResults: options.compareResults !== false,
+    ...(options.maxPendingCalls !== undefined && { maxPendingCalls: options.maxPendingCalls }),
   };
 }
 
@@ -412,6 +421,7 @@ function workOf(options: ParsedClusterOptions): UpWork {
 interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
   engine: 'embedded' | 'etcd';
   compareResults?: boolean;
+  maxPendingCalls?: number;
   output: OutputFormat;
   check?: boolean;
 }

@@ -2,7 +2,14 @@
 
 export const UP_FLAG_GROUPS = {
   'Raft nodes:': ['nodes', 'data', 'durability', 'wipe', 'election-timeout', 'regions', 'link-delay'],
-  'Your own state machine:': ['state-machine', 'no-compare-results', 'call-token', 'idempotency-key', 'max-call-bytes'],
+  'Your own state machine:': [
+    'state-machine',
+    'no-compare-results',
+    'call-token',
+    'idempotency-key',
+    'max-call-bytes',
+    'max-pending-calls',
+  ],
   'The HTTP service:': ['listen', 'token', 'read-only', 'allow-host', 'exit-when-unready'],
   'etcd, in place of the Raft nodes:': [
     'engine',

@@ -3,7 +3,8 @@
  * leadership.
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import type { Read, ReadLane, ReadLink } from './reads.js';
+import type { LoadGate } from './load-gate.js';
+import type { Read, ReadLane, ReadLink, SharedReplica } from './reads.js';
 import type { HostToEngine, ParkedRead, ReadBatch } from '../engine.js';
 import { flattenProposal, unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import {
@@ -20,7 +21,17 @@ type Leadership = Extract<NodeToHost, { readonly kind: 'leadership' }>['leadersh
 export interface Target {
   readonly nodeId: number;
   readonly admission: number;
+  readonly replica?: SharedReplica | undefined;
   post(message: HostToEngine): void;
+}
+
+export interface AttachedNodeOptions {
+  readonly id: number;
+  readonly instanceId: number;
+  readonly nodePort: MessagePort;
+  readonly storePort: MessagePort;
+  readonly replica: SharedReplica | undefined;
+  readonly queryGate: LoadGate;
 }
 
 export class AttachedNode implements ReadLink {
@@ -29,13 +40,17 @@ export class AttachedNode implements ReadLink {
   readonly parked = new Map<string, Read>();
   readonly id: number;
   readonly instanceId: number;
+  readonly replica: SharedReplica | undefined;
+  readonly queryGate: LoadGate;
   readonly #nodePort: MessagePort;
   readonly #storePort: MessagePort;
   #leadership: Leadership | null = null;
   /** Remains the same object while the same admission of the same term is open. */
   #target: Target | null = null;
 
-  constructor(id: number, instanceId: number, nodePort: MessagePort, storePort: MessagePort) {
+  constructor({ id, instanceId, nodePort, storePort, replica, queryGate }: AttachedNodeOptions) {
+    this.replica = replica;
+    this.queryGate = queryGate;
     this.id = id;
     this.instanceId = instanceId;
     this.#nodePort = nodePort;
@@ -64,6 +79,7 @@ export class AttachedNode implements ReadLink {
       this.#target = {
         nodeId: this.id,
         admission,
+        replica: this.replica,
         post: (message) => this.#postToNode(message),
       };
     }

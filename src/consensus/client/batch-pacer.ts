@@ -2,9 +2,6 @@
  * Decides when the next batch of writes, or of one lane's reads, may be sent. While responses come quickly, only two
  * batches are in flight, so batches grow with the load and share the cost of their messages. On slow links a call would
  * then wait up to a round trip before it is sent. So further batches follow at a fixed interval.
- *
- * A node that has let a call expire is more likely overloaded than distant. Further batches would only queue there, and
- * run after their callers have given up, so they wait here until that call is answered.
  */
 import type { Clock } from '../../base/time/clock.js';
 import { clientLimits } from './limits.js';
@@ -27,9 +24,8 @@ export class BatchPacer {
    * Whether the caller may send a batch now. Call it only while calls are waiting. If it is too early, a timer
    * schedules the next flush. At the limit of batches there is no timer, since only a response makes room.
    */
-  admit(batchesInFlight: number, hasExpiredCall: boolean): boolean {
-    const maxBatches = hasExpiredCall ? clientLimits.maxUnpacedBatches : clientLimits.maxInFlightBatches;
-    if (batchesInFlight >= maxBatches) return false;
+  admit(batchesInFlight: number): boolean {
+    if (batchesInFlight >= clientLimits.maxInFlightBatches) return false;
     const { clock } = this.#host;
     const nowMs = clock.now();
     const waitMs = this.#sentAtMs + clientLimits.batchIntervalMs - nowMs;

@@ -1,6 +1,6 @@
 /** Makes the error of a write or read show the line of its call, although it arises in a message handler or timer. */
-import { ClusterError } from '../../base/errors/errors.js';
-import { captureSite, withUserFrames } from '../../base/errors/user-frames.js';
+import { ClusterError, type ErrorValue } from '../../base/errors/errors.js';
+import { captureSite, errorWithoutStack, withAwaitingFrames, withUserFrames } from '../../base/errors/user-frames.js';
 
 /** Further calls get the line of their `await`, which is looked up only if they fail. */
 const CAPTURES_PER_WINDOW = 200;
@@ -42,9 +42,12 @@ export class Caller {
   /** Dropped when the call settles, since a stack holds on to the objects of its frames. */
   #site: Error | null;
   readonly #onSuccess: OnSuccess | undefined;
+  readonly #isWrapped: boolean;
 
-  constructor(site: Error | null = null, onSuccess?: OnSuccess) {
+  /** `isWrapped`: the user's promise belongs to another `Caller`, which gives the error its stack. */
+  constructor(site: Error | null = null, onSuccess?: OnSuccess, isWrapped = false) {
     this.#site = site;
+    this.#isWrapped = isWrapped;
     this.#onSuccess = onSuccess;
     this.promise = new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -63,10 +66,17 @@ export class Caller {
   reject(error: unknown): void {
     const site = this.#site;
     this.#site = null;
-    const fail = (): void =>
-      this.#reject(error instanceof ClusterError ? withUserFrames(error, site ?? captureSite()) : error);
+    const fail = (): void => {
+      if (this.#isWrapped || !(error instanceof ClusterError)) this.#reject(error);
+      else this.#reject(site === null ? withAwaitingFrames(error) : withUserFrames(error, site));
+    };
     if (site === null || deferredCalls > 0) this.#defer(fail);
     else fail();
+  }
+
+  /** Like `reject`, with a single error and a single stack. Thousands of calls can fail at once. */
+  fail(error: ErrorValue): void {
+    this.reject(error instanceof ClusterError ? error : errorWithoutStack(error));
   }
 
   #follow(outcome: Promise<unknown>): void {

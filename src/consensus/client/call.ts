@@ -27,6 +27,8 @@ export interface TimedCall extends CallLimits {
   readonly calledAtMs: number;
   /** The method that was called, for errors. Its arguments may follow, as in "getTopic(name)". */
   readonly method?: string | undefined;
+  /** Whether this is a user's command or query of their state machine, and so part of a `Backlog`. */
+  readonly isCounted?: boolean | undefined;
 }
 
 export interface Call extends CallLimits {

@@ -1,5 +1,5 @@
 /** The counters of a host's calls: pending ones, and writes that ended without a response. */
-import type { ClusterError, ErrorCode } from '../../base/errors/errors.js';
+import type { ErrorCode, ErrorValue } from '../../base/errors/errors.js';
 import { Histogram, type HistogramCounts } from '../metrics/histogram.js';
 import { performance } from '../../base/time/real-time.js';
 
@@ -26,7 +26,7 @@ export class FailureCounts {
     ),
   );
 
-  counted(error: ClusterError): ClusterError {
+  counted(error: ErrorValue): ErrorValue {
     this.#counts.set(error.code, (this.#counts.get(error.code) ?? 0) + 1);
     return error;
   }

@@ -31,8 +31,8 @@ export const clientLimits = {
   /** Waiting reads, sent or not. */
   maxPendingReads: 65_536,
   /**
-   * How many writes of a session that ended as `OutcomeUnknown` keep their results, and for how many later sequence
-   * numbers. An outage can end every write in flight that way, and each retry takes a sequence number. So the age
+   * How many writes of a session that ended as `OutcomeUnknown` keep their results, and for how many later answered
+   * writes. An outage can end every write in flight that way, and each retry is such a later write. So the age
    * grows with their number: a few of them must not fill the replicated `MAX_RESULTS`, which all sessions share.
    */
   maxUnknownWrites: MAX_IN_FLIGHT_OPERATIONS,

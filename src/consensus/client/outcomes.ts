@@ -1,6 +1,6 @@
 /** The errors that end a call without a response, with the same wording for writes and reads. */
 import type { StateMachineError } from '../state-machine/state-machine.js';
-import { ClusterError, invalid, toClusterError, type ErrorValue } from '../../base/errors/errors.js';
+import { ClusterError, invalid, type ErrorValue } from '../../base/errors/errors.js';
 import { asSentence } from '../../base/text/words.js';
 import type { Interruption, TimedCall } from './call.js';
 import { clientLimits } from './limits.js';
@@ -9,27 +9,21 @@ import { ADVICE, type MajorityFault } from '../../base/errors/advice.js';
 import { parseGeneratedRequestId } from '../state-machine/request-id.js';
 
 /** The write was sent, and may take effect now or later. Only a retry with the same request id reveals which. */
-export function outcomeUnknown(write: Write, cause: Interruption): ClusterError {
+export function outcomeUnknown(write: Write, cause: Interruption): ErrorValue {
   const requestId = write.options.requestId ?? write.session.requestId(write.sequence);
-  return new ClusterError(
-    'OutcomeUnknown',
-    `The write was sent, but no response arrived (${cause}). ${ADVICE.requestId}`,
-    {
-      requestId,
-      cause,
-    },
-  );
+  const message = `The write was sent, but no response arrived (${cause}). ${ADVICE.requestId}`;
+  return { code: 'OutcomeUnknown', message, details: { requestId, cause } };
 }
 
 /** The state machine no longer knows the write, or the one that its request id names. */
-export function forgotten(write: Write): ClusterError {
+export function forgotten(write: Write): ErrorValue {
   const { requestId } = write.options;
   if (requestId === undefined || parseGeneratedRequestId(requestId) === undefined)
     return outcomeUnknown(write, 'Timeout');
   const message =
     'The request id has the form UUID:NUMBER of a generated id, but names no write that is still known, so this attempt was not run. ' +
     'If the id is your own, choose another form. If it came from an error, read the state to learn the outcome.';
-  return new ClusterError('OutcomeUnknown', message, { requestId, cause: 'Timeout', reason: 'unknownGeneratedId' });
+  return { code: 'OutcomeUnknown', message, details: { requestId, cause: 'Timeout', reason: 'unknownGeneratedId' } };
 }
 
 export function otherOperation({ options: { requestId } }: Write): ClusterError {
@@ -40,15 +34,15 @@ export function otherOperation({ options: { requestId } }: Write): ClusterError 
 }
 
 /** For reads, and for writes that were never sent: they have no effect. `problem`: why nothing could be done. */
-export function neverSent(cause: Interruption, leader: number | null, problem: ErrorValue | null): ClusterError {
+export function neverSent(cause: Interruption, leader: number | null, problem: ErrorValue | null): ErrorValue {
   switch (cause) {
     case 'Timeout':
-      if (problem !== null) return toClusterError(problem);
+      if (problem !== null) return problem;
       return leader === null
-        ? new ClusterError('NoLeader', 'Timed out waiting for a leader.')
-        : new ClusterError('Timeout', `Timed out before the call could complete. Node ${leader} was the leader.`);
+        ? { code: 'NoLeader', message: 'Timed out waiting for a leader.' }
+        : { code: 'Timeout', message: `Timed out before the call could complete. Node ${leader} was the leader.` };
     case 'Aborted':
-      return new ClusterError('Aborted', 'The call was aborted by its signal.');
+      return { code: 'Aborted', message: 'The call was aborted by its signal.' };
     case 'Stopped':
       return stopped();
   }
@@ -69,7 +63,7 @@ export function leaderLostForGood(): ClusterError {
 /** `ended`: the error that the call would have without this explanation. Its code and details stay. */
 export function machineFailed(
   failure: StateMachineError,
-  ended = new ClusterError('NoLeader', ''),
+  ended: ErrorValue = { code: 'NoLeader', message: '' },
   nodeId?: number,
 ): ClusterError {
   const { message, method, index, cause } = failure;
@@ -100,25 +94,33 @@ interface TimeoutCauses {
   /** What holds up the user's state machine. */
   readonly stall: string | null | undefined;
   readonly lostMajority: LostMajority | null | undefined;
+  readonly overload: string | null;
 }
 
 /** Adds sentences to the error of a call that has timed out. Its code and details stay. */
-export function withTimeoutCauses(error: ClusterError, { call, stall, lostMajority }: TimeoutCauses): ClusterError {
+export function withTimeoutCauses(
+  error: ErrorValue,
+  { call, stall, lostMajority, overload }: TimeoutCauses,
+): ErrorValue {
   const sentences = [
     stall,
     asSentence(error.message),
     call && `The timeout was ${Math.round(call.deadline - call.calledAtMs)} ms.`,
     call?.method !== undefined && `The call was ${call.method.replace(/\(.*/, '')}().`,
+    overload,
     lostMajority?.message,
   ];
-  return new ClusterError(error.code, sentences.filter(Boolean).join(' '), {
-    ...error.details,
-    ...lostMajority?.details,
-  });
+  const details = { ...error.details, ...lostMajority?.details };
+  return { code: error.code, message: sentences.filter(Boolean).join(' '), details };
 }
 
-export function overloaded(what: string): ClusterError {
-  return new ClusterError('Overloaded', `Too many ${what} are pending.`);
+export function overloaded(what: string): ErrorValue {
+  return { code: 'Overloaded', message: `Too many ${what} are pending.` };
+}
+
+export function beyondPendingCalls(what: 'commands' | 'queries', limit: number): ErrorValue {
+  const message = `The state machine has reached its limit of unanswered ${what}, which is ${limit}. This call has had no effect. Retry it later.`;
+  return { code: 'Overloaded', message, details: { reason: 'maxPendingCalls' } };
 }
 
 export function tooLarge(): ClusterError {

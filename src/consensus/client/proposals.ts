@@ -7,17 +7,27 @@
  * promise that it had no effect. A write that was sent ends with its answer or with `OutcomeUnknown`.
  */
 import { assert, must } from '../../base/errors/assert.js';
-import type { ClusterError } from '../../base/errors/errors.js';
+import type { ClusterError, ErrorValue } from '../../base/errors/errors.js';
 import { packPayloads, payloadAt, type PackedPayloads } from '../raft/entries.js';
 import type { ResultRun } from '../state-machine/result-runs.js';
 import { openEnvelope, sealEnvelope, sealOpening } from '../state-machine/envelope.js';
 import { uuidOfSession } from '../state-machine/request-id.js';
 import type { StateMachineError } from '../state-machine/state-machine.js';
-import { BatchPacer, type PacerHost } from './batch-pacer.js';
+import { Backlog, Ticket } from './backlog.js';
+import { BatchPacer } from './batch-pacer.js';
 import type { AbortWatch, Interruption, TimedCall } from './call.js';
 import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
-import { forgotten, machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
+import { LoadGate, type LoadHost, type Overload } from './load-gate.js';
+import {
+  beyondPendingCalls,
+  forgotten,
+  machineFailed,
+  notLeader,
+  otherOperation,
+  outcomeUnknown,
+  overloaded,
+} from './outcomes.js';
 import type { Target } from './attached-node.js';
 import { SendWindow } from './send-window.js';
 import { StoreSession } from './store-session.js';
@@ -35,27 +45,30 @@ import {
 export type Trace = (details: object, message: string) => void;
 
 /** Adds the reason to the error of a write whose outcome is unknown. */
-export type Explain = (error: ClusterError) => ClusterError;
+export type Explain = (error: ErrorValue) => ErrorValue;
 
-export interface ProposalsHost extends PacerHost {
+export interface ProposalsHost extends LoadHost {
   readonly trace?: Trace | undefined;
   readonly aborts: AbortWatch;
   /** Null: none known. */
   leaderId(): number | null;
   /** The error for a call that was not sent in time. */
-  neverSent(cause: Interruption, call: TimedCall): ClusterError;
-  /** Adds what is known about the cause of a timeout. */
-  explainTimeout?(error: ClusterError, call: TimedCall): ClusterError;
+  neverSent(cause: Interruption): ErrorValue;
+  /** Adds what is known about the cause. */
+  explain?(error: ErrorValue, cause: Interruption, call: TimedCall, overload: Overload | null): ErrorValue;
 }
 
 export class Proposals {
   /** Refusals by the state machine do not count as failures. */
   readonly failures = new FailureCounts();
   readonly answers = new ResultMeter();
+  readonly backlog: Backlog;
   readonly #host: ProposalsHost;
   readonly #list = new WriteList();
   readonly #window = new SendWindow();
   readonly #pacer: BatchPacer;
+  /** It outlasts a change of leader, since every replica runs every command. */
+  readonly #gate: LoadGate;
   /** The sessions with a pending write. */
   readonly #sessions = new Map<string, StoreSession<Write>>();
   /**
@@ -74,6 +87,8 @@ export class Proposals {
   constructor(host: ProposalsHost) {
     this.#host = host;
     this.#pacer = new BatchPacer(host);
+    this.backlog = new Backlog(host);
+    this.#gate = new LoadGate('command', host);
   }
 
   get idle(): boolean {
@@ -88,10 +103,13 @@ export class Proposals {
     const { caller } = settlement;
     const bytes = this.#list.bytes + command.bytes.length;
     if (this.#list.operations >= clientLimits.maxPendingOperations || bytes > clientLimits.maxPendingBytes) {
-      caller.reject(this.failures.counted(overloaded('writes')));
+      caller.fail(this.failures.counted(overloaded('writes')));
     } else if (writer.nodeId !== null && writer.nodeId !== this.#target?.nodeId) {
-      caller.reject(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
+      caller.fail(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
+    } else if (options.isCounted === true && this.backlog.isFull) {
+      caller.fail(this.failures.counted(beyondPendingCalls('commands', this.backlog.size)));
     } else {
+      if (this.backlog.size === 0) this.#gate.endOverload();
       const write = this.#append(writer, command, options, settlement);
       this.#deferrable = command.isDeferrable === true ? write : null;
       if (options.signal !== undefined) this.#host.aborts.add(options.signal, write);
@@ -99,14 +117,19 @@ export class Proposals {
     }
   }
 
-  /** Sends waiting writes, as far as the window and the pacer allow. */
+  /** Sends waiting writes, as far as the window, the gate and the pacer allow. */
   flush(): void {
     const target = this.#target;
     if (target === null) return;
+    if (this.#gate.isOverloaded && this.#list.cursor !== null) {
+      this.#gate.measure(target.replica?.times);
+      if (this.backlog.takeReview())
+        this.#gate.endHopeless(this.#list.unsent(), this.backlog.size - this.#gate.inFlight);
+    }
     while (
       this.#list.cursor !== null &&
-      this.#window.hasRoom &&
-      this.#pacer.admit(this.#window.batches, this.#expired.size > 0)
+      this.#hasRoomFor(this.#list.cursor) &&
+      this.#pacer.admit(this.#window.batches)
     ) {
       // Only into an empty window: a deferred batch must leave room for the one that ends its wait.
       const isDeferrable = this.#window.empty && this.#list.cursor === this.#deferrable;
@@ -119,6 +142,7 @@ export class Proposals {
   /** Call this when the leader or its admission has changed. `target` is null if there is no leader. */
   retarget(target: Target | null): void {
     this.#target = target;
+    for (const write of this.#expired) write.ticket?.close();
     if (target !== null) {
       this.#targetNumber += 1;
       this.#window.reset(this.#targetNumber);
@@ -127,6 +151,7 @@ export class Proposals {
       this.#list.rewind();
     }
     this.#list.visit((write) => {
+      write.ticket?.recall();
       const nodeId = write.writer.nodeId;
       if (nodeId === null || nodeId === target?.nodeId || write.timesSent > 0 || write.opensSession) return;
       this.#fail(write, notLeader(nodeId, this.#host.leaderId()));
@@ -161,9 +186,10 @@ export class Proposals {
 
   interrupt(write: Write, cause: Interruption): void {
     if (write.opensSession || write.settled) return;
-    if (write.timesSent === 0) this.#fail(write, this.#host.neverSent(cause, write.options));
-    else if (cause !== 'Timeout') this.#expire(write, cause);
-    else this.#expire(write, cause, (error) => this.#host.explainTimeout?.(error, write.options) ?? error);
+    const overload = this.#gate.interrupted(write.ticket, cause);
+    const explain: Explain = (error) => this.#host.explain?.(error, cause, write.options, overload) ?? error;
+    if (write.timesSent === 0) this.#fail(write, explain(this.#host.neverSent(cause)));
+    else this.#expire(write, cause, explain);
   }
 
   /** Ends the writes that are due. Returns the earliest deadline left. */
@@ -197,7 +223,14 @@ export class Proposals {
     const { fingerprint, bytes } = command;
     const { requestId } = options;
     const payload = sealEnvelope({ session: session.id, sequence, lowestUnanswered, fingerprint, requestId }, bytes);
-    return this.#link(new Write(this, { writer, session, sequence, payload }, options, settlement));
+    const write = new Write(this, { writer, session, sequence, payload }, options, settlement);
+    if (options.isCounted === true)
+      write.ticket = new Ticket(
+        this.backlog,
+        options,
+        this.#gate.sample(this.#target?.replica?.times, options.calledAtMs),
+      );
+    return this.#link(write);
   }
 
   /**
@@ -222,12 +255,16 @@ export class Proposals {
     return write;
   }
 
+  #hasRoomFor(write: Write): boolean {
+    return this.#window.hasRoom && this.#gate.admits(write);
+  }
+
   #takeBatch(target: Target): Uint8Array[] {
     const batch: Uint8Array[] = [];
     const sent = this.#window.openBatch();
     let bytes = 0;
     let write = this.#list.cursor;
-    while (write !== null && this.#window.hasRoom) {
+    while (write !== null && this.#hasRoomFor(write)) {
       assert(!write.settled, 'a settled write is never sent again');
       const length = write.payload.length;
       if (batch.length > 0 && bytes + length > clientLimits.maxBatchBytes) break;
@@ -236,6 +273,7 @@ export class Proposals {
         write.batch = sent;
         write.timesSent += 1;
         this.#window.take(sent, length);
+        if (write.ticket !== null) this.#gate.send(write.ticket, target.replica?.times);
         bytes += length;
         batch.push(write.payload);
         this.#host.trace?.({ ...traceFieldsOf(write), to: target.nodeId }, 'proposal sent');
@@ -262,6 +300,8 @@ export class Proposals {
     assert(write.timesSent > 0, 'only a sent write gets a result');
     this.#host.trace?.({ ...traceFieldsOf(write), index }, 'result received');
     this.#window.giveBack(write.batch, write.payload.length);
+    this.#gate.answered += 1;
+    if (!write.opensSession) write.session.countAnswer();
     if (write.settled) {
       this.#expired.delete(write);
       this.#forget(write);
@@ -296,6 +336,7 @@ export class Proposals {
   #move(write: Write): void {
     assert(write.timesSent <= 1 && !write.moved, 'only a write that has had no effect moves to another session');
     this.#detach(write);
+    write.ticket?.close();
     if (write.timesSent > 0) this.#expired.add(write);
     else this.#forget(write);
     const { command, fingerprint } = must(openEnvelope(write.payload), 'sealed here');
@@ -306,20 +347,22 @@ export class Proposals {
 
   #expire(write: Write, cause: Interruption, explain?: Explain): void {
     this.#detach(write);
-    write.session.addUnknown(write.sequence);
+    // The result of a write with a request id is found by that id.
+    if (write.options.requestId === undefined) write.session.addUnknown(write.sequence);
+    if (write.ticket?.gate === null) write.ticket.close();
     if (this.#window.holds(write.batch)) this.#expired.add(write);
     else this.#forget(write);
     const error = outcomeUnknown(write, cause);
-    write.caller.reject(this.failures.counted(explain?.(error) ?? error));
+    write.caller.fail(this.failures.counted(explain?.(error) ?? error));
   }
 
-  #fail(write: Write, error: ClusterError): void {
+  #fail(write: Write, error: ErrorValue): void {
     assert(
       write.timesSent === 0 || error.code === 'OutcomeUnknown',
       'no error promises that a sent write had no effect',
     );
     this.#settle(write);
-    write.caller.reject(this.failures.counted(error));
+    write.caller.fail(this.failures.counted(error));
   }
 
   #settle(write: Write): void {
@@ -337,6 +380,7 @@ export class Proposals {
 
   #forget(write: Write): void {
     const { pending, id } = write.session;
+    write.ticket?.close();
     pending.delete(write.sequence);
     if (pending.size === 0) this.#sessions.delete(id);
   }

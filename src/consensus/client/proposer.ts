@@ -9,7 +9,14 @@ import { invalid } from '../../base/errors/errors.js';
 import { tooLarge } from './outcomes.js';
 import type { ResultForm } from './call.js';
 import { clientLimits } from './limits.js';
-import { readCallArguments, unreadable, type CallOptions, type ReadOptions } from './options.js';
+import {
+  readCallArguments,
+  UNCOUNTED,
+  unreadable,
+  type CallArguments,
+  type CallOptions,
+  type ReadOptions,
+} from './options.js';
 import type { Router } from './router.js';
 import type { Writer } from './write.js';
 
@@ -25,7 +32,8 @@ export interface Proposer {
   readonly router: Router;
   /**
    * Resolves after commit and apply with the result of `StateMachine.apply`. `compared`: the part of the entry that
-   * must be equal when a request id is used again. Default: all of it. `method`: the name of the call in errors.
+   * must be equal when a request id is used again. Default: all of it. `method`: the name of a typed client's call,
+   * for its errors. That client gives them their stack.
    */
   propose(
     entry: Uint8Array,
@@ -58,11 +66,21 @@ export function createProposer(router: Router, checkNode?: (id: number) => unkno
     return writer;
   }
 
+  function readCall(options: object | undefined, method: string, isWrapped: boolean): CallArguments {
+    const { calledAtMs, deadline, signal, requestId, local } = readCallArguments(
+      options,
+      proposalTimeoutMs,
+      ownOptions,
+    );
+    const isCounted = options === undefined || !(UNCOUNTED in options);
+    return { calledAtMs, method, deadline, signal, requestId, local, isCounted, isWrapped };
+  }
+
   return {
     router,
-    propose(entry, options, compared, method = 'propose') {
+    propose(entry, options, compared, method) {
       try {
-        const call = readCallArguments(options, proposalTimeoutMs, ownOptions, method);
+        const call = readCall(options, method ?? 'propose', method !== undefined);
         const writer = writerOf(nodeOf(options));
         const bytes = checkBytes(entry); // copied once, into its envelope
         const command = { bytes, fingerprint: crc32(compared ?? bytes) };
@@ -72,9 +90,9 @@ export function createProposer(router: Router, checkNode?: (id: number) => unkno
         return Promise.reject(unreadable(thrown));
       }
     },
-    query(request, options, method = 'query') {
+    query(request, options, method) {
       try {
-        const call = readCallArguments(options, proposalTimeoutMs, ownOptions, method);
+        const call = readCall(options, method ?? 'query', method !== undefined);
         // Copied, since the caller may change its bytes as soon as the call returns, and posting a view would copy its
         // whole buffer.
         return router.read(nodeOf(options), new Uint8Array(checkBytes(request)), call, resultAlone);

@@ -13,17 +13,26 @@ import {
   type ReadResults,
   type ReadBatch,
 } from '../engine.js';
-import { ClusterError, toClusterError } from '../../base/errors/errors.js';
+import type { MachineRecord } from '../state-machine/machine-record.js';
+import { ClusterError, toClusterError, type ErrorValue } from '../../base/errors/errors.js';
 import { clearTimeout, setImmediate, setTimeout } from '../../base/time/real-time.js';
-import { BatchPacer, type PacerHost } from './batch-pacer.js';
+import { Backlog, Ticket } from './backlog.js';
+import { BatchPacer } from './batch-pacer.js';
 import type { AbortWatch, ResultForm, Call, Interruption, TimedCall } from './call.js';
 import type { Caller } from './call-sites.js';
 import { ResultMeter } from './client-metrics.js';
 import { clientLimits } from './limits.js';
-import { notLeader, overloaded } from './outcomes.js';
+import type { LoadGate, LoadHost, Overload } from './load-gate.js';
+import { beyondPendingCalls, notLeader, overloaded } from './outcomes.js';
+
+/** What a client uses of the memory that it shares with the replica of a user's state machine. */
+export type SharedReplica = Pick<MachineRecord, 'times' | 'abandonedReads'>;
 
 /** One incarnation of a node, as reads see it. */
 export interface ReadLink {
+  /** Undefined for the metadata. */
+  readonly replica: SharedReplica | undefined;
+  readonly queryGate: LoadGate;
   /** Reads that this node will answer once something has changed. */
   readonly parked: Map<string, Read>;
   /** Open batches by id: the credit of this node. */
@@ -41,10 +50,12 @@ export interface ResultCollector {
   finish(last: unknown): unknown;
 }
 
-export interface ReadsHost extends PacerHost {
+export interface ReadsHost extends LoadHost {
   readonly aborts: AbortWatch;
   leaderId(): number | null;
-  neverSent(cause: Interruption, call: TimedCall): ClusterError;
+  neverSent(cause: Interruption): ErrorValue;
+  /** Adds what is known about the cause. */
+  explain(error: ErrorValue, cause: Interruption, call: TimedCall, overload: Overload | null): ErrorValue;
   collectResult(): ResultCollector;
   /** The node that can answer reads of this lane now. Null: none. */
   route(lane: ReadLane): ReadLink | null;
@@ -57,6 +68,8 @@ export interface ReadLane {
   readonly local: boolean;
   /** Separate, since the controller may be in another process than the state. */
   readonly toController: boolean;
+  /** Separate, so that no other read waits behind the user's queries that a gate holds back. */
+  readonly isCounted: boolean;
   readonly waiting: Set<Read>;
   readonly pacer: BatchPacer;
 }
@@ -72,8 +85,10 @@ export interface Read extends Call, TimedCall {
   readonly form: ResultForm<Read>;
   /** The node that was asked. Null while the read waits. */
   link: ReadLink | null;
-  /** The batch in which it was last sent. */
-  batch: readonly Read[] | null;
+  /** The number with which it was last sent. */
+  number: number;
+  /** Null unless this is a user's query. */
+  readonly ticket: Ticket | null;
   /** The read's identifier at the node while it is parked there. */
   parked: ParkedRead | null;
   /** The chunks of the result that have arrived. Null if there are none. */
@@ -85,29 +100,38 @@ export const REPEAT_READ = Symbol('repeat the read');
 
 export class Reads {
   readonly answers = new ResultMeter();
+  readonly backlog: Backlog;
   readonly #host: ReadsHost;
   readonly #pending = new Set<Read>();
   readonly #lanes = new Map<string, ReadLane>();
   /** Refused reads that were not repeated yet. */
   readonly #refusedReads = new Set<Read>();
-  /** The batches with a read whose caller has given up. */
-  readonly #expiredBatches = new WeakSet<readonly Read[]>();
+  /** Queries whose callers have gone, and that are in flight to a node which still serves their lane. */
+  readonly #abandoned = new Set<Read>();
   #retryTimer: NodeJS.Timeout | undefined;
-  #lastBatch = 0;
+  #nextNumber = 1;
 
   constructor(host: ReadsHost) {
     this.#host = host;
+    this.backlog = new Backlog(host);
   }
 
   get pending(): number {
     return this.#pending.size;
   }
 
-  laneOf({ nodeId, local, toController }: Omit<ReadLane, 'waiting' | 'pacer'>): ReadLane {
-    const key = `${nodeId ?? 'leader'}:${local}:${toController}`;
+  laneOf({ nodeId, local, toController, isCounted }: Omit<ReadLane, 'waiting' | 'pacer'>): ReadLane {
+    const key = `${nodeId ?? 'leader'}:${local}:${toController}:${isCounted}`;
     const known = this.#lanes.get(key);
     if (known !== undefined) return known;
-    const lane = { nodeId, local, toController, waiting: new Set<Read>(), pacer: new BatchPacer(this.#host) };
+    const lane = {
+      nodeId,
+      local,
+      toController,
+      isCounted,
+      waiting: new Set<Read>(),
+      pacer: new BatchPacer(this.#host),
+    };
     this.#lanes.set(key, lane);
     return lane;
   }
@@ -115,13 +139,14 @@ export class Reads {
   submit(lane: ReadLane, request: unknown, options: PendingReadOptions): void {
     const { calledAtMs, method, deadline, signal, form, caller } = options;
     if (this.#pending.size >= clientLimits.maxPendingReads) {
-      caller.reject(overloaded('reads'));
+      caller.fail(overloaded('reads'));
       return;
     }
-    const interrupt = (cause: Interruption): void => {
-      if (read.batch !== null) this.#expiredBatches.add(read.batch);
-      this.#fail(read, this.#host.neverSent(cause, read));
-    };
+    if (lane.isCounted && this.backlog.isFull) {
+      caller.fail(beyondPendingCalls('queries', this.backlog.size));
+      return;
+    }
+    const interrupt = (cause: Interruption): void => this.#interrupt(read, cause);
     const read: Read = {
       request,
       lane,
@@ -131,7 +156,8 @@ export class Reads {
       signal,
       form,
       link: null,
-      batch: null,
+      number: 0,
+      ticket: lane.isCounted ? this.#openTicket(lane, options) : null,
       parked: null,
       collected: null,
       caller,
@@ -143,32 +169,64 @@ export class Reads {
     this.#host.scheduleFlush();
   }
 
-  /** Sends waiting reads, as far as each node's credit and each lane's pacer allow. */
+  /** Sends waiting reads, as far as each node's credit and gate and each lane's pacer allow. */
   flush(): void {
+    const held: [ReadLane, ReadLink][] = [];
     for (const lane of this.#lanes.values()) {
       const link = lane.waiting.size === 0 ? null : this.#host.route(lane);
       if (link === null) continue;
-      const inFlight = lane.local ? link.reads.local : link.reads.linearizable;
-      let credit: number = clientLimits.maxInFlightReads;
-      let hasExpiredRead = false;
-      for (const batch of inFlight.values()) {
-        credit -= batch.length;
-        hasExpiredRead ||= this.#expiredBatches.has(batch);
-      }
-      while (lane.waiting.size > 0 && credit > 0 && lane.pacer.admit(inFlight.size, hasExpiredRead)) {
-        const reads = takeSome(lane, Math.min(credit, clientLimits.maxReadBatch));
-        credit -= reads.length;
-        const requests: unknown[] = []; // a list made by `map` takes three times as long to clone
-        for (const read of reads) {
-          read.link = link;
-          read.batch = reads;
-          requests.push(read.request);
-        }
-        this.#lastBatch += 1;
-        inFlight.set(this.#lastBatch, reads);
-        link.postReads({ id: this.#lastBatch, requests }, lane);
-      }
+      if (lane.isCounted && link.queryGate.isOverloaded) held.push([lane, link]);
+      else this.#send(lane, link);
     }
+    if (held.length > 0) this.#flushOverloaded(held);
+  }
+
+  /** The lanes of one replica share its gate, so the one with the oldest query goes first. */
+  #flushOverloaded(lanes: [ReadLane, ReadLink][]): void {
+    const isReview = this.backlog.takeReview();
+    for (const [{ waiting }, { queryGate, replica }] of lanes) {
+      queryGate.measure(replica?.times);
+      if (isReview) queryGate.endHopeless(waiting, waiting.size);
+    }
+    const calledAtMs = ([lane]: [ReadLane, ReadLink]): number => firstOf(lane)?.calledAtMs ?? 0;
+    for (const [lane, link] of lanes.sort((one, other) => calledAtMs(one) - calledAtMs(other))) this.#send(lane, link);
+  }
+
+  #send(lane: ReadLane, link: ReadLink): void {
+    const inFlight = lane.local ? link.reads.local : link.reads.linearizable;
+    let credit: number = clientLimits.maxInFlightReads;
+    let batches = 0;
+    for (const batch of inFlight.values()) {
+      // On etcd, a controller that has ended must not hold up the reads of the state.
+      if (batch[0]?.lane.toController !== lane.toController) continue;
+      credit -= batch.length;
+      batches += 1;
+    }
+    for (let first = firstOf(lane); first !== undefined; first = firstOf(lane)) {
+      if (credit <= 0 || !link.queryGate.admits(first) || !lane.pacer.admit(batches)) return;
+      const id = this.#nextNumber;
+      const reads = this.#fillBatch(lane, link, Math.min(credit, clientLimits.maxReadBatch));
+      credit -= reads.length;
+      batches += 1;
+      const requests: unknown[] = []; // a list made by `map` takes three times as long to clone
+      for (const read of reads) requests.push(read.request);
+      inFlight.set(id, reads);
+      link.postReads({ id, requests }, lane);
+    }
+  }
+
+  #fillBatch({ waiting }: ReadLane, link: ReadLink, count: number): Read[] {
+    const reads: Read[] = [];
+    for (const read of waiting) {
+      if (reads.length === count || !link.queryGate.admits(read)) break;
+      waiting.delete(read);
+      reads.push(read);
+      read.link = link;
+      read.number = this.#nextNumber;
+      this.#nextNumber += 1;
+      if (read.ticket !== null) link.queryGate.send(read.ticket, link.replica?.times);
+    }
+    return reads;
   }
 
   received(link: ReadLink, message: AnsweredReads): void {
@@ -178,6 +236,7 @@ export class Reads {
 
   #answered(link: ReadLink, { batch, index, values, errors, parked }: ReadResults): void {
     const reads = takeBatch(link, batch);
+    for (const read of reads) this.#countAnswer(link, read);
     const sampled = reads.length === 0 ? undefined : reads[this.answers.answer(reads.length)];
     if (sampled !== undefined && this.#pending.has(sampled)) this.answers.sample(sampled.calledAtMs);
     for (const { position, error } of errors) this.#fail(must(reads[position], 'a read'), toClusterError(error));
@@ -195,13 +254,14 @@ export class Reads {
 
   #parkedAnswered(link: ReadLink, { index, answers }: ParkedResults): void {
     for (const result of answers) {
-      const read = link.parked.get(nameOfParked(result));
+      const read = link.parked.get(nameOfParked(result)) ?? findSent(link, result);
       if (read === undefined) continue;
-      link.parked.delete(nameOfParked(result));
-      read.parked = null;
+      if (link.parked.delete(nameOfParked(result))) read.parked = null;
+      this.#countAnswer(link, read);
       if ('error' in result) this.#fail(read, toClusterError(result.error));
       else this.#resolve(link, read, index, result.value);
     }
+    if (link.queryGate.isOverloaded) this.#host.scheduleFlush();
   }
 
   /**
@@ -226,13 +286,19 @@ export class Reads {
   }
 
   refused(link: ReadLink, batches: readonly number[]): void {
-    for (const read of batches.flatMap((batch) => takeBatch(link, batch))) this.#askLater(link, read);
+    for (const read of batches.flatMap((batch) => takeBatch(link, batch))) {
+      this.#recall(link, read);
+      this.#askLater(link, read);
+    }
     // The credit is free again, even if none of the refused reads is still pending.
     this.#host.scheduleFlush();
   }
 
   /** The leader has changed. Reads that wait for a leader, or were sent to another node, now go to the new one. */
   leaderChanged(): void {
+    for (const read of this.#abandoned) {
+      if (read.link !== null && read.link !== this.#host.route(read.lane)) this.#recall(read.link, read);
+    }
     for (const read of this.#pending) {
       if (read.link === null || read.lane.local || read.lane.nodeId !== null) continue;
       const link = this.#host.route(read.lane);
@@ -242,13 +308,14 @@ export class Reads {
   }
 
   /** Ends one read of a batch that has no response. */
-  failSent(link: ReadLink, { batch, position }: ParkedRead, errorOf: (read: Read) => ClusterError): void {
-    const read = (link.reads.linearizable.get(batch) ?? link.reads.local.get(batch))?.[position];
+  failSent(link: ReadLink, name: ParkedRead, errorOf: (read: Read) => ClusterError): void {
+    const read = findSent(link, name);
     if (read !== undefined) this.#fail(read, errorOf(read));
   }
 
   /** The threads behind this link have ended. */
   linkEnded(link: ReadLink): void {
+    for (const read of this.#abandoned) this.#recall(link, read);
     for (const read of this.#pending) if (read.link === link) this.#wait(read);
     this.#retry();
   }
@@ -287,8 +354,6 @@ export class Reads {
       return;
     }
     read.parked = name;
-    // A read can be parked for long, and must not keep the others of its batch in memory.
-    read.batch = null;
     link.parked.set(nameOfParked(name), read);
   }
 
@@ -330,13 +395,46 @@ export class Reads {
 
   #wait(read: Read): void {
     this.#unpark(read);
+    read.ticket?.recall();
     read.link = null;
     read.lane.waiting.add(read);
   }
 
-  #fail(read: Read, error: ClusterError): void {
+  #openTicket(lane: ReadLane, call: TimedCall): Ticket {
+    const link = this.#host.route(lane);
+    if (link?.queryGate.isOverloaded === true && this.#isIdle(link)) link.queryGate.endOverload();
+    return new Ticket(this.backlog, call, link?.queryGate.sample(link.replica?.times, call.calledAtMs) ?? null);
+  }
+
+  #isIdle(link: ReadLink): boolean {
+    const waitsForLink = (lane: ReadLane): boolean =>
+      lane.isCounted && lane.waiting.size > 0 && this.#host.route(lane) === link;
+    return link.queryGate.inFlight === 0 && ![...this.#lanes.values()].some(waitsForLink);
+  }
+
+  #countAnswer(link: ReadLink, read: Read): void {
+    if (this.#recall(link, read)) link.queryGate.answered += 1;
+  }
+
+  /** The query no longer occupies this link's replica. Returns whether it did. */
+  #recall(link: ReadLink, read: Read): boolean {
+    if (read.ticket?.gate !== link.queryGate) return false;
+    if (this.#abandoned.delete(read)) read.ticket.close();
+    else read.ticket.recall();
+    return true;
+  }
+
+  #interrupt(read: Read, cause: Interruption): void {
+    if (!this.#pending.has(read)) return;
+    const link = read.link ?? this.#host.route(read.lane);
+    const overload = link?.queryGate.interrupted(read.ticket, cause) ?? null;
+    this.#fail(read, this.#host.explain(this.#host.neverSent(cause), cause, read, overload));
+  }
+
+  #fail(read: Read, error: ErrorValue): void {
     if (!this.#settle(read)) return;
-    read.caller.reject(error);
+    read.link?.replica?.abandonedReads.add(read.number);
+    read.caller.fail(error);
   }
 
   #settle(read: Read): boolean {
@@ -344,19 +442,19 @@ export class Reads {
     this.#unpark(read);
     read.lane.waiting.delete(read);
     this.#refusedReads.delete(read);
+    if (read.ticket?.gate && read.link === this.#host.route(read.lane)) this.#abandoned.add(read);
+    else read.ticket?.close();
     if (read.signal !== undefined) this.#host.aborts.remove(read.signal, read);
     return true;
   }
 }
 
-function takeSome({ waiting }: ReadLane, count: number): Read[] {
-  const reads: Read[] = [];
-  for (const read of waiting) {
-    if (reads.length === count) break;
-    waiting.delete(read);
-    reads.push(read);
-  }
-  return reads;
+function firstOf({ waiting }: ReadLane): Read | undefined {
+  return waiting.values().next().value;
+}
+
+function findSent({ reads }: ReadLink, { batch, position }: ParkedRead): Read | undefined {
+  return (reads.linearizable.get(batch) ?? reads.local.get(batch))?.[position];
 }
 
 /** Removes and returns a batch when its response or refusal arrives. */

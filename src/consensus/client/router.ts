@@ -10,6 +10,7 @@ import { assert } from '../../base/errors/assert.js';
 import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../../base/errors/errors.js';
 import { unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
+import { warn } from '../../base/errors/warn.js';
 import { REAL_CLOCK, type Clock } from '../../base/time/clock.js';
 import { nextTick, performance, setImmediate } from '../../base/time/real-time.js';
 import {
@@ -32,15 +33,17 @@ import {
   type LostMajority,
 } from './outcomes.js';
 import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
+import { LoadGate, type LoadHost, type Overload } from './load-gate.js';
 import type { CallArguments } from './options.js';
+import { OverloadReport } from './overload-report.js';
 import { Proposals, type Explain, type Trace } from './proposals.js';
 import { Reads } from './reads.js';
-import type { Read, ReadLane, ReadLink } from './reads.js';
+import type { Read, ReadLane, ReadLink, SharedReplica } from './reads.js';
 import type { ExtensionHost, RouterExtension } from './router-extension.js';
 import type { EncodedCommand, Write, Writer } from './write.js';
 import { INDEX_REQUEST } from '../engine.js';
 
-export interface RouterOptions {
+export interface RouterOptions extends Pick<LoadHost, 'maxPendingCalls' | 'roundTripMs'> {
   /** The deadline of calls without their own. */
   readonly proposalTimeoutMs: number;
   /** Names a method of the user's state machine that has not returned, if there is one. */
@@ -77,6 +80,8 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   readonly #proposals: Proposals;
   readonly #reads: Reads;
   readonly #deadlines: DeadlineWatch;
+  readonly #loadHost: LoadHost;
+  readonly #overloads: OverloadReport;
   #leaderLink: AttachedNode | null = null;
   #target: Target | null = null;
   #flushScheduled = false;
@@ -93,8 +98,10 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
       clock,
       aborts: this.#aborts,
       leaderId: () => this.#leaderLink?.id ?? null,
-      neverSent: (cause: Interruption, call: TimedCall) => this.neverSent(cause, call),
-      explainTimeout: (error: ClusterError, call: TimedCall) => this.explainTimeout(error, call),
+      neverSent: (cause: Interruption) => this.#neverSent(cause),
+      explain: this.#explain.bind(this),
+      maxPendingCalls: options.maxPendingCalls,
+      roundTripMs: options.roundTripMs,
       trace: options.trace,
       collectResult: () => this.extension.collectResult(),
       route: (lane: ReadLane) => this.#route(lane),
@@ -102,6 +109,12 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     };
     this.#proposals = new Proposals(host);
     this.#reads = new Reads(host);
+    this.#loadHost = host;
+    this.#overloads = new OverloadReport({
+      clock,
+      backlogOf: (kind) => (kind === 'command' ? this.#proposals : this.#reads).backlog.size,
+      warn,
+    });
     this.#deadlines = new DeadlineWatch((now) => {
       return Math.min(this.#proposals.endDue(now), this.#reads.endDue(now), this.extension.endDue(now));
     });
@@ -126,11 +139,18 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   }
 
   /** Attaches a node's new incarnation, which replaces the previous one. */
-  attachNode(id: number, instanceId: number, nodePort: MessagePort, storePort: MessagePort): void {
+  attachNode(
+    id: number,
+    instanceId: number,
+    nodePort: MessagePort,
+    storePort: MessagePort,
+    replica?: SharedReplica,
+  ): void {
     const before = this.#links.get(id);
     assert(instanceId >= (before?.instanceId ?? 0), 'no earlier run of a node replaces a later one');
     if (before !== undefined) this.#detach(before);
-    const link = new AttachedNode(id, instanceId, nodePort, storePort);
+    const queryGate = new LoadGate('query', this.#loadHost);
+    const link = new AttachedNode({ id, instanceId, nodePort, storePort, replica, queryGate });
     if (this.#ended === 'stopped') {
       link.close();
       return;
@@ -193,7 +213,7 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
 
   /** Settles with the value that `form` makes of the response, or rejects with a ClusterError. */
   propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: ResultForm<Write>): Promise<unknown> {
-    const caller = new Caller(this.options.callSites?.capture(call.calledAtMs), this.options.onWritten);
+    const caller = new Caller(this.options.callSites?.capture(call.calledAtMs), this.options.onWritten, call.isWrapped);
     this.writeCount += 1;
     const refusal = this.#refusal(call, false);
     if (refusal === null) {
@@ -205,11 +225,16 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
 
   /** `nodeId`: only this node is asked. */
   read(nodeId: number | null, request: unknown, call: CallArguments, form: ResultForm<Read>): Promise<unknown> {
-    const { calledAtMs, method, deadline, signal, local } = call;
-    const caller = new Caller(this.options.callSites?.capture(calledAtMs));
+    const { calledAtMs, method, deadline, signal, local, isCounted = false, isWrapped } = call;
+    const caller = new Caller(
+      isWrapped === true ? null : this.options.callSites?.capture(calledAtMs),
+      undefined,
+      isWrapped,
+    );
     const refusal = this.#refusal(call, local);
     if (refusal === null) {
-      const lane = this.#reads.laneOf({ nodeId, local, toController: this.extension.isControllerRequest(request) });
+      const toController = this.extension.isControllerRequest(request);
+      const lane = this.#reads.laneOf({ nodeId, local, toController, isCounted });
       this.#reads.submit(lane, request, { calledAtMs, method, deadline, signal, form, caller });
       this.#deadlines.add(deadline);
     } else caller.reject(refusal);
@@ -229,14 +254,24 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
 
   /** The error for calls that were not sent, or have no effect. */
   neverSent(cause: Interruption, call?: TimedCall): ClusterError {
-    const error = neverSent(cause, this.#leaderLink?.id ?? null, this.problem);
-    return cause === 'Timeout' ? this.explainTimeout(error, call) : error;
+    return this.explain(this.#neverSent(cause), cause, call);
   }
 
-  explainTimeout(error: ClusterError, call?: TimedCall): ClusterError {
+  /** Adds what is known about the cause of an interruption. */
+  explain(error: ErrorValue, cause: Interruption, call?: TimedCall): ClusterError {
+    return toClusterError(this.#explain(error, cause, call, null));
+  }
+
+  #neverSent(cause: Interruption): ErrorValue {
+    return neverSent(cause, this.#leaderLink?.id ?? null, this.problem);
+  }
+
+  #explain(error: ErrorValue, cause: Interruption, call: TimedCall | undefined, found: Overload | null): ErrorValue {
+    const overload = found && this.#overloads.add(found);
+    if (cause !== 'Timeout') return error;
     const { describeStall, describeLostMajority } = this.options;
     const lostMajority = describeLostMajority?.(call && call.deadline - call.calledAtMs);
-    return withTimeoutCauses(error, { call, stall: describeStall?.(), lostMajority });
+    return withTimeoutCauses(error, { call, stall: describeStall?.(), lostMajority, overload });
   }
 
   withAdvice(error: ClusterError): ClusterError {

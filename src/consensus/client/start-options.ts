@@ -1,5 +1,6 @@
 /** Reads the options for starting anything. All functions throw `InvalidArgument`. */
 import { invalid } from '../../base/errors/errors.js';
+import { clientLimits } from './limits.js';
 import type { HostLogger, LogLevel, LogSink } from '../../runtime/logger.js';
 
 /** The longest delay that `setTimeout` accepts. */
@@ -28,6 +29,14 @@ export function textOption(value: unknown, name: string): string | undefined {
 /** Null: no limit was given. */
 export function startLimit(value: unknown): number | null {
   return value === undefined ? null : integer(value, 'startTimeoutMs', 0, [1, MAX_DELAY_MS]);
+}
+
+/** Undefined: no limit was given. */
+export function pendingCallsLimit(value: unknown, hasStateMachine: boolean): number | undefined {
+  if (value === undefined) return undefined;
+  if (!hasStateMachine)
+    throw invalid('maxPendingCalls limits the calls of your own state machine, so it needs stateMachine.');
+  return integer(value, 'maxPendingCalls', 0, [1, clientLimits.maxPendingOperations]);
 }
 
 export function loggerOption(value: unknown): HostLogger | LogLevel | LogSink {

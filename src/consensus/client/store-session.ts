@@ -13,12 +13,14 @@ export class StoreSession<Pending> {
   /** Writes whose response has not arrived, settled or not. */
   readonly pending = new PendingWindow<Pending>();
   /**
-   * Sequence numbers that ended as `OutcomeUnknown`, oldest first, with the next number at that time. A retry with
-   * their request id returns the first result.
+   * Sequence numbers that ended as `OutcomeUnknown`, oldest first, with the count of answers from which they age. A
+   * retry with their request id returns the first result.
    */
   readonly #unknown = new Map<number, number>();
   /** How many there were at most, since there was none. */
   #mostUnknown = 0;
+  /** Only writes that have reached the log fill the replicated table, so only they age an id. */
+  #answers = 0;
   #nextSequence = 0;
   #lowest = 1;
 
@@ -32,6 +34,10 @@ export class StoreSession<Pending> {
     return sequence;
   }
 
+  countAnswer(): void {
+    this.#answers += 1;
+  }
+
   get exhausted(): boolean {
     return this.#nextSequence > clientLimits.maxSequence;
   }
@@ -39,9 +45,9 @@ export class StoreSession<Pending> {
   /** The next unused number, unless an earlier write is still waiting. */
   lowestUnanswered(): number {
     while (this.#lowest < this.#nextSequence && this.pending.get(this.#lowest) === undefined) {
-      const endedAt = this.#unknown.get(this.#lowest);
-      if (endedAt !== undefined) {
-        if (this.#nextSequence - endedAt <= this.#unknownAge) break;
+      const agesFrom = this.#unknown.get(this.#lowest);
+      if (agesFrom !== undefined) {
+        if (this.#answers - agesFrom <= this.#unknownAge) break;
         this.#unknown.delete(this.#lowest);
       }
       this.#lowest += 1;
@@ -55,7 +61,8 @@ export class StoreSession<Pending> {
 
   addUnknown(sequence: number): void {
     this.#mostUnknown = this.#unknown.size === 0 ? 1 : Math.max(this.#mostUnknown, this.#unknown.size + 1);
-    this.#unknown.set(sequence, this.#nextSequence);
+    // The writes that are already pending are no later writes.
+    this.#unknown.set(sequence, this.#answers + this.pending.size);
     if (this.#unknown.size <= clientLimits.maxUnknownWrites) return;
     for (const oldest of this.#unknown.keys()) {
       this.#unknown.delete(oldest);

@@ -38,6 +38,15 @@ export class WriteList {
     this.cursor = this.#first;
   }
 
+  /** From the cursor on. The reader may remove the write that it receives, but no other. */
+  *unsent(): Generator<Write, void, void> {
+    for (let write = this.cursor; write !== null;) {
+      const next: Write | null = write.next;
+      yield write;
+      write = next;
+    }
+  }
+
   /** The visitor may remove the write that it receives, but no other. */
   visit(visitor: (write: Write) => void): void {
     let write = this.#first;

@@ -1,4 +1,5 @@
 /** One pending write: its payload, sealed once, and its place among all unanswered writes. */
+import type { Ticket } from './backlog.js';
 import type { ResultForm, Call, Interruption, TimedCall } from './call.js';
 import { Caller } from './call-sites.js';
 import type { Batch } from './send-window.js';
@@ -51,6 +52,8 @@ export class Write implements Call {
   timesSent = 0;
   /** Whether the write has already moved to a new session once. */
   moved = false;
+  /** Null unless this is a user's command. */
+  ticket: Ticket | null = null;
   readonly writer: Writer;
   readonly session: StoreSession<Write>;
   readonly sequence: number;

@@ -8,7 +8,7 @@ import type { HostToStore, StoreInput, StoreToHost, SubscriberMessage } from '..
 import { unreachable } from '../../base/errors/assert.js';
 import { toClusterError } from '../../base/errors/errors.js';
 import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
-import { halveRuns, payloadBytes, type EntryRun } from '../raft/entries.js';
+import { halveRuns, payloadBytes, splitRuns, type EntryRun } from '../raft/entries.js';
 import type { SnapshotRead, SnapshotWrite } from '../raft/messages.js';
 import type { ResultDifference } from '../state-machine/result-difference.js';
 import { toResultRuns, type ResultRun } from '../state-machine/result-runs.js';
@@ -59,6 +59,10 @@ export interface Hosted {
   readonly publish: (appliedIndex: number, post: Post) => Publisher | null;
   /** A larger batch is applied and answered in two halves. At least 1. */
   readonly maxUnsplitEntries: number;
+  /** Results leave after this much work, or after one call. If absent, they leave at the end of their batch. */
+  readonly sliceMs?: number;
+  /** The host's reads that need no result. */
+  readonly abandonedReads?: ReadQueueOptions['abandoned'];
 }
 
 export interface NodeStoreOptions extends Hosted {
@@ -109,6 +113,7 @@ export class NodeStore {
   readonly #snapshotsOnlyOnRequest: boolean;
   readonly #pullAgainBytes: number;
   readonly #maxUnsplitEntries: number;
+  readonly #beginSlice: ReadQueueOptions['beginSlice'];
   readonly #controllerHolder: ControllerHolder | null;
   /** Without one, watches repeat a query. */
   readonly #publisher: Publisher | null;
@@ -141,6 +146,7 @@ export class NodeStore {
     this.#snapshotsOnlyOnRequest = options.snapshotsOnlyOnRequest === true;
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
     this.#maxUnsplitEntries = options.maxUnsplitEntries;
+    this.#beginSlice = slicesOf(shell, options.sliceMs);
     this.snapshots = new SnapshotKeeping({
       shell,
       store: options.snapshotStore,
@@ -155,7 +161,7 @@ export class NodeStore {
         shell.postNode({ kind: 'snapshotDurable', index });
       },
     });
-    this.#host = this.#openClient(options.postHost);
+    this.#host = this.#openClient(options.postHost, options.abandonedReads);
     this.#publisher = options.publish(state.appliedIndex, options.postHost);
     this.#forwarded = this.#openReadQueue((message) => shell.postNode(message));
     shell.postNode({ kind: 'pull', bytes: options.pullWindowBytes, appliedIndex: state.appliedIndex });
@@ -237,7 +243,7 @@ export class NodeStore {
     for (const part of this.#partsOf(committed)) {
       for (const runs of this.captures.split(part)) {
         this.captures.captureDue();
-        this.#apply(runs, committed);
+        for (let rest = runs; rest.length > 0;) rest = this.#apply(rest, committed);
       }
     }
     if (this.#resultCheck !== null && !committed.answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
@@ -266,9 +272,12 @@ export class NodeStore {
     return answer && entries > this.#maxUnsplitEntries ? halveRuns(runs) : [runs];
   }
 
-  #apply(runs: readonly EntryRun[], { answer, replayEnd }: Committed): void {
+  /** Applies one slice, and returns the entries that are left. */
+  #apply(given: readonly EntryRun[], { answer, replayEnd }: Committed): readonly EntryRun[] {
     const before = this.#state.appliedIndex;
-    const results = this.#state.applyRuns(runs);
+    const isSliceOver = answer ? this.#beginSlice?.() : undefined;
+    const results = this.#state.applyRuns(given, isSliceOver);
+    const [runs, rest] = isSliceOver === undefined ? [given, []] : splitRuns(given, this.#state.appliedIndex);
     this.#tracer?.entries('entry applied', runs);
     // Before responding, so that the hashes are kept even if the caller closes at once.
     this.#resultCheck?.applied(runs, results, answer);
@@ -286,6 +295,7 @@ export class NodeStore {
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
     for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();
+    return rest;
   }
 
   #pullAgain(appliedBytes: number): void {
@@ -332,12 +342,9 @@ export class NodeStore {
     else this.#publisher?.receive(message, client.post);
   }
 
-  #openClient(post: Post): Client {
-    const reads = this.#openReadQueue(post, {
-      answer: (request) => this.#machine.queryInPieces?.(request) ?? null,
-      post,
-    });
-    return { post, reads };
+  #openClient(post: Post, abandoned?: ReadQueueOptions['abandoned']): Client {
+    const inPieces = { answer: (request: unknown) => this.#machine.queryInPieces?.(request) ?? null, post };
+    return { post, reads: this.#openReadQueue(post, { inPieces, abandoned, beginSlice: this.#beginSlice }) };
   }
 
   #detachClient(instanceId: number): void {
@@ -432,9 +439,9 @@ export class NodeStore {
     for (const readQueue of this.#readQueues) readQueue.retryParked();
   }
 
-  #openReadQueue(post: (message: AnsweredReads) => void, inPieces?: ReadQueueOptions['inPieces']): ReadQueue {
+  #openReadQueue(post: (message: AnsweredReads) => void, ofClient?: Partial<ReadQueueOptions>): ReadQueue {
     const readQueue = new ReadQueue({
-      ...(inPieces === undefined ? {} : { inPieces }),
+      ...ofClient,
       machine: this.#watchedQueries ?? this.#machine,
       answerControl: (request) => this.#controllerHolder?.answer(request, this.#moment()),
       appliedIndex: () => this.#state.appliedIndex,
@@ -448,6 +455,14 @@ export class NodeStore {
 /** The leader would send the same snapshot again and again, and the user's `restore` would never take it. */
 function endNode(error: Error): never {
   throw error;
+}
+
+function slicesOf(shell: StoreShell, sliceMs: number | undefined): ReadQueueOptions['beginSlice'] {
+  if (sliceMs === undefined) return undefined;
+  return () => {
+    const endsAt = shell.now() + sliceMs;
+    return () => shell.now() >= endsAt;
+  };
 }
 
 function bytesOf(runs: readonly EntryRun[]): number {

@@ -17,7 +17,7 @@ import { decodeSnapshot, encodeSnapshot } from './replicated-snapshot.js';
 import type { WritePosition } from './request-id.js';
 import { parseGeneratedRequestId } from './request-id.js';
 import { requestIdDigests, RequestIdTable } from './request-id-table.js';
-import { MAX_RESULTS, MAX_SESSIONS, sessionLines, SessionTable } from './session-table.js';
+import { MAX_RESULTS, MAX_SESSIONS, sessionTexts, SessionTable } from './session-table.js';
 import type { ApplyContext, CapturedState, HostedStateMachine, StateMachineError } from './state-machine.js';
 import { atIndex, MethodFailure } from './state-machine.js';
 
@@ -35,8 +35,9 @@ export interface ReplicatedState {
    * Applies consecutive entries from `appliedIndex + 1` on. Returns one answer for each enveloped command, in log
    * order. Unaddressed commands have no answer, and entries of any other form have no effect. Throws
    * `UnsupportedVersion` if a newer program wrote the log, and cannot be used after that. Any other throw is a bug.
+   * `mustStop` is asked after each entry, and `appliedIndex` then tells which entries are left.
    */
-  applyRuns(runs: readonly EntryRun[]): Result[];
+  applyRuns(runs: readonly EntryRun[], mustStop?: () => boolean): Result[];
   query(request: unknown): unknown;
   capture(): CapturedReplicatedState;
   /**
@@ -82,14 +83,15 @@ class ExactlyOnceState implements ReplicatedState {
     return this.#appliedTerm;
   }
 
-  applyRuns(runs: readonly EntryRun[]): Result[] {
+  applyRuns(runs: readonly EntryRun[], mustStop?: () => boolean): Result[] {
     const results: Result[] = [];
     this.#machine.begin();
     for (const run of runs) {
       assert(run.firstIndex === this.#appliedIndex + 1, `entry ${run.firstIndex} follows ${this.#appliedIndex}`);
-      this.#applyRun(run, results);
-      this.#appliedIndex = lastIndexOf(run);
+      const stoppedAt = this.#applyRun(run, results, mustStop);
+      this.#appliedIndex = stoppedAt ?? lastIndexOf(run);
       this.#appliedTerm = run.term;
+      if (stoppedAt !== null) break;
     }
     this.#machine.end();
     return results;
@@ -143,12 +145,13 @@ class ExactlyOnceState implements ReplicatedState {
     const { horizon, sessions } = this.#sessions.list();
     return digestOf([
       atIndex(this.#appliedIndex, () => this.#machine.digest()),
-      digestOf([String(horizon), ...sessionLines(sessions, outcomeToDigest)]),
+      digestOf([String(horizon), ...sessionTexts(sessions, '', outcomeToDigest)]),
       ...requestIdDigests(this.#requestIds.capture()),
     ]);
   }
 
-  #applyRun(run: EntryRun, results: Result[]): void {
+  /** Returns the index of the entry after which it had to stop, or null. */
+  #applyRun(run: EntryRun, results: Result[], mustStop?: () => boolean): number | null {
     const { firstIndex, term, data } = run;
     const envelopes = new EnvelopeReader(data);
     const ends = endsOf(run);
@@ -165,8 +168,10 @@ class ExactlyOnceState implements ReplicatedState {
       } else if (kind === EntryKind.configuration) {
         this.#configuration = must(readConfiguration(data.subarray(start, end)), 'a configuration in its entry');
       }
+      if (mustStop?.() === true) return firstIndex + position;
       start = end;
     }
+    return null;
   }
 
   #applyEnvelope(envelope: OpenedEnvelope, context: ApplyContext): Result {

@@ -1,8 +1,10 @@
 /**
- * What one incarnation of a user's state machine has recently done: a ring buffer of result hashes, and a progress
- * counter. The machine's thread writes it, and the host reads it. It is in shared memory, so that it costs no messages
- * and can be read while the thread is blocked, paused or dead.
+ * What one incarnation of a user's state machine has recently done: a ring buffer of result hashes, a progress counter,
+ * and the times of its handlers. The machine's thread writes these, and the host reads them. The record is in shared
+ * memory, so that it costs no messages and can be read while the thread is blocked, paused or dead.
  */
+import { ABANDONED_READS_BYTES, AbandonedReads } from './abandoned-reads.js';
+import { HANDLER_TIMES_BYTES, HandlerTimes, type CallKind } from './handler-times.js';
 import { withoutErrorFields } from './outcome.js';
 import { hashResult } from './result-hash.js';
 import type { HostedStateMachine, StateMachine } from './state-machine.js';
@@ -19,11 +21,16 @@ const Header = { results: 0, progress: 1, method: 2, isDefinition: 3, length: 4 
 const Running = { index: 0, batch: 1, position: 2, length: 3 } as const;
 const HASHES_OFFSET = RECORDED_RESULTS * Float64Array.BYTES_PER_ELEMENT;
 const RUNNING_OFFSET = HASHES_OFFSET + RECORDED_RESULTS * Int32Array.BYTES_PER_ELEMENT;
-const HEADER_OFFSET = RUNNING_OFFSET + Running.length * Float64Array.BYTES_PER_ELEMENT;
+const TIMES_OFFSET = RUNNING_OFFSET + Running.length * Float64Array.BYTES_PER_ELEMENT;
+const ABANDONED_OFFSET = TIMES_OFFSET + HANDLER_TIMES_BYTES;
+const HEADER_OFFSET = ABANDONED_OFFSET + ABANDONED_READS_BYTES;
 const RECORD_BYTES = HEADER_OFFSET + Header.length * Int32Array.BYTES_PER_ELEMENT;
 
 export class MachineRecord {
   readonly memory: SharedArrayBuffer;
+  readonly times: HandlerTimes;
+  /** The only part that the host writes. */
+  readonly abandonedReads: AbandonedReads;
   readonly #indexes: Float64Array;
   readonly #hashes: Int32Array;
   readonly #running: Float64Array;
@@ -32,6 +39,8 @@ export class MachineRecord {
 
   constructor(memory = new SharedArrayBuffer(RECORD_BYTES)) {
     this.memory = memory;
+    this.times = new HandlerTimes(memory, TIMES_OFFSET);
+    this.abandonedReads = new AbandonedReads(memory, ABANDONED_OFFSET);
     this.#indexes = new Float64Array(memory, 0, RECORDED_RESULTS);
     this.#hashes = new Int32Array(memory, HASHES_OFFSET, RECORDED_RESULTS);
     this.#running = new Float64Array(memory, RUNNING_OFFSET, Running.length);
@@ -142,6 +151,13 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord, w
       record.noteProgress();
     }
   }
+  const { times } = record;
+  const namesCalls = machine.definition?.onCall !== undefined;
+  function begin(kind: CallKind | 'watch'): void {
+    times.begin(kind);
+    if (!namesCalls) times.name('');
+  }
+  machine.definition?.onCall?.((name) => times.name(name));
   record.isDefinition = machine.definition !== undefined;
   return {
     ...machine,
@@ -149,13 +165,22 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord, w
       // The hot path needs no `finally`, since a throw ends the node.
       record.runningIndex = context.index;
       record.noteProgress(Method.apply);
+      begin('command');
       const result = machine.apply(command, context);
+      times.end();
       record.noteProgress();
       if (withResults) record.addResult(context.index, hashResult(withoutErrorFields(result)));
       return result;
     },
     noteRead: (batch, position) => record.noteRead(batch, position),
-    query: (request) => run(Method.query, () => machine.query(request)),
+    query(request, isWatched) {
+      begin(isWatched === true ? 'watch' : 'query');
+      try {
+        return run(Method.query, () => machine.query(request));
+      } finally {
+        times.end();
+      }
+    },
     capture: () => run(Method.snapshot, () => machine.capture()),
     restore: (bytes) => run(Method.restore, () => machine.restore(bytes)),
     dump: () => run(Method.snapshot, () => machine.dump()),

@@ -1,7 +1,7 @@
 /**
  * The read queue of one metadata-store. A read whose index is not applied yet waits. A read without a result yet is
- * parked until the record that it needs has changed. There is no clock here: callers enforce their own deadlines, and
- * say when they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
+ * parked until the record that it needs has changed. There are no deadlines here: callers enforce their own, and say
+ * when they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
  */
 import { toThrownError, messageOf, type ErrorValue } from '../../base/errors/errors.js';
 import {
@@ -14,6 +14,7 @@ import {
   type ReadResults,
   type ReadBatch,
 } from '../engine.js';
+import type { AbandonedReads } from './abandoned-reads.js';
 import { MethodFailure, NotYet, type HostedStateMachine } from './state-machine.js';
 
 interface Parked extends ParkedRead {
@@ -36,6 +37,10 @@ export interface ReadQueueOptions {
   readonly answerControl: (request: unknown) => unknown;
   appliedIndex(): number;
   post(message: AnsweredReads): void;
+  /** These reads are skipped. */
+  readonly abandoned?: Pick<AbandonedReads, 'has'> | undefined;
+  /** Begins a slice of work, and returns whether it is over. If absent, all results of a batch leave together. */
+  readonly beginSlice?: (() => () => boolean) | undefined;
   /** If absent, callers receive every result in one piece. */
   readonly inPieces?: {
     answer(request: unknown): Iterator<unknown, unknown> | null;
@@ -116,12 +121,20 @@ export class ReadQueue {
     const parked: number[] = [];
     const begun: Unfinished[] = [];
     const index = this.#options.appliedIndex();
+    const { abandoned, beginSlice } = this.#options;
+    let isSliceOver = requests.length > 1 ? beginSlice?.() : undefined;
+    let sliceStart = 0;
     for (const request of requests) {
-      if (request === INDEX_REQUEST) {
+      const position = values.length;
+      if (position > sliceStart && isSliceOver?.() === true) {
+        this.#postEarly({ id, requests }, values, sliceStart);
+        sliceStart = position;
+        isSliceOver = beginSlice?.();
+      }
+      if (request === INDEX_REQUEST || abandoned?.has({ batch: id, position }) === true) {
         values.push(undefined);
         continue;
       }
-      const position = values.length;
       const pieces = this.#options.inPieces?.answer(request) ?? null;
       if (pieces !== null) {
         values.push(undefined);
@@ -142,6 +155,20 @@ export class ReadQueue {
       this.#unfinished.set(nameOfParked(read), read);
       this.continue(read);
     }
+  }
+
+  /**
+   * Sends the results of queries from position `from` on, and removes them from `values`. A watch may be repeated after
+   * its result, so that result stays with its batch, and so do errors.
+   */
+  #postEarly({ id, requests }: ReadBatch, values: unknown[], from: number): void {
+    const answers: ParkedResult[] = [];
+    for (let position = from; position < values.length; position += 1) {
+      if (values[position] === undefined || !(requests[position] instanceof Uint8Array)) continue;
+      answers.push({ batch: id, position, value: values[position] });
+      values[position] = undefined;
+    }
+    if (answers.length > 0) this.#options.post({ kind: 'parkedAnswers', index: this.#options.appliedIndex(), answers });
   }
 
   #answerWaiting(): void {

@@ -10,7 +10,7 @@ import { canonicalJson, encodeInSlices, NEWLINE, readLines } from './canonical-j
 import type { CapturedRequestIds, RequestIdEntry } from './request-id-table.js';
 import { entryFromLine, requestIdLines } from './request-id-table.js';
 import type { SessionRecords } from './session-table.js';
-import { sessionLines, sessionsFromLines } from './session-table.js';
+import { sessionsFromLines, sessionTexts } from './session-table.js';
 
 const FORMAT = 3;
 /** More than the first or the last line can have. */
@@ -54,7 +54,7 @@ export function* encodeSnapshot(content: SnapshotContent): Generator<Uint8Array,
   yield* lines([canonicalJson(first)]);
   const last: LastLine = {
     machineBytes: yield* counted(content.machine),
-    sessionsBytes: yield* counted(lines(sessionLines(content.sessions.sessions))),
+    sessionsBytes: yield* counted(encodeInSlices(sessionTexts(content.sessions.sessions, '\n'))),
     requestIdsBytes: yield* counted(lines(requestIdLines(requestIds))),
     sessionHorizon: content.sessions.horizon,
     firstRequestId: requestIds.first,

@@ -181,36 +181,36 @@ export class SessionTable {
  * that its client still waits for.
  */
 const LINE_LENGTH = 1 << 26;
+/** Canonical JSON puts the answers first. */
+const LINE_HEAD = '{"answers":[';
 
 /**
- * Usually one line for each session. Answers that do not fit follow in further lines. `toJson`: the form in which
- * answers are written.
+ * Usually one line of canonical JSON for each session. Answers that do not fit follow in further lines. Each answer is
+ * yielded alone, since a line with the results of a burst takes long to encode. `toJson`: the form of the answers.
  */
-export function* sessionLines(sessions: Iterable<Session>, toJson = outcomeToJson): Generator<string, void, void> {
-  for (const session of sessions) {
-    let results: string[] = [];
+export function* sessionTexts(
+  sessions: Iterable<Session>,
+  lineEnd: string,
+  toJson = outcomeToJson,
+): Generator<string, void, void> {
+  for (const { id, openedIndex, usedIndex, lowestUnanswered, answers } of sessions) {
+    const tail = `],${canonicalJson({ id, openedIndex, usedIndex, lowestUnanswered }).slice(1)}${lineEnd}`;
     let length = 0;
-    for (const [sequence, outcome] of session.answers) {
+    yield LINE_HEAD;
+    for (const [sequence, outcome] of answers) {
       if (length >= LINE_LENGTH) {
-        yield lineOf(session, results);
-        results = [];
+        yield tail + LINE_HEAD;
         length = 0;
       }
       const text = canonicalJson([sequence, toJson(outcome)]);
-      results.push(text);
+      yield length === 0 ? text : `,${text}`;
       length += text.length;
     }
-    yield lineOf(session, results);
+    yield tail;
   }
 }
 
-/** Canonical JSON, which puts the answers first. */
-function lineOf({ id, openedIndex, usedIndex, lowestUnanswered }: Session, results: readonly string[]): string {
-  const rest = canonicalJson({ id, openedIndex, usedIndex, lowestUnanswered });
-  return `{"answers":[${results.join(',')}],${rest.slice(1)}`;
-}
-
-/** Throws on anything that `sessionLines` did not write. */
+/** Throws on anything that `sessionTexts` did not write. */
 export function sessionsFromLines(lines: Iterable<string>): Session[] {
   const sessions = new Map<string, Session>();
   for (const line of lines) {

@@ -52,7 +52,7 @@ export class WatchedQueries implements Pick<HostedStateMachine, 'query' | 'chang
     const { machine, now } = this.#options;
     const startedAt = now();
     if (this.#usedUntil > startedAt + BURST_MS) return { isDeferred: true };
-    const result = machine.query(request);
+    const result = machine.query(request, true);
     this.#usedUntil = Math.max(this.#usedUntil, startedAt) + (now() - startedAt) / SHARE;
     return { isDeferred: false, result };
   }

@@ -9,7 +9,13 @@ import type { Description, Failure, Format, FormatVersion } from '../format.js';
 import { createMethods, formatOf, handlersOf, notInVersion, queriesOf } from '../calls/methods.js';
 import { copyValue, rootPath } from '../values/values.js';
 import { Caller, CallSites } from '../../consensus/client/call-sites.js';
-import { readOptions, readSignal, type CallOptions, type ReadOptions } from '../../consensus/client/options.js';
+import {
+  readOptions,
+  readSignal,
+  uncounted,
+  type CallOptions,
+  type ReadOptions,
+} from '../../consensus/client/options.js';
 import type { NodeOption, Proposer } from '../../consensus/client/proposer.js';
 import { watchQuery } from './query-watch.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
@@ -134,7 +140,9 @@ export class MachineClients {
     if (typeof result === 'string') return format.decodeValue(result);
     const request = format.encodeCall(format.BuiltInQuery.framesAt, [index]);
     // The command's error matters more than a failure to get its frames.
-    const frames = await this.#proposer.query(request, { ...options, consistency: 'local' }).catch(() => undefined);
+    const frames = await this.#proposer
+      .query(request, uncounted({ ...options, consistency: 'local' }))
+      .catch(() => undefined);
     throw toError(
       format,
       { ...(result as Failure), ...(typeof frames === 'string' && { frames }) },
@@ -151,7 +159,7 @@ export class MachineClients {
     return new Promise((resolve, reject) => {
       this.#waiting.add(resolve);
       this.#proposer
-        .query(request, options.node === undefined ? options : { ...options, consistency: 'local' }, method)
+        .query(request, uncounted(options.node === undefined ? options : { ...options, consistency: 'local' }), method)
         .then((response) => this.#onDescription(response))
         .catch(reject)
         .finally(() => this.#waiting.delete(resolve));

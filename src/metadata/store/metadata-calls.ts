@@ -74,10 +74,7 @@ function holdWrites(router: MetadataRouter): Holding<Write> {
   return {
     held: ({ session, sequence }) => session.addUnknown(sequence),
     released: ({ session, sequence }) => session.dropUnknown(sequence),
-    errorOf(write, cause) {
-      const error = outcomeUnknown(write, cause);
-      return cause === 'Timeout' ? router.explainTimeout(error, write.options) : error;
-    },
+    errorOf: (write, cause) => router.explain(outcomeUnknown(write, cause), cause, write.options),
   };
 }
 

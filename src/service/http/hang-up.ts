@@ -5,11 +5,13 @@ import type { Context } from './web.js';
 
 const signals = new WeakMap<Socket, AbortSignal>();
 
-export function hangUpSignal({ env: { incoming, outgoing }, req }: Context): AbortSignal {
+/**
+ * All requests of a connection share one signal. One for each request would slow down every query, and Node does not
+ * tell a pipelined response when its connection closes.
+ */
+export function hangUpSignal({ env: { incoming } }: Context): AbortSignal {
   const { socket } = incoming;
   if (socket.destroyed) return AbortSignal.abort();
-  if (outgoing.socket !== null) return req.raw.signal;
-  // A pipelined response has no socket before its turn, so Node does not tell it when the connection closes.
   const known = signals.get(socket);
   if (known !== undefined) return known;
   const closed = new AbortController();

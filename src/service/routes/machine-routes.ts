@@ -1,6 +1,7 @@
 /** The routes of a user's definition: its calls, and the pages of its state. */
 import { ClusterError } from '../../index.js';
 import { readArgument } from '../../base/text/call-arguments.js';
+import { uncounted } from '../../consensus/client/options.js';
 import { formatOf } from '../../definitions/calls/methods.js';
 import type { Step } from '../../definitions/state-pages.js';
 import type { CommonParts } from '../parts.js';
@@ -65,7 +66,7 @@ async function readState({ definition, runner }: DefinedMachine, context: Contex
   const format = formatOf(definition);
   const onNode = node === undefined ? {} : { node: readInteger(node, 'node') };
   const request = format.encodeCall(format.BuiltInQuery.statePage, [wanted]);
-  return (await runner.query(request, { ...waitOf(context), ...onNode, consistency: 'local' })) as object;
+  return (await runner.query(request, uncounted({ ...waitOf(context), ...onNode, consistency: 'local' }))) as object;
 }
 
 function readPath(text: string): Step[] {

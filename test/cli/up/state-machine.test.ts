@@ -3,7 +3,7 @@
  * @long Each step is a process of its own.
  */
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -199,12 +199,34 @@ test('a state machine with bytes runs without calls', async () => {
   assert.is((await ended).exitCode, 130);
 });
 
+withEtcd('--max-pending-calls reaches both engines, and the warning of an overload names it', async ({ endpoints }) => {
+  const module = fileURLToPath(new URL('../../support/machines/slow-machine.js', import.meta.url));
+  const file = join(folder, 'blocked');
+  for (const engine of [['--nodes=1'], ['--engine=etcd', '--endpoints', endpoints.join(), '--prefix=/limited']]) {
+    const service = await up(...engine, '--state-machine', module, '--max-pending-calls=2');
+    const call = (name: string, arg: unknown, timeoutMs: number) =>
+      ask(service, `POST /v1/calls/${name}`, { body: { args: [arg] }, headers: { 'Conclave-Timeout-Ms': timeoutMs } });
+    try {
+      const blocked = call('block', file, 25_000);
+      await eventually(() => existsSync(file), 'a blocked command');
+      assert.equal([(await call('work', 0, 300)).status, (await call('work', 0, 300)).status], [504, 429]);
+      await service.waitForOutput('the warning', (_, stderr) => stderr.includes('up with --max-pending-calls 1.'));
+      rmSync(file);
+      assert.is((await blocked).status, 200);
+    } finally {
+      service.child.kill();
+      await service.ended;
+    }
+  }
+});
+
 test('wrong modules, flags and numbers are usage errors', async () => {
   const lines = [
     [['up', '--state-machine', join(folder, 'absent.js')], 'does not exist'],
     [['up', '--state-machine', write('empty.mjs', '')], 'exports no state machine'],
     [['up', '--state-machine=x', '--brokers=1'], '--brokers applies'],
     [['up', '--state-machine=x', '--engine=etcd', '--nodes=3'], '--nodes applies'],
+    [['up', '--max-pending-calls=5'], '--max-pending-calls needs --state-machine'],
     [['call', 'add', '1e999', '--url=127.0.0.1:1'], 'no safe integer'],
   ] as const;
   for (const [words, message] of lines) {

@@ -2,6 +2,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CallSites } from '../../../src/consensus/client/call-sites.js';
+import { createProposer } from '../../../src/consensus/client/proposer.js';
+import { MachineClients } from '../../../src/definitions/client/machine-clients.js';
+import { defineText } from '../node/driven-store.js';
+import { Bench } from './client-suite.js';
 
 test('a load gets few captures, and the full limit returns after it', () => {
   const sites = new CallSites();
@@ -11,6 +15,34 @@ test('a load gets few captures, and the full limit returns after it', () => {
     return captured;
   });
   assert.equal(captures, [200, 200, 20, 20, 200, 0, 0, 0, 100]);
+});
+
+test("a call that times out captures one stack, which has the caller's line", async () => {
+  const bench = new Bench();
+  const { prepareStackTrace } = Error;
+  const stacks: Error[] = [];
+  Error.prepareStackTrace = (error, frames) => {
+    if (frames.length > 0) stacks.push(error);
+    return [String(error), ...frames].join('\n    at ');
+  };
+  try {
+    const client = new MachineClients(createProposer(bench.router)).create(defineText(), { timeoutMs: 1 });
+    const waitForError = async (): Promise<Error | undefined> => {
+      try {
+        await client.text();
+      } catch (error) {
+        return error as Error;
+      }
+    };
+    // Only the first 200 calls of a second capture their stack in advance.
+    const errors = (await Promise.all(Array.from({ length: 300 }, waitForError))).slice(200);
+    for (const error of errors) assert.match(String(error?.stack), 'waitForError');
+    assert.ok(errors.every((error) => stacks.includes(error as Error)));
+    assert.is(stacks.length, 300);
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace as never;
+    bench.end();
+  }
 });
 
 test.run();

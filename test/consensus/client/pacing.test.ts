@@ -111,7 +111,7 @@ test('paced writes take effect once and in order, while leaders change and sessi
 });
 
 test(
-  'while an expired call is unanswered, only two batches are in flight',
+  'an expired call holds back no other call',
   withLeader(async (bench, node, clock) => {
     const callAll = async (options = {}): Promise<unknown[]> => {
       clock.advance(batchIntervalMs);
@@ -121,13 +121,22 @@ test(
     };
     await Promise.allSettled(await callAll({ timeoutMs: 200 }));
     for (let round = 0; round < 4; round += 1) await callAll();
-    assert.equal([node.writes.length, node.reads.length], [2, 2]);
-    node.answer(...node.openings, ...node.writes);
-    node.refuseReads();
-    await node.receives(5);
-    for (let round = 0; round < 4; round += 1) await callAll();
-    assert.is(node.writes.length, 9);
-    assert.ok(node.openReads.length > 2);
+    await eventually(() => node.writes.length === 5 && node.reads.length === 5, 'all calls at the node');
+  }),
+);
+
+test(
+  'requests that no controller answers hold back no read of the state',
+  withLeader(async (bench, node, clock) => {
+    const store = bench.store();
+    for (let batch = 0; batch < maxInFlightBatches; batch += 1) {
+      clock.advance(batchIntervalMs);
+      store.heartbeat({ brokerId: 1, brokerEpoch: 1 }).catch(() => undefined);
+      await flushed();
+    }
+    await node.receivesReads(maxInFlightBatches);
+    store.getBroker(1).catch(() => undefined);
+    await node.receivesReads(maxInFlightBatches + 1);
   }),
 );
 

@@ -39,13 +39,51 @@ test(
   }),
 );
 
+function answerOne(session: StoreSession<never>): void {
+  session.takeSequence();
+  session.countAnswer();
+}
+
+test('neither unsent nor earlier writes age an unknown outcome', () => {
+  const session = new StoreSession<string>();
+  const earlier = Array.from({ length: 2 * clientLimits.minUnknownAge }, () => session.takeSequence());
+  for (const sequence of earlier.slice(2)) session.pending.add(sequence, 'pending');
+  session.addUnknown(1);
+  for (const sequence of earlier.slice(2)) {
+    session.pending.delete(sequence);
+    session.countAnswer();
+    session.takeSequence();
+  }
+  assert.is(session.lowestUnanswered(), 1);
+});
+
+test(
+  'a retry of unknown outcome takes no place among the remembered writes',
+  withBench(async (bench) => {
+    const node = bench.node(1);
+    await node.lead(1, 1);
+    const { details } = await rejection(bench.write('a', { timeoutMs: 20 }), 'OutcomeUnknown');
+    await node.lead(1, 2);
+    const end = new AbortController();
+    const options = { requestId: String(details['requestId']), signal: end.signal };
+    const retries = Array.from({ length: clientLimits.maxUnknownWrites }, () => bench.write('a', options));
+    await node.receives(retries.length);
+    end.abort();
+    await Promise.allSettled(retries);
+    await node.lead(1, 3);
+    void bench.write('b');
+    await eventually(() => node.commands.at(-1) === 'b', 'the next write');
+    assert.is(node.writes.at(-1)?.lowestUnanswered, 1);
+  }),
+);
+
 test('unknown outcomes are limited in number and age', () => {
   const many = new StoreSession<never>();
   for (let count = 0; count < clientLimits.maxUnknownWrites + 10; count += 1) many.addUnknown(many.takeSequence() + 1);
   assert.is(many.lowestUnanswered(), 11);
   const old = new StoreSession<never>();
   const take = (count: number): void => {
-    for (let taken = 0; taken < count; taken += 1) old.takeSequence();
+    for (let taken = 0; taken < count; taken += 1) answerOne(old);
   };
   take(clientLimits.maxPendingOperations);
   old.addUnknown(1);
@@ -201,7 +239,7 @@ test('every write that can be in flight keeps its result until all of them were 
   session.takeSequence();
   const sent = Array.from({ length: clientLimits.maxInFlightOperations }, () => session.takeSequence());
   for (const sequence of sent) session.addUnknown(sequence);
-  for (let retry = 0; retry <= sent.length; retry += 1) session.takeSequence();
+  for (let retry = 0; retry <= sent.length; retry += 1) answerOne(session);
   assert.is(session.lowestUnanswered(), 1);
   for (const sequence of sent.slice(1)) session.dropUnknown(sequence);
   assert.is(session.lowestUnanswered(), 1, 'also if its retry comes last');
@@ -209,7 +247,7 @@ test('every write that can be in flight keeps its result until all of them were 
   session.dropUnknown(1);
   const single = session.takeSequence();
   session.addUnknown(single);
-  for (let later = 0; later <= clientLimits.minUnknownAge; later += 1) session.takeSequence();
+  for (let later = 0; later <= clientLimits.minUnknownAge; later += 1) answerOne(session);
   assert.ok(session.lowestUnanswered() > single, 'a single one keeps few results, since all sessions share a limit');
 });
 

@@ -4,6 +4,8 @@ import * as assert from 'uvu/assert';
 import { KeptResults } from '../../../src/consensus/state-machine/kept-results.js';
 import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { SessionTable } from '../../../src/consensus/state-machine/session-table.js';
+import { digestOf } from '../../../src/consensus/state-machine/digest.js';
+import { createReplicatedTester, seal } from './replicated-tester.js';
 
 const outcome = (index: number): { fingerprint: number; index: number; result: string } => {
   return { fingerprint: index, index, result: `answer ${index}` };
@@ -50,6 +52,16 @@ test('kept answers are a sorted map, in whatever order they arrive', () => {
     );
     assert.equal([kept.size, kept.get(step)], [model.size, model.get(step)]);
   }
+});
+
+test("a burst's results are encoded in short slices, with the bytes and the hash of 1.3.0", () => {
+  const tester = createReplicatedTester();
+  tester.open(1, 2);
+  tester.applyAll(Array.from({ length: 10_000 }, (_, position) => seal({ session: 1, sequence: position + 1 })));
+  const slices = [...tester.state.capture().serialize()];
+  assert.ok(slices.every(({ length }) => length < 70_000));
+  assert.is(digestOf(slices), 'e86625242eb6866ebb02a464a2b3da843dc624aec0151a9cc6b7549d4b9a0653');
+  assert.is(tester.state.digest(), '1326713768adc076651ecea7609f0c44269f85ab557694c74b5c0ee8fac2bc5a');
 });
 
 test.run();

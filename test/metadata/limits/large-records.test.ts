@@ -12,7 +12,7 @@ import { joinBytes, readLines } from '../../../src/consensus/state-machine/canon
 import { sealUnaddressed } from '../../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import type { Session } from '../../../src/consensus/state-machine/session-table.js';
-import { sessionLines, sessionsFromLines } from '../../../src/consensus/state-machine/session-table.js';
+import { sessionsFromLines, sessionTexts } from '../../../src/consensus/state-machine/session-table.js';
 import { BOOTSTRAP } from '../../consensus/state-machine/replicated-tester.js';
 import { encodeJson } from '../metadata-tester.js';
 import { assertReadable } from './every-reader.js';
@@ -65,7 +65,7 @@ test('a session with long answers takes several lines', () => {
     { id: 'a', ...counts, answers },
     { id: 'b', ...counts, answers: new Map() },
   ];
-  const lines = [...sessionLines(sessions)];
+  const lines = [...sessionTexts(sessions, '\n')].join('').trimEnd().split('\n');
   assert.is(lines.length, 3);
   const read = sessionsFromLines(lines).map((session) => ({ ...session, answers: new Map(session.answers) }));
   assert.equal(read, sessions);

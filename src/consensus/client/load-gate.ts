@@ -1,0 +1,191 @@
+/**
+ * Ends a lasting overload of a user's state machine, for a host's commands or for its queries to one replica.
+ *
+ * In an overload the oldest waiting call is always about to expire, so each would be answered too late. The gate then
+ * keeps the backlog in the client, where a call can end without having run. Outside an overload it has no effect: a
+ * permanent limit would fail cheap calls behind slow ones, which all could have finished.
+ */
+import type { CallKind, HandlerTimes, HandlerTotals } from '../state-machine/handler-times.js';
+import type { Ticket, TicketedCall } from './backlog.js';
+import type { PacerHost } from './batch-pacer.js';
+import type { Interruption, TimedCall } from './call.js';
+
+export interface LoadHost extends PacerHost {
+  readonly maxPendingCalls?: number | undefined;
+  /** The time in which the leader reaches a majority and back. Absent if it is not known. */
+  readonly roundTripMs?: (() => number) | undefined;
+}
+
+/** A replica's totals at one moment. */
+export interface LoadSample extends HandlerTotals {
+  readonly times: HandlerTimes;
+  readonly atMs: number;
+  /** The calls of the sampling gate that were answered until then. */
+  readonly answered: number;
+}
+
+/** Why a call has ended without its response. */
+export interface Overload {
+  /** The kind that takes most of the replica's time, and the time of one such call. */
+  readonly kind: CallKind;
+  readonly callMs: number;
+  readonly times: HandlerTimes;
+  /** The work in flight that suits this caller. */
+  readonly windowMs: number;
+}
+
+/** An overload begins if handlers have run for this share of an expired call's wait. */
+const BUSY_SHARE = 1 / 2;
+/** No call ends early before this share of its timeout. */
+const PATIENCE_SHARE = 1 / 2;
+/** The work in flight may take this share of the next call's timeout, plus a round trip. */
+const WINDOW_SHARE = 1 / 4;
+/** A longer round trip adds only this share, so that a call which is sent after half of its timeout still finishes. */
+const ROUND_TRIP_SHARE = 1 / 5;
+/** While others can use the replica, a call must be able to finish even if the work before it takes twice as long. */
+const SAFETY_FACTOR = 2;
+/** Costs are means over one to two of these periods. */
+const PERIOD_MS = 1_000;
+/** Calls within this time share a sample. */
+const SAMPLE_AGE_MS = 1;
+/**
+ * Commands, queries and other processes on etcd share a replica, and two full windows would take half of the timeout.
+ * So a window shrinks with its share of the work. An exponent below 1 lets a small share grow.
+ */
+const SHARING_EXPONENT = 3 / 4;
+const MIN_SHARED_WINDOW = 1 / 5;
+
+export class LoadGate {
+  /** Sent calls without a response, also those whose callers have gone. */
+  inFlight = 0;
+  answered = 0;
+  readonly #kind: CallKind;
+  readonly #host: LoadHost;
+  #latest: LoadSample | null = null;
+  /** The beginnings of the last two periods. Null outside an overload. */
+  #periods: { older: LoadSample; newer: LoadSample } | null = null;
+  /** The time of one call, raised if others share the replica. */
+  #costMs = 0;
+  #roundTripMs = 0;
+
+  constructor(kind: CallKind, host: LoadHost) {
+    this.#kind = kind;
+    this.#host = host;
+  }
+
+  get isOverloaded(): boolean {
+    return this.#periods !== null;
+  }
+
+  /** Call this once no call waits or is in flight. */
+  endOverload(): void {
+    this.#periods = null;
+  }
+
+  /** For a call that begins to wait at `nowMs`. `times` is undefined if there is no user's replica. */
+  sample(times: HandlerTimes | undefined, nowMs: number): LoadSample | null {
+    if (times === undefined) return null;
+    const latest = this.#latest;
+    return latest?.times === times && nowMs - latest.atMs < SAMPLE_AGE_MS ? latest : this.#sampleNow(times);
+  }
+
+  send(ticket: Ticket, times: HandlerTimes | undefined): void {
+    ticket.recall();
+    ticket.gate = this;
+    this.inFlight += 1;
+    if (ticket.since?.times !== times) ticket.since = this.sample(times, this.#host.clock.now());
+  }
+
+  admits({ ticket }: TicketedCall): boolean {
+    if (this.#periods === null || ticket === null || this.inFlight === 0) return true;
+    return (this.inFlight + 1) * this.#costMs <= this.#windowFor(timeoutOf(ticket.call));
+  }
+
+  /** Updates the costs of an overload. Call it before `admits` and `endHopeless`. */
+  measure(times: HandlerTimes | undefined): void {
+    const periods = this.#periods;
+    if (periods === null || times === undefined) return;
+    const kind = this.#kind;
+    const now = this.#sampleNow(times);
+    if (periods.older.times !== times) [periods.older, periods.newer] = [now, now];
+    else if (now.atMs - periods.newer.atMs >= PERIOD_MS && now[kind].calls > periods.newer[kind].calls)
+      [periods.older, periods.newer] = [periods.newer, now];
+    const { older } = periods;
+    const callMs = costOf(kind, older, now);
+    this.#roundTripMs = this.#host.roundTripMs?.() ?? 0;
+    // The responses of the last round trip are still on their way.
+    const ownMs = (now.answered - older.answered) * callMs + this.#roundTripMs;
+    const share = ownMs >= now.ms - older.ms ? 1 : ownMs / (now.ms - older.ms);
+    this.#costMs = callMs / Math.max(MIN_SHARED_WINDOW, share ** SHARING_EXPONENT);
+  }
+
+  /** Ends the unsent calls that cannot finish in time. `unsent` is in call order, and has `count` calls. */
+  endHopeless(unsent: Iterable<TicketedCall>, count: number): void {
+    const nowMs = this.#host.clock.now();
+    let ahead = this.inFlight;
+    let backlog = this.inFlight + count;
+    for (const waiting of unsent) {
+      if (waiting.ticket === null) continue;
+      const { call } = waiting.ticket;
+      const neededMs = Math.min(SAFETY_FACTOR * (ahead + 1), backlog) * this.#costMs + this.#roundTripMs;
+      if (nowMs - call.calledAtMs < PATIENCE_SHARE * timeoutOf(call) || nowMs + neededMs <= call.deadline) {
+        ahead += 1;
+        continue;
+      }
+      backlog -= 1;
+      waiting.interrupt('Timeout');
+    }
+  }
+
+  /** Call this when a call ends without its response. Returns null unless an overload is the cause. */
+  interrupted(ticket: Ticket | null, cause: Interruption): Overload | null {
+    const since = ticket?.since ?? null;
+    if (ticket === null || since === null || cause === 'Stopped') return null;
+    if (this.#periods === null && ticket.gate === null) return null;
+    const { times } = since;
+    const now = this.#sampleNow(times);
+    const waitedMs = now.atMs - ticket.call.calledAtMs;
+    const busyMs = busyOf(now) - busyOf(since);
+    if (busyMs <= 0 || busyMs < BUSY_SHARE * waitedMs) return null;
+    if (this.#periods === null) {
+      this.#periods = { older: since, newer: now };
+      this.measure(times);
+      this.#host.scheduleFlush();
+    }
+    const spentOn = (kind: CallKind): number => now[kind].ms - since[kind].ms + runningMs(kind, now);
+    const kind = spentOn('command') >= spentOn('query') ? 'command' : 'query';
+    // A watch has blocked the replica, which no limit of calls prevents.
+    if (spentOn('command') + spentOn('query') < busyMs / 2) return null;
+    const windowMs = this.#windowFor(cause === 'Timeout' ? timeoutOf(ticket.call) : waitedMs);
+    return { kind, callMs: costOf(kind, since, now), times, windowMs };
+  }
+
+  #windowFor(timeoutMs: number): number {
+    return WINDOW_SHARE * timeoutMs + Math.min(this.#roundTripMs, ROUND_TRIP_SHARE * timeoutMs);
+  }
+
+  #sampleNow(times: HandlerTimes): LoadSample {
+    const { command, query, ms, running } = times.read();
+    this.#latest = { command, query, ms, running, times, atMs: this.#host.clock.now(), answered: this.answered };
+    return this.#latest;
+  }
+}
+
+function timeoutOf({ calledAtMs, deadline }: TimedCall): number {
+  return deadline - calledAtMs;
+}
+
+function busyOf({ ms, running }: HandlerTotals): number {
+  return ms + (running?.ms ?? 0);
+}
+
+function runningMs(kind: CallKind, { running }: HandlerTotals): number {
+  return running?.kind === kind ? running.ms : 0;
+}
+
+/** The mean time of the calls in between, or else of all so far. A running call costs at least its time so far. */
+function costOf(kind: CallKind, before: HandlerTotals, now: HandlerTotals): number {
+  const { calls, ms } = now[kind];
+  const from = calls > before[kind].calls ? before[kind] : { calls: 0, ms: 0 };
+  return Math.max((ms - from.ms) / Math.max(1, calls - from.calls), runningMs(kind, now));
+}

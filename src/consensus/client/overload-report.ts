@@ -1,0 +1,56 @@
+/** Tells the user of an overload: in the errors of its calls, and in a process warning. */
+import { ADVICE } from '../../base/errors/advice.js';
+import { printable } from '../../base/text/printable.js';
+import { counted } from '../../base/text/words.js';
+import type { Clock } from '../../base/time/clock.js';
+import type { CallKind } from '../state-machine/handler-times.js';
+import { clientLimits } from './limits.js';
+import type { Overload } from './load-gate.js';
+
+const WARNING_INTERVAL_MS = 60_000;
+/** An abort also begins an overload behind a few fast calls, which needs no warning. */
+const MIN_WARNED_BACKLOG_MS = 100;
+
+export interface OverloadReportOptions {
+  readonly clock: Pick<Clock, 'now'>;
+  readonly backlogOf: (kind: CallKind) => number;
+  readonly warn: (message: string) => void;
+}
+
+export class OverloadReport {
+  readonly #options: OverloadReportOptions;
+  #warnedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: OverloadReportOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the sentence for the call's error. */
+  add(overload: Overload): string {
+    const { clock, backlogOf, warn } = this.#options;
+    const { kind, callMs } = overload;
+    const backlog = backlogOf(kind);
+    const sentence = `The state machine is overloaded: a ${kind} takes about ${roughly(callMs)} ms, and this process has a backlog of ${counted(backlog, 'call')}.`;
+    // No limit would help a single slow call.
+    const hasBacklog = backlog > 1 && backlog * callMs >= MIN_WARNED_BACKLOG_MS;
+    if (hasBacklog && clock.now() >= this.#warnedAtMs + WARNING_INTERVAL_MS) {
+      this.#warnedAtMs = clock.now();
+      warn(`${sentence} ${advise(overload)}`);
+    }
+    return sentence;
+  }
+}
+
+function advise({ callMs, times, windowMs }: Overload): string {
+  const name = times.costliest();
+  const costliest = name === '' ? '' : `The costliest call is ${printable(name)}(). `;
+  const limit = Math.min(Math.max(1, Math.floor(windowMs / callMs)), clientLimits.maxPendingOperations);
+  return (
+    `${costliest}To refuse surplus calls at once, ${ADVICE.maxPendingCalls} ${limit}. ` +
+    `A call then takes up to about ${roughly(limit * callMs)} ms. If your callers give up sooner, choose a lower limit.`
+  );
+}
+
+function roughly(ms: number): number {
+  return Number(ms.toPrecision(2));
+}

@@ -1,0 +1,118 @@
+/**
+ * The time that one replica spends in the user's commands and queries. The replica's thread writes it, and the host
+ * reads it to recognise an overload. It is in shared memory, since a busy thread would send its figures too late.
+ */
+import { processNow } from '../../base/time/real-time.js';
+
+export type CallKind = 'command' | 'query';
+
+export interface CallTotals {
+  readonly calls: number;
+  readonly ms: number;
+}
+
+/** The totals of the calls that have returned. */
+export interface HandlerTotals extends Readonly<Record<CallKind, CallTotals>> {
+  /** Includes the queries of watches. */
+  readonly ms: number;
+  readonly running: { readonly kind: CallKind | 'watch'; readonly ms: number } | null;
+}
+
+/** Positions in the memory. The time of a kind follows its number of calls. `running` holds a kind's position, or 0. */
+const Field = { running: 0, startedAt: 1, command: 2, query: 4, watch: 6, costliestMs: 8, length: 9 } as const;
+const KINDS = ['command', 'query', 'watch'] as const;
+/** A longer name is cut. Each name is stored after its length. */
+const MAX_NAME_LENGTH = 127;
+const NAME_BYTES = (MAX_NAME_LENGTH + 1) * Uint16Array.BYTES_PER_ELEMENT;
+const FIELD_BYTES = Field.length * Float64Array.BYTES_PER_ELEMENT;
+/** After this much further work, earlier calls count half towards the costliest one. */
+const HALF_LIFE_MS = 1_000;
+
+export const HANDLER_TIMES_BYTES = FIELD_BYTES + 2 * NAME_BYTES;
+
+export class HandlerTimes {
+  readonly #fields: Float64Array;
+  readonly #runningName: Uint16Array;
+  readonly #costliestName: Uint16Array;
+  readonly #now: () => number;
+  // Only the replica's thread uses the fields below.
+  readonly #recentByName = new Map<string, { readonly name: string; ms: number }>();
+  #current: { readonly name: string; ms: number } | null = null;
+  #costliest: { readonly name: string; ms: number } | null = null;
+  #kind: number = Field.command;
+  #halvedAgoMs = 0;
+
+  constructor(memory = new SharedArrayBuffer(HANDLER_TIMES_BYTES), offset = 0, now = processNow) {
+    this.#fields = new Float64Array(memory, offset, Field.length);
+    this.#runningName = new Uint16Array(memory, offset + FIELD_BYTES, MAX_NAME_LENGTH + 1);
+    this.#costliestName = new Uint16Array(memory, offset + FIELD_BYTES + NAME_BYTES, MAX_NAME_LENGTH + 1);
+    this.#now = now;
+  }
+
+  /** The call counts only if `name` follows, so that Conclave's own calls do not. */
+  begin(kind: CallKind | 'watch'): void {
+    this.#kind = Field[kind];
+    this.#fields[Field.startedAt] = this.#now();
+  }
+
+  /** The name is empty for a state machine with bytes. */
+  name(name: string): void {
+    this.#fields[Field.running] = this.#kind;
+    if (name === this.#current?.name) return;
+    this.#current = this.#recentByName.get(name) ?? null;
+    if (this.#current === null) this.#recentByName.set(name, (this.#current = { name, ms: 0 }));
+    writeName(this.#runningName, name);
+  }
+
+  end(): void {
+    const current = this.#current;
+    if (current === null || this.#get(Field.running) === 0) return;
+    const tookMs = this.#now() - this.#get(Field.startedAt);
+    this.#fields[Field.running] = 0;
+    this.#fields[this.#kind] = this.#get(this.#kind) + 1;
+    this.#fields[this.#kind + 1] = this.#get(this.#kind + 1) + tookMs;
+    current.ms += tookMs;
+    if (current !== this.#costliest && current.ms >= (this.#costliest?.ms ?? 0)) {
+      this.#costliest = current;
+      writeName(this.#costliestName, current.name);
+    }
+    this.#fields[Field.costliestMs] = this.#costliest?.ms ?? 0;
+    this.#halvedAgoMs += tookMs;
+    if (this.#halvedAgoMs < HALF_LIFE_MS) return;
+    this.#halvedAgoMs = 0;
+    for (const recent of this.#recentByName.values()) recent.ms /= 2;
+  }
+
+  read(): HandlerTotals {
+    const command = this.#totalsAt(Field.command);
+    const query = this.#totalsAt(Field.query);
+    return { command, query, ms: command.ms + query.ms + this.#get(Field.watch + 1), running: this.#running() };
+  }
+
+  /** The name of the call that has recently taken most of the time. Empty if the calls have no names. */
+  costliest(): string {
+    const isRunning = (this.#running()?.ms ?? 0) > this.#get(Field.costliestMs);
+    const stored = isRunning ? this.#runningName : this.#costliestName;
+    return String.fromCharCode(...stored.subarray(1, 1 + (stored[0] ?? 0)));
+  }
+
+  #running(): HandlerTotals['running'] {
+    const position = this.#get(Field.running);
+    const kind = KINDS.find((each) => Field[each] === position);
+    return kind === undefined ? null : { kind, ms: Math.max(0, this.#now() - this.#get(Field.startedAt)) };
+  }
+
+  #totalsAt(position: number): CallTotals {
+    return { calls: this.#get(position), ms: this.#get(position + 1) };
+  }
+
+  #get(position: number): number {
+    return this.#fields[position] ?? 0;
+  }
+}
+
+function writeName(stored: Uint16Array, name: string): void {
+  const length = Math.min(name.length, MAX_NAME_LENGTH);
+  for (let position = 0; position < length; position += 1) stored[position + 1] = name.charCodeAt(position);
+  stored[0] = length;
+}

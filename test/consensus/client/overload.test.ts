@@ -1,0 +1,284 @@
+/** An overload ends by itself, has a name, and changes nothing before it begins. All on a simulated clock. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { createRandom, drawChance, drawInteger } from '../../../src/base/random/random.js';
+import {
+  SimulatedClient,
+  SimulatedReplica,
+  type CallPlan,
+  type ClientOptions,
+  type SimulatedCall,
+} from './load-simulation.js';
+
+const test = suite('overload');
+const KINDS = ['command', 'query'] as const;
+const timeoutMs = 3_000;
+
+function start(options?: ClientOptions) {
+  const replica = new SimulatedReplica();
+  return { replica, clock: replica.clock, client: new SimulatedClient(replica, options) };
+}
+
+/** The share of the replica's time that went into calls which succeeded between these moments. */
+function goodput(calls: readonly SimulatedCall[], fromMs: number, toMs: number): number {
+  const good = calls.filter(
+    ({ outcome, endedAtMs = 0 }) => outcome === 'ok' && endedAtMs > fromMs && endedAtMs <= toMs,
+  );
+  return good.reduce((sum, { costMs }) => sum + costMs, 0) / (toMs - fromMs);
+}
+
+function assertAtLeast(actual: number, least: number, what: string): void {
+  assert.ok(actual >= least, `${what}: ${actual.toFixed(2)} is below ${least}`);
+}
+
+const outcomesOf = (calls: readonly SimulatedCall[]) => calls.map(({ outcome }) => outcome);
+const repeat = <Item>(length: number, create: () => Item): Item[] => Array.from({ length }, create);
+
+test('a run in which no call expires is the same with and without the rule', () => {
+  const run = (seed: number, seesTimes: boolean): SimulatedCall[] => {
+    const random = createRandom(seed);
+    const { replica, clock, client } = start({ seesTimes, roundTripMs: drawInteger(random, 0, 4) ** 4 * 5 });
+    const slowMs = drawInteger(random, 1, 400);
+    for (let burst = 0; burst < 12; burst += 1) {
+      const kind = drawChance(random, 0.5) ? 'command' : 'query';
+      const limitMs = drawInteger(random, 1_000, 12_000);
+      const slowShare = drawInteger(random, 0, 3) ** 2 / 8;
+      for (let count = drawInteger(random, 1, 7) ** 2; count > 0; count -= 1)
+        client.call({ kind, costMs: drawChance(random, slowShare) ? slowMs : 0.1, timeoutMs: limitMs });
+      clock.run(drawInteger(random, 0, 30) ** 2);
+    }
+    clock.run(12_000);
+    return replica.calls;
+  };
+  let [compared, nearLimit] = [0, 0];
+  for (let seed = 1; seed <= 150; seed += 1) {
+    const without = run(seed, false);
+    if (without.some(({ outcome }) => outcome !== 'ok')) continue;
+    assert.equal(run(seed, true), without, `seed ${seed}`);
+    compared += 1;
+    if (without.some((call) => (call.endedAtMs ?? 0) - call.calledAtMs > call.timeoutMs / 2)) nearLimit += 1;
+  }
+  assert.ok(compared >= 50 && nearLimit >= 15, `${compared} runs, of which ${nearLimit} came near a timeout`);
+});
+
+for (const kind of KINDS) {
+  test(`${kind}: a lasting overload still serves the capacity, and the calls keep their order`, () => {
+    const loads = [
+      { costMs: 200, times: 1.2, roundTripMs: 0 },
+      { costMs: 200, times: 10, roundTripMs: 0 },
+      { costMs: 20, times: 2, roundTripMs: 0 },
+      { costMs: 1_000, times: 3, roundTripMs: 0 },
+      { costMs: 200, times: 3, roundTripMs: 500 },
+      { costMs: 100, times: 3, roundTripMs: 1_000 },
+    ];
+    for (const { costMs, times, roundTripMs } of loads) {
+      const { replica, clock, client } = start({ roundTripMs });
+      const calls = client.offer((times * 1_000) / costMs, 60_000, () => ({ kind, costMs, timeoutMs }));
+      clock.run(60_000);
+      assertAtLeast(goodput(calls, 40_000, 60_000), 0.95, JSON.stringify({ costMs, times, roundTripMs }));
+      assert.ok(replica.ran.every(({ id }, position) => id > (replica.ran[position - 1]?.id ?? -1)));
+      for (const call of calls.filter(({ sentAtMs, outcome }) => sentAtMs === undefined && outcome !== undefined)) {
+        assert.is(call.outcome, 'Timeout');
+        assertAtLeast((call.endedAtMs ?? 0) - call.calledAtMs, timeoutMs / 2, 'the wait of an unsent call');
+      }
+    }
+  });
+
+  test(`${kind}: the cost follows a mix of cheap and slow calls, and a handler that becomes slow`, () => {
+    const { clock, client } = start();
+    const costAt = (position: number): number => (position > 2_000 && position % 10 === 0 ? 200 : 0.1);
+    const calls = client.offer(100, 60_000, (position) => ({ kind, costMs: costAt(position), timeoutMs }));
+    clock.run(60_000);
+    assertAtLeast(goodput(calls, 35_000, 60_000), 0.9, 'goodput');
+  });
+
+  test(`${kind}: after one stall at 70 % load with retries, service returns, and the overload ends`, () => {
+    const { clock, client } = start();
+    const plan = { kind, costMs: 100, timeoutMs };
+    const attempt = (left: number): void => {
+      const call = client.call(plan);
+      clock.after(timeoutMs + 1, () => call.outcome !== 'ok' && left > 0 && attempt(left - 1));
+    };
+    for (let position = 0; position < 7 * 60; position += 1) clock.after((position * 1_000) / 7, () => attempt(3));
+    clock.after(2_000, () => client.call({ ...plan, costMs: 4_000 }));
+    clock.run(70_000);
+    const burst = repeat(28, () => client.call(plan));
+    clock.run(timeoutMs);
+    assert.ok(burst.every(({ outcome, sentAtMs }) => outcome === 'ok' && sentAtMs === 70_000));
+  });
+
+  test(`${kind}: an overload keeps a quarter of the timeout in flight, plus a round trip`, () => {
+    const { clock, client } = start({ roundTripMs: 200 });
+    client.call({ kind, costMs: 100, timeoutMs });
+    clock.run(1_000);
+    repeat(5, () => client.call({ kind, costMs: 100, timeoutMs: 450 }));
+    clock.run(451);
+    const later = repeat(50, () => client.call({ kind, costMs: 100, timeoutMs: 4_000 }));
+    clock.run(0);
+    assert.is(later.filter(({ sentAtMs }) => sentAtMs !== undefined).length + 3, 12, 'three are still unanswered');
+    clock.run(4_000);
+    assertAtLeast(later.filter(({ outcome }) => outcome === 'ok').length, 34, 'answered calls');
+  });
+
+  test(`${kind}: a call that can finish is not ended early`, () => {
+    const { clock, client } = start();
+    const calls = repeat(3, () => client.call({ kind, costMs: 100, timeoutMs, abortAfterMs: 150 }));
+    clock.run(160);
+    calls.push(...repeat(27, () => client.call({ kind, costMs: 100, timeoutMs })));
+    clock.run(timeoutMs);
+    assertAtLeast(calls.at(-1)?.sentAtMs ?? 0, timeoutMs / 2, 'the last call was held back');
+    assert.equal(outcomesOf(calls.slice(3)), Array(27).fill('ok'));
+  });
+
+  test(`${kind}: a running call costs its time so far, so aborted calls do not pile up behind it`, () => {
+    const { clock, client } = start();
+    client.call({ kind, costMs: 10_000, timeoutMs: 30_000 });
+    const calls = client.offer(20, 3_000, () => ({ kind, costMs: 1, timeoutMs: 30_000, abortAfterMs: 49 }));
+    clock.run(3_000);
+    assert.ok(calls.filter(({ sentAtMs }) => sentAtMs !== undefined).length <= 15);
+  });
+
+  test(`${kind}: timeouts and aborts behind a slow link begin no overload`, () => {
+    const { clock, client } = start({ roundTripMs: 2_000 });
+    const plan = (position: number): CallPlan =>
+      position % 2 === 0 ? { kind, costMs: 15, timeoutMs: 500 } : { kind, costMs: 15, timeoutMs, abortAfterMs: 300 };
+    const calls = client.offer(20, 10_000, plan);
+    clock.run(15_000);
+    assert.ok(calls.every(({ sentAtMs, calledAtMs, message }) => sentAtMs === calledAtMs && message === ''));
+    assert.equal(client.warnings, []);
+  });
+
+  test(`${kind}: a wait for a leader does not count as an overload`, () => {
+    const { clock, client } = start();
+    client.loseLeader();
+    const calls = repeat(5, () => client.call({ kind, costMs: 100, timeoutMs }));
+    clock.run(timeoutMs - 150);
+    client.changeLeader();
+    clock.run(1_000);
+    assert.equal(
+      calls.map(({ message }) => message),
+      [undefined, '', '', '', ''],
+    );
+  });
+
+  test(`${kind}: Conclave's own calls are never refused, and do not count`, () => {
+    const { clock, client } = start({ maxPendingCalls: 2 });
+    const own = { kind, costMs: 0, timeoutMs, isCounted: false };
+    const plan = { kind, costMs: 100, timeoutMs };
+    const calls = [own, own, own, plan, plan, plan, own].map((each) => client.call(each));
+    clock.run(timeoutMs);
+    assert.equal(outcomesOf(calls), ['ok', 'ok', 'ok', 'ok', 'ok', 'Overloaded', 'ok']);
+  });
+
+  test(`${kind}: maxPendingCalls counts a sent call until it is answered, or its node ends or stops leading`, () => {
+    const ends: Record<string, (parts: ReturnType<typeof start>) => void> = {
+      answered: ({ clock }) => clock.run(20_000),
+      ended: ({ client }) => client.endNode(),
+      deposed: ({ client }) => client.loseLeader(),
+      replaced: ({ client }) => client.changeLeader(),
+    };
+    for (const [name, end] of Object.entries(ends)) {
+      const parts = start({ maxPendingCalls: 3 });
+      const call = () => parts.client.call({ kind, costMs: 5_000, timeoutMs: 100 });
+      repeat(3, call);
+      parts.clock.run(200);
+      assert.is(call().outcome, 'Overloaded', name);
+      const other = parts.client.call({ kind: kind === 'query' ? 'command' : 'query', costMs: 1, timeoutMs });
+      assert.is(other.outcome, undefined, 'the other kind is counted apart');
+      end(parts);
+      assert.equal(outcomesOf(repeat(4, call)), [undefined, undefined, undefined, 'Overloaded'], name);
+    }
+  });
+
+  test(`${kind}: a call that expires after its node has stopped leading does not count`, () => {
+    const { clock, client } = start({ maxPendingCalls: 1 });
+    client.call({ kind, costMs: 5_000, timeoutMs: 100 });
+    clock.run(50);
+    client.loseLeader();
+    clock.run(100);
+    assert.is(client.call({ kind, costMs: 1, timeoutMs }).outcome, undefined);
+  });
+
+  test(`${kind}: errors give the cost and the backlog, and the warning's limit prevents the outage`, () => {
+    const plan = (position: number): CallPlan =>
+      position % 2 === 0
+        ? { kind, name: 'place', costMs: 190, timeoutMs }
+        : { kind, name: 'ping', costMs: 10, timeoutMs };
+    const { clock, client } = start();
+    const calls = client.offer(30, 70_000, plan);
+    clock.run(70_000);
+    const failed = calls.filter(({ outcome }) => outcome !== undefined && outcome !== 'ok');
+    const pattern = new RegExp(
+      `overloaded: a ${kind} takes about \\d+ ms, and this process has a backlog of \\d+ calls`,
+    );
+    assert.ok(failed.length > 1_000 && failed.every(({ message = '' }) => pattern.test(message)));
+    assert.is(client.warnings.length, 2, 'one a minute');
+    const [warning = ''] = client.warnings;
+    assert.match(warning, /takes about (9\d|1[01]0) ms.* The costliest call is place\(\)\./);
+
+    const limited = start({ maxPendingCalls: Number(/set maxPendingCalls to (\d+)\./.exec(warning)?.[1]) });
+    const again = limited.client.offer(30, 20_000, plan);
+    limited.clock.run(25_000);
+    assert.equal(new Set(outcomesOf(again)), new Set(['ok', 'Overloaded']));
+    assertAtLeast(goodput(again, 0, 20_000), 0.95, 'goodput');
+  });
+}
+
+test('cheap commands and uncounted reads pass an overload of queries', () => {
+  const { clock, client } = start();
+  client.offer(50, 30_000, () => ({ kind: 'query', costMs: 200, timeoutMs }));
+  const others = [
+    client.offer(200, 30_000, () => ({ kind: 'command', costMs: 0.05, timeoutMs })),
+    client.offer(10, 30_000, () => ({ kind: 'query', costMs: 0, timeoutMs, isCounted: false })),
+  ];
+  clock.run(35_000);
+  for (const calls of others)
+    assert.ok(calls.every(({ calledAtMs, outcome }) => calledAtMs < 8_000 || outcome === 'ok'));
+});
+
+test('overloads that share a replica all get a part of it', () => {
+  const sharing: Record<string, readonly (Partial<CallPlan> & { process?: number })[]> = {
+    'commands and queries': [{}, { kind: 'query' }],
+    'two lanes of queries': [{ kind: 'query' }, { kind: 'query', local: true }],
+    'three processes on etcd': [{}, { process: 1 }, { process: 2 }],
+  };
+  for (const [name, sources] of Object.entries(sharing)) {
+    const replica = new SimulatedReplica();
+    const clients = repeat(3, () => new SimulatedClient(replica, { roundTripMs: 2 }));
+    const offered = sources.map(({ process = 0, ...plan }, position) =>
+      clients[process]?.offer(45 + position, 50_000, () => ({ kind: 'command', costMs: 25, timeoutMs, ...plan })),
+    );
+    replica.clock.run(50_000);
+    assertAtLeast(goodput(replica.calls, 30_000, 50_000), 0.95, name);
+    for (const calls of offered) assertAtLeast(goodput(calls ?? [], 30_000, 50_000), 0.2, `a part of ${name}`);
+  }
+});
+
+test('an overload of commands outlasts a change of leader', () => {
+  const { clock, client } = start();
+  const calls = client.offer(50, 50_000, () => ({ kind: 'command', costMs: 200, timeoutMs }));
+  clock.run(40_000);
+  client.changeLeader();
+  clock.run(10_000);
+  assertAtLeast(goodput(calls, 43_000, 50_000), 0.9, 'goodput');
+});
+
+test('a single slow call, and an abort behind fast calls, get no warning', () => {
+  const { clock, client } = start();
+  const slow = client.call({ kind: 'query', costMs: 5_000, timeoutMs });
+  clock.run(10_000);
+  const fast = repeat(5, () => client.call({ kind: 'command', costMs: 2, timeoutMs, abortAfterMs: 3 }));
+  clock.run(100);
+  assert.equal([slow.outcome, fast[4]?.outcome, client.warnings], ['Timeout', 'OutcomeUnknown', []]);
+});
+
+test('the warning names a call that is still running', () => {
+  const { clock, client } = start();
+  client.call({ kind: 'command', name: 'ping', costMs: 1, timeoutMs });
+  client.call({ kind: 'command', name: 'import', costMs: 9_000, timeoutMs });
+  client.call({ kind: 'command', name: 'ping', costMs: 1, timeoutMs });
+  clock.run(timeoutMs);
+  assert.match(client.warnings.join(), 'The costliest call is import().');
+});
+
+test.run();

@@ -1,0 +1,77 @@
+/** A store with slow handlers sends results in slices, skips abandoned reads, and records the handlers' times. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { ListedResults } from '../../../src/consensus/ports/messages.js';
+import { AbandonedReads } from '../../../src/consensus/state-machine/abandoned-reads.js';
+import { MachineRecord, withRecord } from '../../../src/consensus/state-machine/machine-record.js';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
+import { BuiltInQuery, encodeCall } from '../../../src/definitions/format.js';
+import { createListMachine } from '../state-machine/replicated-tester.js';
+import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.js';
+
+const test = suite('slices of work');
+
+/** Each entry or query takes 8 ms, since the store reads the clock after each one. */
+function slowStore(options: ConstructorParameters<typeof DrivenStore>[0] = {}): DrivenStore {
+  const driven = new DrivenStore({ sliceMs: 20, ...options });
+  driven.shell.now = () => (driven.shell.nowMs += 8);
+  return driven;
+}
+
+test('results leave in slices, and a snapshot begins only after the batch', () => {
+  const driven = slowStore({ snapshotEntries: 2 }).commit('+abcdefg');
+  const slices = (driven.toHost as Extract<ListedResults, { kind: 'answers' }>[]).map(({ runs }) =>
+    runs.reduce((sum, { results }) => sum + results.length, 0),
+  );
+  assert.equal([slices, textOf(driven.state)], [[3, 3, 2], 'abcdefg']);
+  assert.equal(driven.snapshotsLater(), [8]);
+});
+
+test('a slow batch of reads sends each result once, and keeps those of watches for its end', () => {
+  const driven = slowStore();
+  const requests = [READ_TEXT, { watch: 'query', request: READ_TEXT }, ...Array<unknown>(4).fill(READ_TEXT)];
+  driven.store.receiveFromClient({ kind: 'query', batch: { id: 1, requests } }, null);
+  const early = driven.toHost.flatMap((sent) => (sent.kind === 'parkedAnswers' ? sent.answers : []));
+  const last = driven.toHost.at(-1) as Extract<ListedResults, { kind: 'readAnswers' }>;
+  const late = last.values.flatMap((value, position) => (value === undefined ? [] : [position]));
+  assert.equal(
+    [early.map(({ position }) => position), late],
+    [
+      [0, 2, 3, 4],
+      [1, 5],
+    ],
+  );
+});
+
+test('only abandoned reads are skipped', () => {
+  const abandonedReads = new AbandonedReads();
+  const driven = new DrivenStore({ abandonedReads });
+  abandonedReads.add(8);
+  abandonedReads.add(9 + 2 ** 16);
+  driven.store.receiveFromClient({ kind: 'query', batch: { id: 7, requests: Array(3).fill(READ_TEXT) } }, null);
+  const [{ values }] = driven.toHost as [Extract<ListedResults, { kind: 'readAnswers' }>];
+  assert.equal(
+    values.map((value) => value !== undefined),
+    [true, false, true],
+  );
+});
+
+test("the user's calls are timed, but neither watches nor Conclave's own count as queries", () => {
+  const record = new MachineRecord();
+  const machine = withRecord(hostUserMachine(defineText()()), record);
+  machine.query(encodeCall(BuiltInQuery.describe, []));
+  assert.is(record.times.read().ms, 0);
+  machine.query(READ_TEXT, true);
+  assert.equal([record.times.read().query.calls, record.times.costliest()], [0, 'text']);
+  machine.query(READ_TEXT);
+  machine.apply(encodeCall('add', ['a']), { index: 1, term: 1 });
+  const { command, query, ms, running } = new MachineRecord(record.memory).times.read();
+  assert.equal([command.calls, query.calls, running], [1, 1, null]);
+  assert.ok(ms > command.ms + query.ms);
+
+  const ofBytes = new MachineRecord();
+  withRecord(hostUserMachine(createListMachine()), ofBytes).apply(Uint8Array.of(1), { index: 1, term: 1 });
+  assert.equal([ofBytes.times.read().command.calls, ofBytes.times.costliest()], [1, '']);
+});
+
+test.run();
