@@ -410,11 +410,11 @@ const packages = [
   {
     name: 'no-development-package-in-product',
     comment:
-      'A user installs without them. The types of Node are needed by the compiler only, and Vitest by its users. json-schema-faker is bundled.',
+      'A user installs without them. The types of Node are needed by the compiler only, and Vitest by its users. json-schema-faker and regexpp are bundled.',
     from: { path: '^(src|actors)/', pathNot: '^src/(console/|build/|launchers/node/vitest[.-])' },
     to: {
       dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
-      pathNot: '^node_modules/(@types/node|json-schema-faker)/',
+      pathNot: '^node_modules/(@types/node|json-schema-faker|@eslint-community/regexpp)/',
     },
   },
   {

@@ -47,7 +47,7 @@ export interface UntypedSimulateOptions
   extends
     RunOptions,
     Pick<SimulateOptions, 'compareSnapshots'>,
-    Pick<SimulateDefinitionOptions, 'fromPrevious' | 'calls'> {
+    Pick<SimulateDefinitionOptions, 'fromPrevious' | 'stableQueries' | 'calls'> {
   /** Only `any` is assignable to this, as from an `import()` of a URL. */
   readonly stateMachine: { readonly [Symbol.species]: never };
   readonly operations: (random: Draw, commands: any) => Uint8Array;
@@ -96,6 +96,8 @@ export interface SimulateFailure {
   readonly replay: { readonly from: number; readonly seeds: 1; readonly only?: string };
   /** If one replica of a definition shows the failure: the fewest calls that do, for the option `calls`. */
   readonly calls?: readonly SimulatedCall[];
+  /** Those calls as a JavaScript expression, to paste into a test. */
+  readonly callsSource?: string;
 }
 
 const DEFAULT_SEEDS = 100;
@@ -114,6 +116,7 @@ const NAMES = Object.keys({
   maxClockStepMs: true,
   clockTickMs: true,
   fromPrevious: true,
+  stableQueries: true,
   calls: true,
 } satisfies Record<keyof SimulateOptions | keyof SimulateDefinitionOptions, true>);
 const MAXIMUM_NODES = 7;
@@ -222,6 +225,7 @@ function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): voi
   const { seeds, from, nodes, compareSnapshots = true } = options as SimulateOptions;
   checkFunction('stateMachine', options.stateMachine, "creates a state machine, such as its module's default export");
   checkDefinitionOptions(options as SimulateDefinitionOptions);
+  checkStableQueries(options as SimulateDefinitionOptions);
   if (!hasDefinition(options) || (options.operations as unknown) !== undefined)
     checkFunction('operations', options.operations, 'returns the bytes of the next operation');
   if (seeds !== undefined) checkNumber('seeds', seeds, 1);
@@ -254,8 +258,23 @@ function checkDefinitionOptions(options: SimulateDefinitionOptions): void {
   if (isDefinition(stateMachine)) return;
   if (postconditions !== undefined)
     throw invalid('postconditions need a stateMachine from defineStateMachine(). Use invariants instead.');
-  const misplaced = (['fromPrevious', 'calls'] as const).find((name) => options[name] !== undefined);
+  const misplaced = (['fromPrevious', 'stableQueries', 'calls'] as const).find((name) => options[name] !== undefined);
   if (misplaced !== undefined) throw invalid(`The option ${misplaced} needs a stateMachine from defineStateMachine().`);
+}
+
+function checkStableQueries({ stableQueries, fromPrevious, calls }: SimulateDefinitionOptions): void {
+  if (stableQueries === undefined) return;
+  if (!Array.isArray(stableQueries))
+    throw invalid(
+      `stableQueries must be an array of query names, as in ['balance'], but its type is ${typeof stableQueries}.`,
+    );
+  const position = stableQueries.findIndex((name) => typeof name !== 'string');
+  if (position !== -1)
+    throw invalid(
+      `stableQueries[${position}] must be the name of a query, but its type is ${typeof stableQueries[position]}.`,
+    );
+  if (fromPrevious !== true && calls === undefined)
+    throw invalid('stableQueries compares results across an upgrade, so it needs fromPrevious: true.');
 }
 
 function explain(options: SimulationOptions, failure: SimulationFailure): SimulateFailure {

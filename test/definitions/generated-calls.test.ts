@@ -8,6 +8,7 @@ import * as v from 'valibot';
 import { z } from 'zod';
 import { z as z3 } from 'zod/v3';
 import { simulate } from '../../src/simulation/testing.js';
+import { CallCoverage } from '../../src/simulation/workloads/generated/call-coverage.js';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 import { warningsOf } from '../support/warnings.js';
 
@@ -173,6 +174,18 @@ test('it refuses if no command can be generated', () => {
 test('a schema without JSON Schema gets the advice to convert it', () => {
   const stateMachine = defineStateMachine({ ...shop, args: { refund: { receipt: v.pipe(v.string(), v.uuid()) } } });
   assert.throws(() => simulate({ stateMachine }), /"receipt" of refund\(\).*toStandardJsonSchema/);
+});
+
+test('a pass warns of a command that changed the state in under 1 % of at least 300 calls', () => {
+  const warningsFor = (changes: number, successes: number, throws: number): string[] => {
+    const coverage = new CallCoverage(['ship'], new Map([['ship', []]]));
+    for (let index = 1; index <= changes; index += 1)
+      coverage.noteChange({ command: 'ship', args: [], index, now: 0 }, {}, {}, 1);
+    return coverage.warnings(false, { ship: { successes, throws } });
+  };
+  for (const warnings of [warningsFor(2, 2, 298), warningsFor(2, 300, 0)])
+    assert.match(String(warnings), /^Only 2 of 300 simulated calls of ship\(\) changed the state.*option operations/);
+  assert.equal([warningsFor(3, 3, 297), warningsFor(1, 1, 298)], [[], []]);
 });
 
 test.run();

@@ -43,6 +43,16 @@ const SCHEMAS: Record<string, StandardSchema> = {
     z.base64().length(44),
     z.email().min(60),
   ]),
+  'zod, risky patterns with a least length': z.tuple([
+    z
+      .string()
+      .regex(/^(\w\w|\d\d)+$/)
+      .min(81),
+    z
+      .string()
+      .regex(/^\w+([.-]?\w+)*@\w+(\.\w{2,3})+$/)
+      .length(80),
+  ]),
   'zod, types beyond JSON': z.object({
     a: z.date(),
     b: z.date(),
@@ -108,6 +118,76 @@ test('strings reach their greatest length, also with a pattern', () => {
     z.string().max(1e9),
   ];
   assert.equal(schemas.map(longestOf), [1_024, 255, 254, 10_000]);
+});
+
+const WORDS = /^(\w+ ?)+$/;
+const PADDED_ID = '1f'.padStart(24, '0');
+const words = z.string().regex(WORDS);
+const hex = z.string().regex(/^[0-9a-f]{24}$/);
+const long = z.string().max(500);
+
+/** Also the keys of objects. */
+function stringsIn(value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return typeof value === 'string' ? [value] : [];
+  return Object.entries(value).flatMap(([key, each]) => [key, ...stringsIn(each)]);
+}
+
+test('a field without a risky pattern gets a padded id, also beside a risky field', () => {
+  const schemas = [
+    hex,
+    z.string().regex(/^([0-9a-f]{2})+$/),
+    z.union([z.email(), hex]),
+    z.object({ title: words, id: hex }),
+    z.tuple([words, hex]),
+    z.record(hex, words),
+    z.record(words, hex),
+  ];
+  for (const [position, schema] of schemas.entries())
+    assert.ok(stringsIn(valuesOf(schema, 50, { id: PADDED_ID })).includes(PADDED_ID), `schema ${position}`);
+});
+
+const RISKY: Record<string, StandardSchema> = {
+  alone: words.max(500),
+  'in a union': z.union([words, long]),
+  'in a union with a pattern': z.union([words, z.string().regex(/^\w+$/).max(500)]),
+  'with a second pattern': words.regex(/^\w+$/).max(500),
+  'in a union of objects': z.union([z.object({ name: words }), z.object({ name: long })]),
+  'in a union of arrays': z.union([z.array(words), z.tuple([long])]),
+  'in a union of a record and an object': z.union([z.record(z.literal(['name']), words), z.object({ name: long })]),
+  'as a key': z.union([z.record(words, z.int()), z.record(long, z.int())]),
+  'behind a reference': z.union([words.meta({ id: 'words' }), long]),
+  valibot: converted(v.union([v.pipe(v.string(), v.regex(WORDS)), v.pipe(v.string(), v.maxLength(500))])),
+  ArkType: type({ name: WORDS, kind: '1' }).or({ name: 'string <= 500', kind: '2' }),
+  'as a key of ArkType': type({ [`[${String(WORDS)}]`]: 'number', '+': 'reject' } as never),
+};
+
+for (const [name, schema] of Object.entries(RISKY)) {
+  test(`a risky pattern meets no long string: ${name}`, () => {
+    const strings = stringsIn(valuesOf(schema, 100, { id: PADDED_ID, short: 'known' }));
+    assert.ok(strings.includes('known'));
+    assert.equal(
+      strings.filter((text) => /\w{21}/.test(text)),
+      [],
+    );
+  });
+}
+
+test('a field with a risky pattern reaches its least length, and uses such a sample again', () => {
+  const random = drawsOf(createRandom(1));
+  const pool = new ValuePool(random, {});
+  const draw = (schema: StandardSchema, count: number): unknown[] => {
+    const values = new ArgumentValues('name', schema);
+    return Array.from({ length: count }, () => values.draw(random, pool.forCall(random, NOW)));
+  };
+  const [first] = draw(words.min(60), 1);
+  assert.is(String(first).length, 60);
+  pool.known.setState({ name: first });
+  assert.ok(draw(words, 20).includes(first));
+});
+
+test('a pattern that takes polynomial time gets a padded id, but no very long string', () => {
+  const values = valuesOf(z.string().regex(/\w+\d*\w+/), 50, { id: PADDED_ID, text: 'x'.repeat(10_000) });
+  assert.ok(values.includes(PADDED_ID) && values.every((text) => String(text).length < 100));
 });
 
 test('dates lie within a week of this.now', () => {

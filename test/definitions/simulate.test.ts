@@ -119,6 +119,29 @@ test("the engine's own RangeError gets a warning, and one that is thrown on purp
   );
 });
 
+test("a user's own RangeError gets no warning, even with the words of the engine", async () => {
+  const refuse = (_: object, message: string): void => {
+    if (message !== 'valid') throw new RangeError(message);
+  };
+  const message = z.enum(['valid', 'amount must be positive', 'Division by zero', 'Invalid array length']);
+  const stateMachine = defineStateMachine({
+    name: 'ranges',
+    state: () => ({ count: 0 }),
+    args: { add: { message }, read: { message } },
+    commands: {
+      add(state, text: string) {
+        refuse(state, text);
+        state.count += 1;
+      },
+    },
+    queries: { read: refuse },
+  });
+  const warnings = await warningsOf(() => {
+    assert.ok((simulate({ stateMachine, seeds: 1, nodes: 1 }).commands?.['add']?.throws ?? 0) > 0);
+  });
+  assert.equal(warnings, []);
+});
+
 test('a condition that returns a string or an array gets a warning', async () => {
   const conditions = { reason: () => 'overdrawn', offenders: () => [], fine: () => 1 } as never;
   const calls = [{ command: 'note', args: [1] }];

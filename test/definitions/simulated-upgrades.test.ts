@@ -1,4 +1,6 @@
 /** The options `fromPrevious` and `calls` of `simulate()`. */
+import { deepStrictEqual } from 'node:assert';
+import { runInThisContext } from 'node:vm';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { z } from 'zod';
@@ -227,6 +229,25 @@ test('wrong calls are refused with their position', () => {
   ];
   for (const [calls, message] of refusals)
     assert.throws(() => simulate({ stateMachine: till, calls } as never), message);
+});
+
+test('the source of the calls gives the same calls, also with values that JSON lacks', () => {
+  const stateMachine = defineStateMachine({
+    name: 'notes',
+    state: () => ({ count: 0 }),
+    commands: { note: (state, ..._values: unknown[]) => void (state.count += 1) },
+  });
+  const args = [new Date(5), new Map([[1n, new Set(['</a>\n'])]]), undefined, Uint8Array.of(1), Buffer.from('ab'), -0];
+  const { failure } = simulate({
+    stateMachine,
+    operations: (_, calls) => calls.note(...args),
+    invariants: { 'at most one': ({ count }) => count < 2 },
+  });
+  deepStrictEqual(
+    failure?.calls?.map((call) => call.args),
+    [args, args],
+  );
+  deepStrictEqual(runInThisContext(String(failure.callsSource)), failure.calls);
 });
 
 test.run();

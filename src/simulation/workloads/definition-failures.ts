@@ -1,5 +1,6 @@
 /** Words the failure of a definition: what has failed, the seed, the calls that show it, and only then any state. */
 import type { SimulationFailure } from '../checks/violation.js';
+import { minimize } from '../shrink.js';
 import { runCalls } from './one-replica.js';
 import {
   describeBreakingCalls,
@@ -7,12 +8,13 @@ import {
   findBreakingCalls,
   NOT_REPEATED,
 } from './user-breaking-calls.js';
-import type { CommandCall, SimulatedCall } from './user-calls.js';
+import { toSource, type CommandCall, type QueryCall, type SimulatedCall } from './user-calls.js';
 import type { DefinitionWorkload } from './user-definition.js';
 
 export interface ExplainedFailure {
   readonly message: string;
   readonly calls?: readonly SimulatedCall[];
+  readonly callsSource?: string;
 }
 
 const DIVERGENCE_HINT =
@@ -34,8 +36,21 @@ export function explainFailure(workload: DefinitionWorkload, failure: Simulation
     runCalls(replayer, calls, { firstChecked })?.check === check;
   // Checking only the last call is quick, and rules out most attempts. With all checks, they run as the option `calls`.
   const calls = findBreakingCalls(workload.callsOfRun(), (kept) => fails(kept, kept.length - 1) && fails(kept, 0));
-  if (calls !== null) return explainCalls(replayer, runCalls(replayer, calls) ?? failure, `${ofSeed} `);
-  return { message: afterFirstLine(message, USER_CHECK.test(check) ? `${ofSeed} ${NOT_REPEATED}` : ofSeed) };
+  if (calls === null)
+    return { message: afterFirstLine(message, USER_CHECK.test(check) ? `${ofSeed} ${NOT_REPEATED}` : ofSeed) };
+  const shortest = withFewestQueries(calls, (kept) => fails(kept, 0));
+  return explainCalls(replayer, runCalls(replayer, shortest) ?? failure, `${ofSeed} `);
+}
+
+/** A generated run has at most one switch. It keeps only the queries that the failure needs. */
+function withFewestQueries(calls: SimulatedCall[], fails: (calls: SimulatedCall[]) => boolean): SimulatedCall[] {
+  const position = calls.findIndex(({ queries }) => queries !== undefined);
+  const switchCall = calls[position];
+  if (switchCall?.queries === undefined) return calls;
+  const { queries, ...plain } = switchCall;
+  const keeping = (kept: readonly QueryCall[]): SimulatedCall[] =>
+    calls.with(position, kept.length === 0 ? plain : { ...plain, queries: kept });
+  return keeping(minimize(queries, (kept) => fails(keeping(kept))));
 }
 
 /** For the latest run of the workload, which was on one replica. */
@@ -47,7 +62,7 @@ export function explainCalls(
   const calls = workload.callsOfRun();
   const { list, state } = describeBreakingCalls(calls, workload.createReplica);
   const text = afterFirstLine(message, origin + list);
-  return { message: USER_CHECK.test(check) ? text : `${text}\n${state}`, calls };
+  return { message: USER_CHECK.test(check) ? text : `${text}\n${state}`, calls, callsSource: toSource(calls) };
 }
 
 function afterFirstLine(message: string, text: string): string {

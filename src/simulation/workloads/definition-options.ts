@@ -36,6 +36,8 @@ export interface DefinitionWorkloadOptions<
    * is not tested, and a pass does not warn of that.
    */
   readonly fromPrevious?: boolean | undefined;
+  /** With `fromPrevious`: the queries that must have equal results just before and after the switch. */
+  readonly stableQueries?: readonly string[] | undefined;
   /** Runs only these calls, on one replica. Take them from a failure, to keep it as a regression test. */
   readonly calls?: readonly Partial<SimulatedCall>[] | undefined;
 }

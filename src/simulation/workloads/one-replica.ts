@@ -1,6 +1,7 @@
 /** Runs a definition's calls on one replica. Most bugs need no fault, and this is faster than a simulated cluster. */
 import { createRandom, type Random } from '../../base/random/random.js';
 import { describeFailure, type SimulationFailure } from '../checks/violation.js';
+import { digestValue } from '../digest.js';
 import { isRefused } from './refused-calls.js';
 import { decodeCall, describeCall, toEntry, type CommandCall, type SimulatedCall } from './user-calls.js';
 import type { DefinitionWorkload } from './user-definition.js';
@@ -26,7 +27,9 @@ export function searchOneReplica(workload: DefinitionWorkload, seed: number, log
         runSequence(previous, { sequence, length, earlier: [] }, search);
         const calls = previous.callsOfRun();
         const upgrade = { from: previous.version, to: workload.version };
-        const switchCall = { upgrade, index: length + 1, now: previous.now };
+        const { now } = previous;
+        const queries = workload.stableQueries?.draw(digestValue({ seed, sequence }), now) ?? [];
+        const switchCall = { upgrade, index: length + 1, now, ...(queries.length > 0 && { queries }) };
         logCall(log, switchCall);
         runSequence(workload, { sequence, length, earlier: [...calls, switchCall] }, search);
       } else if (workload.generatesCalls) runSequence(workload, { sequence, length, earlier: [] }, search);

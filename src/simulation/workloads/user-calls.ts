@@ -1,18 +1,27 @@
 /** A definition's simulated calls as data, and as text. */
 import { inspect } from 'node:util';
+import { uneval } from 'devalue';
 import { decodeRecord, decodeValue, encodeCall, type Outcome } from '../../definitions/format.js';
 
 /** A command with its `this.index` and `this.now`, or the switch to another version. */
 export type SimulatedCall = { readonly index: number; readonly now: number } & (
-  | { readonly command: string; readonly args: readonly unknown[]; readonly upgrade?: undefined }
+  | {
+      readonly command: string;
+      readonly args: readonly unknown[];
+      readonly upgrade?: undefined;
+      readonly queries?: undefined;
+    }
   | {
       readonly upgrade: { readonly from: number; readonly to: number };
+      /** They must have equal results just before and after the switch. */
+      readonly queries?: readonly { readonly query: string; readonly args: readonly unknown[] }[];
       readonly command?: undefined;
       readonly args?: undefined;
     }
 );
 
 export type CommandCall = Extract<SimulatedCall, { command: string }>;
+export type QueryCall = NonNullable<SimulatedCall['queries']>[number];
 
 const BRIEFLY = { depth: 4, maxArrayLength: 20, maxStringLength: 100 };
 const IN_ONE_LINE = { ...BRIEFLY, breakLength: Infinity, compact: true };
@@ -28,6 +37,15 @@ export function toEntry({ command, args, now }: CommandCall): Uint8Array {
   return encodeCall(command, args, now);
 }
 
+/** A JavaScript expression with one call on each line. Unlike JSON, it keeps dates, Maps, bytes and bigints. */
+export function toSource(calls: readonly SimulatedCall[]): string {
+  const lines = calls.map((call) =>
+    // oxlint-disable-next-line no-restricted-globals -- devalue would write a Buffer as a plain Uint8Array
+    uneval(call, (value, js) => Buffer.isBuffer(value) && js`Buffer.from(${[...value]})`),
+  );
+  return `[\n${lines.map((line) => `  ${line},\n`).join('')}]`;
+}
+
 export function describeCall({ command, args, upgrade }: SimulatedCall): string {
   if (upgrade !== undefined) return `the upgrade from version ${upgrade.from} to ${upgrade.to}`;
   return `${command}(${args.map((each) => inspect(each, IN_ONE_LINE)).join(', ')})`;
@@ -36,6 +54,11 @@ export function describeCall({ command, args, upgrade }: SimulatedCall): string 
 export function describeOutcome(outcome: Outcome): string {
   if (typeof outcome !== 'string') return `throws ${inspect(outcome.message, IN_ONE_LINE)}`;
   return `returns ${inspect(decodeValue(outcome), IN_ONE_LINE)}`;
+}
+
+/** Query results are compared, and stacks may differ. */
+export function withoutFrames(outcome: Outcome): Outcome {
+  return typeof outcome === 'string' ? outcome : { ...outcome, frames: '' };
 }
 
 export function describeState(state: object): string {

@@ -1,4 +1,5 @@
 /** The clock and timers that a user's state machine sees in the simulator. */
+import { createRandom, drawFraction } from '../../base/random/random.js';
 
 const RealDate = globalThis.Date;
 export const FIRST_UNIX_MS = RealDate.UTC(2030, 0, 1);
@@ -29,6 +30,28 @@ export function watchTimers(onCall: (name: string) => void): object {
     return [name, new Proxy(globalThis[name], { apply })];
   });
   return Object.fromEntries(watched);
+}
+
+/** A query may read the clock and draw random numbers, so those that are compared get the same ones. */
+export function withFixedInputs<Result>(work: () => Result): Result {
+  const random = createRandom(0);
+  return withReplaced(globalThis, { Date: createSkewedDate(0) }, () =>
+    withReplaced(Math, { random: () => drawFraction(random) }, work),
+  );
+}
+
+/** Whether `work` calls `RangeError` with this message. V8's own errors do not go through that global. */
+export function constructsRangeError(message: string, work: () => void): boolean {
+  const messages: unknown[] = [];
+  const watched: RangeErrorConstructor = new Proxy(RangeError, {
+    apply: (target, _, given) => Reflect.construct(watched, given, target) as unknown,
+    construct(target, given, made) {
+      messages.push(given[0]);
+      return Reflect.construct(target, given, made) as RangeError;
+    },
+  });
+  withReplaced(globalThis, { RangeError: watched }, work);
+  return messages.includes(message);
 }
 
 /** Runs `work` while some properties of `target` are replaced. */

@@ -3,9 +3,9 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { isUint8Array } from 'node:util/types';
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
 import { messageOf } from '../../base/errors/errors.js';
-import { createRandom, drawFraction, type Random } from '../../base/random/random.js';
+import { createRandom, type Random } from '../../base/random/random.js';
 import { Violation } from '../checks/violation.js';
-import { createSkewedDate, withReplaced } from './user-globals.js';
+import { withFixedInputs } from './user-globals.js';
 
 export type QueryOutcome = { readonly value: unknown } | { readonly error: string };
 
@@ -64,17 +64,10 @@ function sortedWords(outcome: QueryOutcome | undefined): string {
   return (text.match(/[\p{L}\p{N}-]+/gu) ?? [text]).sort().join();
 }
 
-/**
- * A query runs on only one node, so whatever it changes makes that node differ. It may read the clock and draw random
- * numbers, so all machines get the same ones.
- */
+/** A query runs on only one node, so whatever it changes makes that node differ. */
 export function runQueries(machine: HostedStateMachine, requests: readonly Uint8Array[]): QueryOutcome[] {
   const before = machine.digest();
-  const random = createRandom(0);
-  const runAll = (): QueryOutcome[] => requests.map((request) => runQuery(machine, request));
-  const outcomes = withReplaced(globalThis, { Date: createSkewedDate(0) }, () =>
-    withReplaced(Math, { random: () => drawFraction(random) }, runAll),
-  );
+  const outcomes = withFixedInputs(() => requests.map((request) => runQuery(machine, request)));
   if (machine.digest() === before) return outcomes;
   throw new Violation('equal states', 'query() has changed the state, or snapshot() differs between two calls');
 }

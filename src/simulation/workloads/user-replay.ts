@@ -7,6 +7,7 @@ import type { Replica } from '../../definitions/definition.js';
 import { BuiltInQuery, encodeCall, type Outcome } from '../../definitions/format.js';
 import type { DefinedReplica } from '../../definitions/replica.js';
 import { Violation } from '../checks/violation.js';
+import { compareAcrossSwitch } from './user-stable-queries.js';
 import { toEntry, type CommandCall, type SimulatedCall } from './user-calls.js';
 import { createSkewedDate, withReplaced } from './user-globals.js';
 
@@ -30,7 +31,8 @@ export function replay(createReplica: CreateReplica, calls: readonly SimulatedCa
       outcomes.push(call.upgrade === undefined ? applyCall(replica, call) : null);
       if (call.upgrade === undefined) continue;
       const next = createReplica(call.upgrade.to);
-      const violation = upgrade(replica, next, call.index);
+      const violation =
+        upgrade(replica, next, call.index) ?? compareAcrossSwitch(replica, next, call.queries ?? [], call.now);
       if (violation !== null) return { replica, outcomes, violation };
       replica = next;
     }

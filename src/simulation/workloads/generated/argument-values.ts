@@ -3,6 +3,7 @@ import { findProblem, isOptional, keysOf, validateCopy } from '../../../definiti
 import { lenientJsonSchemaOf } from '../../../definitions/calls/json-schemas.js';
 import type { StandardSchema } from '../../../definitions/definition.js';
 import type { Draw } from '../user-options.js';
+import { Field } from './field.js';
 import type { Schema } from './schema.js';
 import { ValueBuilder } from './value-builder.js';
 import type { ChooseScalar } from './value-pool.js';
@@ -21,6 +22,7 @@ export class ArgumentValues {
   problem: string | null | undefined;
   readonly #standard: StandardSchema;
   readonly #schema: Schema;
+  readonly #field: Field;
 
   constructor(name: string, standard: StandardSchema) {
     this.name = name;
@@ -29,6 +31,7 @@ export class ArgumentValues {
     const schema = lenientJsonSchemaOf(standard);
     this.hasJsonSchema = schema !== undefined;
     this.#schema = schema ?? {};
+    this.#field = new Field(name, this.#schema);
   }
 
   /** Undefined if it finds no valid value. */
@@ -39,7 +42,7 @@ export class ArgumentValues {
       builder.isFresh = attempt >= USUAL_ATTEMPTS;
       const paths = attempt % ATTEMPTS_PER_VALUE === 0 ? [] : this.#invalidPaths(value);
       if (paths.length === 0 || !paths.every((path) => builder.redraw(value, path)))
-        value = builder.draw(this.name, this.#schema, 0);
+        value = builder.draw(this.#field, this.#schema, 0);
       const problem = findProblem(this.name, this.#standard, value);
       if (problem === null || this.problem === undefined) this.problem = problem;
       if (problem === null) return value;

@@ -13,6 +13,9 @@ const CONVERTER_ADVICE =
   "Its schema gives no JSON Schema. Use valibot's toStandardJsonSchema(), zod 4 or ArkType, or the option operations.";
 /** Fewer lists could all be empty by chance. */
 const MIN_EMPTY_LISTS = 20;
+/** A command is hardly tested if a smaller share of at least this many calls has changed the state. */
+const MIN_CHANGE_PERCENT = 1;
+const MIN_CALLS_FOR_SHARE = 300;
 
 /** By the name of an argument or of a field in it: how often its list was empty, or null once it had an element. */
 type EmptyLists = Map<string, number | null>;
@@ -21,7 +24,8 @@ export class CallCoverage {
   readonly #commands: readonly string[];
   readonly #arguments: ReadonlyMap<string, readonly ArgumentValues[]>;
   readonly #emptyLists = new Map<ArgumentValues, EmptyLists>();
-  readonly #changingCommands = new Set<string>();
+  /** By command: how many of its calls have changed the state. */
+  readonly #changes = new Map<string, number>();
   /** By command: the warning for its first call that has stored `NaN`. */
   readonly #storedNaN = new Map<string, string>();
 
@@ -37,7 +41,7 @@ export class CallCoverage {
   }
 
   noteChange(call: CommandCall, before: object, after: object, seed: number): void {
-    this.#changingCommands.add(call.command);
+    this.#changes.set(call.command, (this.#changes.get(call.command) ?? 0) + 1);
     if (this.#storedNaN.has(call.command)) return;
     const nanCount = countNaN(after);
     if (nanCount === 0 || nanCount <= countNaN(before)) return;
@@ -49,7 +53,7 @@ export class CallCoverage {
   }
 
   commandsWithoutEffect(): string[] {
-    return this.#commands.filter((command) => !this.#changingCommands.has(command));
+    return this.#commands.filter((command) => !this.#changes.has(command));
   }
 
   /** Why commands cannot be generated. */
@@ -80,7 +84,9 @@ export class CallCoverage {
   /** A command that has only thrown gets its warning from `CallOutcomes`. */
   #describeUntested(command: string, { successes, throws }: CommandCounts): string | null {
     if (successes + throws === 0) return `No simulated call of ${command}() has run. Use more seeds.`;
-    if (successes === 0 || this.#changingCommands.has(command)) return null;
+    const changes = this.#changes.get(command);
+    if (changes !== undefined) return describeStarved(command, changes, successes + throws);
+    if (successes === 0) return null;
     return `No simulated call of ${command}() has changed the state, so its effect is not tested. ${EXAMPLES_ADVICE} If it only reads, make it a query.`;
   }
 
@@ -96,6 +102,14 @@ export class CallCoverage {
       ),
     );
   }
+}
+
+function describeStarved(command: string, changes: number, calls: number): string | null {
+  if (calls < MIN_CALLS_FOR_SHARE || 100 * changes >= MIN_CHANGE_PERCENT * calls) return null;
+  return (
+    `Only ${changes} of ${calls} simulated calls of ${command}() changed the state, so its effect is hardly tested. ` +
+    'Write the calls yourself in the option operations, which can read valid arguments from the state.'
+  );
 }
 
 function adviceFor({ hasJsonSchema }: ArgumentValues): string {

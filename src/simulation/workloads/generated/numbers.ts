@@ -13,9 +13,9 @@ const HALF_RATE = 0.1;
 const ID_NAME = /(id|token)s?$/i;
 
 /** `isTime`: its name suggests a time, which is large too. */
-export function suitsNumber({ name, type, schema }: Scalar, value: number, isTime: boolean): boolean {
+export function suitsNumber({ field, type, schema }: Scalar, value: number, isTime: boolean): boolean {
   if (type !== 'number' && !(type === 'integer' && Number.isInteger(value))) return false;
-  const limit = isTime || ID_NAME.test(name) ? Number.MAX_SAFE_INTEGER : MAX_UNBOUNDED;
+  const limit = isTime || ID_NAME.test(field.name) ? Number.MAX_SAFE_INTEGER : MAX_UNBOUNDED;
   const { low = -limit, high = limit } = boundsOf(schema, 0);
   return value >= low && value <= high;
 }

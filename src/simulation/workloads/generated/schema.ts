@@ -1,4 +1,5 @@
 /** The parts of JSON Schema that the generator reads. Types only. */
+import type { Field } from './field.js';
 
 export interface ScalarSchema {
   readonly format?: string;
@@ -14,7 +15,7 @@ export interface ScalarSchema {
 
 /** An argument or a field. Beside the types of JSON, it can be a `date` or a `bigint`. */
 export interface Scalar {
-  readonly name: string;
+  readonly field: Field;
   readonly type: string;
   readonly schema: ScalarSchema;
 }
@@ -29,9 +30,11 @@ export interface Schema extends ScalarSchema {
   readonly allOf?: Schema[];
   readonly prefixItems?: Schema[];
   readonly items?: Schema | boolean;
+  readonly contains?: Schema | boolean;
   readonly minItems?: number;
   readonly maxItems?: number;
   readonly properties?: Record<string, Schema>;
+  readonly patternProperties?: Record<string, Schema>;
   readonly required?: string[];
   readonly propertyNames?: Schema;
   readonly additionalProperties?: Schema | boolean;

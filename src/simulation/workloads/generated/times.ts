@@ -1,8 +1,8 @@
 /** Draws times near the caller's clock, as dates, ISO strings or Unix milliseconds. */
 import type { Draw } from '../user-options.js';
 import { suitsNumber } from './numbers.js';
+import { matches } from './patterns.js';
 import type { Scalar } from './schema.js';
-import { matches } from './strings.js';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -34,15 +34,16 @@ export function drawTime(random: Draw, scalar: Scalar, now: number, usualUnitMs:
 }
 
 function formsOf(scalar: Scalar, unixMs: number): unknown[] {
-  const { name, type, schema } = scalar;
+  const { field, type, schema } = scalar;
   // oxlint-disable-next-line no-restricted-globals -- it reads no clock
   const time = new Date(unixMs);
   if (type === 'date') return [time];
-  if (type !== 'string') return isTimeName(name) && suitsNumber(scalar, unixMs, true) ? [unixMs] : [];
+  if (type !== 'string') return isTimeName(field.name) && suitsNumber(scalar, unixMs, true) ? [unixMs] : [];
   const { format = '', pattern } = schema;
+  const maxLength = format.startsWith('date') ? Infinity : field.maxKnownLength;
   if (pattern === undefined && !format.startsWith('date')) return [];
   const text = time.toISOString();
-  const forms = ISO_LENGTHS.map((length) => text.slice(0, length));
+  const forms = ISO_LENGTHS.filter((length) => length <= maxLength).map((length) => text.slice(0, length));
   if (pattern === undefined) return forms;
   // The pattern of a name may take a date too, but then also a longer string.
   return forms.filter((form) => matches(pattern, form) && !matches(pattern, `${form}-0`)).slice(0, 1);

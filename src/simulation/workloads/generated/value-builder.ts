@@ -1,6 +1,7 @@
 /** Builds a value in the shape of a JSON Schema. It need not be valid, since the schema may lack some checks. */
 import { resolve } from '../../../definitions/calls/json-schemas.js';
 import type { Draw } from '../user-options.js';
+import type { Field } from './field.js';
 import type { Schema } from './schema.js';
 import type { ChooseScalar } from './value-pool.js';
 
@@ -38,25 +39,25 @@ export class ValueBuilder {
   }
 
   /** `depth`: the number of references that have led here. */
-  draw(name: string, given: Schema | boolean | undefined, depth: number): unknown {
+  draw(field: Field, given: Schema | boolean | undefined, depth: number): unknown {
     const { $ref, examples = [], ...schema }: Schema = typeof given === 'object' ? given : {};
     if (examples.length > 0 && this.#random.chance(EXAMPLE_RATE)) return this.#random.pick(examples);
-    if ($ref === undefined) return this.#drawCombined(name, schema, depth);
-    return depth < 2 * MAX_REFERENCES ? this.draw(name, { ...resolve(this.#root, $ref), ...schema }, depth + 1) : null;
+    if ($ref === undefined) return this.#drawCombined(field, schema, depth);
+    return depth < 2 * MAX_REFERENCES ? this.draw(field, { ...resolve(this.#root, $ref), ...schema }, depth + 1) : null;
   }
 
-  #drawCombined(name: string, { allOf = [], anyOf = [], oneOf = [], ...schema }: Schema, depth: number): unknown {
+  #drawCombined(field: Field, { allOf = [], anyOf = [], oneOf = [], ...schema }: Schema, depth: number): unknown {
     const chosen = [anyOf, oneOf].filter(({ length }) => length > 0).map((options) => this.#random.pick(options));
     const parts = [...allOf, ...chosen];
-    if (parts.length > 0) return this.draw(name, parts.reduce(merge, schema), depth);
+    if (parts.length > 0) return this.draw(field, parts.reduce(merge, schema), depth);
     const values = 'const' in schema ? [schema['const']] : (schema.enum ?? []);
     if (values.length > 0) return this.#random.pick(values);
     const isRare = this.isFresh && depth < MAX_REFERENCES && this.#random.chance(RARE_TYPE_RATE);
     const types = [schema.type ?? (isRare ? RARE_TYPES : UNKNOWN_TYPES)].flat();
-    return this.#drawOfType(name, this.#random.pick(types), schema, depth);
+    return this.#drawOfType(field, this.#random.pick(types), schema, depth);
   }
 
-  #drawOfType(name: string, type: string, schema: Schema, depth: number): unknown {
+  #drawOfType(field: Field, type: string, schema: Schema, depth: number): unknown {
     switch (type) {
       case 'null':
         return null;
@@ -65,43 +66,43 @@ export class ValueBuilder {
       case 'bytes':
         return Uint8Array.of(this.#random.integer(0, 4));
       case 'array':
-        return this.#drawArray(name, schema, depth);
+        return this.#drawArray(field, schema, depth);
       case 'set':
-        return new Set(this.#drawArray(name, { items: this.#guessElements() }, depth));
+        return new Set(this.#drawArray(field, { items: this.#guessElements() }, depth));
       case 'map':
-        return new Map(Object.entries(this.#drawObject(name, { additionalProperties: this.#guessElements() }, depth)));
+        return new Map(Object.entries(this.#drawObject(field, { additionalProperties: this.#guessElements() }, depth)));
       case 'object':
-        return this.#drawObject(name, schema, depth);
+        return this.#drawObject(field, schema, depth);
       default:
-        return this.#choose({ name, type, schema }, this.isFresh);
+        return this.#choose({ field, type, schema }, this.isFresh);
     }
   }
 
-  #drawArray(name: string, schema: Schema, depth: number): unknown[] {
+  #drawArray(field: Field, schema: Schema, depth: number): unknown[] {
     const { prefixItems = [], items = prefixItems.length === 0, minItems = 0, maxItems = Infinity } = schema;
     const least = Math.max(minItems, prefixItems.length);
     const length = Math.min(least + (items === false ? 0 : this.#drawCount(depth)), maxItems);
     const parts = Array.from({ length }, (_, at): Part => [
       String(at),
-      () => this.draw(name, prefixItems[at] ?? items, depth),
+      () => this.draw(field.element(at), prefixItems[at] ?? items, depth),
     ]);
     return this.#fill([], parts);
   }
 
-  #drawObject(name: string, schema: Schema, depth: number): object {
+  #drawObject(field: Field, schema: Schema, depth: number): object {
     const { properties, required = [], propertyNames, additionalProperties } = schema;
     // A call that leaves a default to the schema is refused.
-    const isIncluded = ([key, field]: [string, Schema]): boolean =>
+    const isIncluded = ([key, property]: [string, Schema]): boolean =>
       required.includes(key) ||
-      field['default'] !== undefined ||
+      property['default'] !== undefined ||
       (depth < MAX_REFERENCES && this.#random.chance(OPTIONAL_FIELD_RATE));
-    const fields = Object.entries(properties ?? {}).filter(isIncluded);
-    const drawKey = (): string => String(this.draw(name, { type: 'string', ...propertyNames }, depth));
+    const included = Object.entries(properties ?? {}).filter(isIncluded);
+    const drawKey = (): string => String(this.draw(field.recordKey(), { type: 'string', ...propertyNames }, depth));
     const keys =
       properties === undefined ? [...required, ...Array.from({ length: this.#drawCount(depth) }, drawKey)] : [];
     return this.#fill({}, [
-      ...fields.map(([key, field]): Part => [key, () => this.draw(key, field, depth)]),
-      ...keys.map((key): Part => [key, () => this.draw(name, additionalProperties, depth)]),
+      ...included.map(([key, property]): Part => [key, () => this.draw(field.property(key), property, depth)]),
+      ...keys.map((key): Part => [key, () => this.draw(field.recordValue(), additionalProperties, depth)]),
     ]);
   }
 
