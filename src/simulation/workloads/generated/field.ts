@@ -1,13 +1,20 @@
 /** A place in an argument, with every pattern that a string there can meet: also those of a union's other branches. */
 import { reachableFrom } from '../../../definitions/calls/json-schemas.js';
 import { backtrackingOf } from './patterns.js';
-import type { Schema } from './schema.js';
+import type { ScalarSchema, Schema } from './schema.js';
 
 /** Even an exponential pattern refuses a string of this length at once. */
 export const SHORT_LENGTH = 12;
 const MAX_POLYNOMIAL_LENGTH = 256;
 /** The keywords whose schemas judge the same value as their parent. */
 const SAME_VALUE = /^(\$ref|anyOf|oneOf|allOf|not|if|then|else)\b/;
+
+/** An argument or a field. Beside the types of JSON, it can be a `date` or a `bigint`. */
+export interface Scalar {
+  readonly field: Field;
+  readonly type: string;
+  readonly schema: ScalarSchema;
+}
 
 export class Field {
   /** That of the argument, or of the nearest property. */

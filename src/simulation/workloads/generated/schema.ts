@@ -1,5 +1,4 @@
 /** The parts of JSON Schema that the generator reads. Types only. */
-import type { Field } from './field.js';
 
 export interface ScalarSchema {
   readonly format?: string;
@@ -11,13 +10,6 @@ export interface ScalarSchema {
   readonly exclusiveMinimum?: number;
   readonly exclusiveMaximum?: number;
   readonly multipleOf?: number;
-}
-
-/** An argument or a field. Beside the types of JSON, it can be a `date` or a `bigint`. */
-export interface Scalar {
-  readonly field: Field;
-  readonly type: string;
-  readonly schema: ScalarSchema;
 }
 
 export interface Schema extends ScalarSchema {

@@ -2,7 +2,7 @@
 import type { Draw } from '../user-options.js';
 import { suitsNumber } from './numbers.js';
 import { matches } from './patterns.js';
-import type { Scalar } from './schema.js';
+import type { Scalar } from './field.js';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
