@@ -2,21 +2,22 @@
 import type { ServerResponse } from 'node:http';
 import { clearTimeout, setTimeout } from '../../base/time/real-time.js';
 import type { ServiceLimits } from '../limits.js';
+import { ENCODED, type Encoded } from '../requests/route-table.js';
 import { hasBody } from './http-body.js';
 
 /** Does nothing if a response has begun. */
 export function sendJson(outgoing: ServerResponse, status: number, value: object, { lingerMs }: ServiceLimits): void {
   if (outgoing.headersSent) return;
-  const text = JSON.stringify(value);
+  const body = (value as Partial<Encoded>)[ENCODED] ?? JSON.stringify(value);
   const incoming = outgoing.req;
-  outgoing.writeHead(status, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(text) });
+  outgoing.writeHead(status, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) });
   if (incoming.complete || incoming.destroyed || !hasBody(incoming)) {
-    outgoing.end(text);
+    outgoing.end(body);
     return;
   }
   // Ending the response may close the connection. A client that is still sending would then get a broken pipe, and
   // never read its refusal. The server's timeout for a whole request limits this wait.
-  outgoing.write(text);
+  outgoing.write(body);
   const silence = setTimeout(() => outgoing.end(), lingerMs).unref();
   incoming.on('data', () => silence.refresh());
   incoming.once('close', () => {

@@ -4,6 +4,13 @@
  */
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 
+/** A body with this property is sent as these bytes of JSON, so that many responses can share one encoding. */
+export const ENCODED = Symbol('encoded JSON');
+
+export interface Encoded {
+  readonly [ENCODED]: Uint8Array;
+}
+
 /** A request, and the ways to respond to it. The names are Hono's. */
 export interface Context<Answer = unknown> {
   readonly req: {

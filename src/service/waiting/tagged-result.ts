@@ -1,8 +1,9 @@
 /** A query's result with its tag. The tag depends on nothing else, so every process of a service computes the same. */
 import { createHash } from 'node:crypto';
 import { toJsonValue } from '../../definitions/values/json-value.js';
+import { ENCODED, type Encoded } from '../requests/route-table.js';
 
-export interface TaggedResult {
+export interface TaggedResult extends Encoded {
   /** In its JSON form. */
   readonly result: unknown;
   readonly tag: string;
@@ -12,5 +13,7 @@ const TAG_DIGITS = 32;
 
 export function withTag(value: unknown): TaggedResult {
   const result = toJsonValue(value);
-  return { result, tag: createHash('sha256').update(JSON.stringify(result)).digest('hex').slice(0, TAG_DIGITS) };
+  const text = JSON.stringify(result);
+  const tag = createHash('sha256').update(text).digest('hex').slice(0, TAG_DIGITS);
+  return { result, tag, [ENCODED]: Buffer.from(`{"result":${text},"tag":"${tag}"}`) };
 }

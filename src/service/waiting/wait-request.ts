@@ -11,6 +11,8 @@ export interface WaitRequest {
   readonly options: { readonly timeoutMs?: number };
   /** It aborts when the caller goes away. */
   readonly signal: AbortSignal;
+  /** Closes the connection after the response, whatever its status. */
+  readonly closeConnection: () => void;
 }
 
 /** Null for an ordinary call. */
@@ -25,5 +27,6 @@ export function readWait(context: Context, maxWaitMs: number): WaitRequest | nul
   if (waitMs > maxWaitMs) throw invalid(`waitMs must be at most ${maxWaitMs}, but got ${waitMs}.`);
   if ((context.req.query('consistency') ?? 'linearizable') !== 'linearizable')
     throw invalid('With waitMs, consistency must be linearizable, since a local read may return an older result.');
-  return { waitMs, after, options: waitOf(context), signal: context.signal() };
+  const closeConnection = (): void => context.header('Connection', 'close');
+  return { waitMs, after, options: waitOf(context), signal: context.signal(), closeConnection };
 }

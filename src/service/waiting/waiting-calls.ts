@@ -1,9 +1,10 @@
 /**
  * Long polling: responds to a query once its result differs from the one that the caller has. A call runs an ordinary
  * query, then joins a watch, and at its deadline runs another ordinary query. Only those two have a timeout, and notice
- * what has changed with the time alone.
+ * what has changed with the time alone. At the limit of waiting calls, a call runs only the first query.
  */
 import { ClusterError } from '../../base/errors/errors.js';
+import { warn } from '../../base/errors/warn.js';
 import { clearTimeout, performance, setTimeout } from '../../base/time/real-time.js';
 import type { ServiceLimits } from '../limits.js';
 import { Refusal, serviceStopping } from '../requests/error-response.js';
@@ -15,20 +16,23 @@ import type { WaitRequest } from './wait-request.js';
 export interface WaitedQuery {
   /** Equal for calls with the same name and arguments. */
   readonly key: string;
-  readonly run: () => Promise<unknown>;
+  readonly run: (options: WaitRequest['options']) => Promise<unknown>;
   readonly watch: Watch;
 }
 
 export class WaitingCalls {
   readonly #maxCalls: number;
+  readonly #surplusQueryMs: number;
   readonly #stopping: AbortSignal;
   readonly #queries: SharedQueries<TaggedResult>;
   readonly #watches = new Map<string, SharedWatch>();
   /** For each waiting call, the function that ends it. */
   readonly #calls = new Set<(error: Error) => void>();
+  #hasWarned = false;
 
-  constructor({ waitingCalls, sharedQueryMs }: ServiceLimits, stopping: AbortSignal) {
+  constructor({ waitingCalls, surplusQueryMs, sharedQueryMs }: ServiceLimits, stopping: AbortSignal) {
     this.#maxCalls = waitingCalls;
+    this.#surplusQueryMs = surplusQueryMs;
     this.#stopping = stopping;
     this.#queries = new SharedQueries(sharedQueryMs);
     stopping.addEventListener('abort', () => {
@@ -36,10 +40,13 @@ export class WaitingCalls {
     });
   }
 
-  async respond(query: WaitedQuery, { waitMs, after, options, signal }: WaitRequest): Promise<TaggedResult> {
-    const read = (): Promise<TaggedResult> =>
-      this.#queries.run(`${options.timeoutMs} ${query.key}`, async () => withTag(await query.run()));
+  async respond(query: WaitedQuery, request: WaitRequest): Promise<TaggedResult> {
+    const { waitMs, after, options, signal } = request;
+    const read = (): Promise<TaggedResult> => this.#read(query, options);
     if (after === undefined) return await read();
+    if (this.#stopping.aborted) throw serviceStopping();
+    if (signal.aborted) throw hungUp();
+    if (this.#calls.size >= this.#maxCalls) return await this.#respondWithoutWaiting(query, request);
     const deadline = performance.now() + waitMs;
     return await this.#admit(signal, async (ended) => {
       const first = await Promise.race([read(), ended]);
@@ -49,15 +56,42 @@ export class WaitingCalls {
     });
   }
 
+  #read({ key, run }: WaitedQuery, options: WaitRequest['options']): Promise<TaggedResult> {
+    return this.#queries.run(`${options.timeoutMs} ${key}`, async () => withTag(await run(options)));
+  }
+
+  async #respondWithoutWaiting(query: WaitedQuery, request: WaitRequest): Promise<TaggedResult> {
+    const limit = `${this.#maxCalls} calls are already waiting for a change.`;
+    if (!this.#hasWarned)
+      warn(
+        `${limit} Further ones get status 429 unless their result has changed. Add processes, or let workers share a call.`,
+      );
+    this.#hasWarned = true;
+    // Otherwise the surplus callers would fill the connections that are left.
+    request.closeConnection();
+    const found = await this.#readBriefly(query, request.options);
+    if (found !== null && found.tag !== request.after) return found;
+    throw new Refusal('Overloaded', `${limit} Retry later, or use another process.`);
+  }
+
+  /** Null if the cluster gives no result in time. */
+  async #readBriefly(query: WaitedQuery, options: WaitRequest['options']): Promise<TaggedResult | null> {
+    const timeoutMs = Math.min(this.#surplusQueryMs, options.timeoutMs ?? Number.POSITIVE_INFINITY);
+    let timer: NodeJS.Timeout | undefined;
+    // The query's own timeout begins only at its turn.
+    const late = new Promise<null>((resolve) => (timer = setTimeout(() => resolve(null), timeoutMs)));
+    try {
+      return await Promise.race([this.#read(query, { timeoutMs }), late]);
+    } catch (error) {
+      if (error instanceof ClusterError && error.retryable) return null;
+      throw error;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
   /** `wait` gets a promise that rejects when the caller hangs up, or the service stops. */
   async #admit(signal: AbortSignal, wait: (ended: Promise<never>) => Promise<TaggedResult>): Promise<TaggedResult> {
-    if (this.#stopping.aborted) throw serviceStopping();
-    if (signal.aborted) throw hungUp();
-    if (this.#calls.size >= this.#maxCalls) {
-      const message = `${this.#maxCalls} calls are already waiting for a change. Retry later, or use another process.`;
-      // Otherwise the refused callers would fill the connections that are left.
-      throw new Refusal('Overloaded', message, { headers: { Connection: 'close' } });
-    }
     let end!: (error: Error) => void;
     const ended = new Promise<never>((_, reject) => (end = reject));
     const onHangUp = (): void => end(hungUp());

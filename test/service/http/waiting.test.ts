@@ -47,12 +47,9 @@ function withJobs(
         const call: Bench['call'] = (path, args = [], asked = {}) =>
           ask(service, `POST /v1/calls/${path}`, { body: { args }, ...asked });
         const { tag } = bodyOf(await call('count?waitMs=30000', ['mail']));
+        const probe = `echo?waitMs=0&after=${bodyOf(await call('echo?waitMs=0', [1])).tag}`;
         const isFull = (wanted: boolean) =>
-          eventually(
-            async () => ((await call('now?waitMs=0&after=')).status === 429) === wanted,
-            `full: ${wanted}`,
-            20_000,
-          );
+          eventually(async () => ((await call(probe, [1])).status === 429) === wanted, `full: ${wanted}`, 20_000);
         await body({ cluster, service, call, untilJob: `count?waitMs=30000&after=${tag}`, isFull });
       }),
     ),
@@ -129,6 +126,8 @@ withJobs('the limit closes connections, and a closed one frees its slots', { wai
   await call('now');
   await isFull(true);
   const agent = new Agent({ keepAlive: true });
+  const outdated = await admitted(() => call('echo?waitMs=30000&after=old', ['new'], { agent }));
+  assert.equal([bodyOf(outdated).result, outdated.headers.connection], ['new', 'close']);
   const { status, headers } = await call(untilJob, ['mail'], { agent }).finally(() => agent.destroy());
   assert.equal([status, headers.connection, headers['retry-after']], [429, 'close', '1']);
   assert.is((await call('add', ['print'])).status, 200);
@@ -144,6 +143,24 @@ withJobs('the limit closes connections, and a closed one frees its slots', { wai
   assert.match(text, 'conclave_http_calls_total{name="count",outcome="ok"} 3\n');
   assert.match(text, 'conclave_http_calls_total{name="count",outcome="unavailable"} 1\n');
   assert.match(text, 'conclave_http_call_duration_seconds_count{name="count",outcome="ok"} 1\n');
+});
+
+withJobs('a shared result is encoded once', { waitingCalls: 20 }, async ({ call, untilJob, isFull }) => {
+  const waiting = Array.from({ length: 20 }, () => admitted(() => call(untilJob, ['mail'])));
+  await isFull(true);
+  const { stringify } = JSON;
+  let encodings = 0;
+  JSON.stringify = (value: unknown, ...more: []) => {
+    if (typeof value === 'object' && value !== null && 'tag' in value) encodings += 1;
+    return stringify(value, ...more);
+  };
+  try {
+    await call('add', ['mail']);
+    for (const answer of await Promise.all(waiting)) assert.is(bodyOf(answer).result, 1);
+  } finally {
+    JSON.stringify = stringify;
+  }
+  assert.is(encodings, 0, 'the bytes of the tag serve every response');
 });
 
 withJobs('a stop ends the wait with 503', { waitingCalls: 1, lastCallsMs: 60_000 }, async (bench) => {

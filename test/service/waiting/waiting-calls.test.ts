@@ -2,18 +2,21 @@
 import { EventEmitter, on } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { serviceLimits } from '../../../src/service/limits.js';
+import { ClusterError } from '../../../src/index.js';
+import { serviceLimits, type ServiceLimits } from '../../../src/service/limits.js';
+import { ENCODED } from '../../../src/service/requests/route-table.js';
 import { withTag } from '../../../src/service/waiting/tagged-result.js';
 import { WaitingCalls } from '../../../src/service/waiting/waiting-calls.js';
 import { eventually } from '../../support/deadline.js';
+import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('waiting calls');
 
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 
-function open({ sharedQueryMs = 60_000 } = {}) {
+function open(limits: Partial<ServiceLimits> = {}) {
   const stopping = new AbortController();
-  const calls = new WaitingCalls({ ...serviceLimits, sharedQueryMs }, stopping.signal);
+  const calls = new WaitingCalls({ ...serviceLimits, sharedQueryMs: 60_000, ...limits }, stopping.signal);
   const queries: ((result: unknown) => void)[] = [];
   const watches: { signal: AbortSignal; results: EventEmitter }[] = [];
   const query = {
@@ -34,15 +37,24 @@ function open({ sharedQueryMs = 60_000 } = {}) {
     watches,
     /** `outcome` becomes the result, or the error's message. */
     call(known: unknown, waitMs = 60_000, options = {}) {
-      const call: { outcome?: unknown } = {};
-      calls.respond(query, { waitMs, after: withTag(known).tag, options, signal: new AbortController().signal }).then(
-        ({ result }) => (call.outcome = result),
-        (error: unknown) => (call.outcome = (error as Error).message),
-      );
+      const call: { outcome?: unknown; isClosed?: true } = {};
+      const closeConnection = () => void (call.isClosed = true);
+      calls
+        .respond(query, {
+          waitMs,
+          after: withTag(known).tag,
+          options,
+          signal: new AbortController().signal,
+          closeConnection,
+        })
+        .then(
+          ({ result }) => (call.outcome = result),
+          (error: unknown) => (call.outcome = (error as Error).message),
+        );
       return call;
     },
     async answer(result: unknown) {
-      queries.shift()?.(result);
+      queries.shift()?.(result instanceof Error ? Promise.reject(result) : result);
       await nextTurn();
     },
     async emit(result: unknown) {
@@ -128,6 +140,38 @@ test('calls with different timeouts share no query, since it would end too early
   service.call('known', 60_000, { timeoutMs: 1 });
   await nextTurn();
   assert.is(service.queries.length, 2);
+});
+
+test('at the limit, a call gets a changed result or a throw, is otherwise refused, and loses its connection', async () => {
+  using bench = open({ waitingCalls: 0, surplusQueryMs: 60_000 });
+  const refusal = '0 calls are already waiting for a change. Retry later, or use another process.';
+  const outcomes = [
+    ['new', 'new'],
+    ['known', refusal],
+    [new ClusterError('NoLeader', 'no leader'), refusal],
+    [new ClusterError('InvalidArgument', 'thrown'), 'thrown'],
+  ];
+  const warnings = await warningsOf(async () => {
+    for (const [result, outcome] of outcomes) {
+      const call = bench.call('known');
+      await bench.answer(result);
+      assert.equal(call, { isClosed: true, outcome });
+    }
+  });
+  assert.equal([warnings.length, bench.watches.length], [1, 0]);
+});
+
+test('at the limit, a query that hangs is refused', async () => {
+  using bench = open({ waitingCalls: 0, surplusQueryMs: 1 });
+  const call = bench.call('known');
+  await eventually(() => String(call.outcome).includes('already waiting'), 'the refusal', 5_000);
+});
+
+test('the shared encoding of a result is the JSON of its response', () => {
+  for (const value of [undefined, 'a "é" \ud800', new Map([[1n, new Date(0)]])]) {
+    const tagged = withTag(value);
+    assert.is(Buffer.from(tagged[ENCODED]).toString(), JSON.stringify(tagged));
+  }
 });
 
 test.run();
