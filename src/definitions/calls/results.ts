@@ -25,6 +25,11 @@ export function resultSchemaOf({ results }: ResultOptions, call: string): Standa
   return results !== undefined && Object.hasOwn(results, call) ? results[call] : undefined;
 }
 
+/** Such a result may be null, which is the JSON form of undefined. */
+export function acceptsUndefined(schema: StandardSchema): boolean {
+  return typeof runSchema('result', schema, undefined) !== 'string';
+}
+
 /**
  * A clause on why the JSON form of `result` does not match the call's schema, or null. Like the OpenAPI document, it
  * allows every value that the schema accepts, even with fields that the schema would remove.
@@ -32,6 +37,8 @@ export function resultSchemaOf({ results }: ResultOptions, call: string): Standa
 export function findResultProblem(definition: ResultOptions, call: string, result: unknown): string | null {
   const schema = resultSchemaOf(definition, call);
   if (schema === undefined) return null;
-  const checked = runSchema('result', schema, toJsonValue(result));
+  const value = toJsonValue(result);
+  if (value === null && acceptsUndefined(schema)) return null;
+  const checked = runSchema('result', schema, value);
   return typeof checked === 'string' ? checked : null;
 }

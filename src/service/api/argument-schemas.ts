@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { StandardSchema } from '../../definitions/definition.js';
 import { isOptional } from '../../definitions/calls/arguments.js';
 import { lenientJsonSchemaOf, reachableFrom, resolve, type JsonSchema } from '../../definitions/calls/json-schemas.js';
+import { acceptsUndefined } from '../../definitions/calls/results.js';
 import { acceptedSchema } from './accepted-schema.js';
 
 type Declared = Readonly<Record<string, StandardSchema>>;
@@ -45,7 +46,9 @@ export class ArgumentSchemas {
 
   /** The body of a call's response. `others`: its fields beside the result. */
   asResponse(id: string, standard: StandardSchema, others: object): object {
-    const result = this.#embedField(`${id}.value`, lenientJsonSchemaOf(standard) ?? {}, 'Output');
+    const declared = lenientJsonSchemaOf(standard) ?? {};
+    const value = this.#embedField(`${id}.value`, declared, 'Output');
+    const result = acceptsUndefined(standard) && !allowsNull(value) ? { anyOf: [value, { type: 'null' }] } : value;
     const schema = { type: 'object', properties: { result, ...others }, required: ['result'] };
     return { $ref: this.#add(`${id}.result`, schema) };
   }
@@ -96,6 +99,13 @@ export class ArgumentSchemas {
 function givenNameOf(reference: string, suffix: string): string | undefined {
   const given = /^#\/\$defs\/([a-z][^/]*)$/i.exec(reference)?.[1];
   return given === undefined ? undefined : `${given}${suffix}`;
+}
+
+/** Recognizes the forms in which libraries write a nullable or an open schema. */
+function allowsNull(schema: JsonSchema): boolean {
+  const { type, anyOf } = schema;
+  if (Array.isArray(anyOf)) return (anyOf as JsonSchema[]).some(allowsNull);
+  return Object.keys(schema).length === 0 || [type].flat().includes('null');
 }
 
 function markDoubles(schemas: readonly JsonSchema[]): void {

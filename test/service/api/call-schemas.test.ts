@@ -147,6 +147,27 @@ test('declared results are described as they are checked, and rename no componen
   }
 });
 
+test('a result may be null if its schema accepts undefined', () => {
+  const schemas = [z.object({ price }), z.string(), z.enum(['a']), price];
+  for (const schema of schemas)
+    for (const get of [schema, schema.optional(), schema.nullish()]) {
+      const definition = defineStateMachine({
+        name: 'shop',
+        state: () => ({}),
+        commands: { get: () => 1 },
+        results: { get },
+      });
+      const document = JSON.parse(JSON.stringify(callsDocument(definition, definition))) as object;
+      const $ref = '#/paths/~1v1~1calls~1get/post/responses/200/content/application~1json/schema';
+      const validator = new Validator({ ...document, $ref }, '2020-12');
+      assert.is(findResultProblem(definition, 'get', undefined) === null, get !== schema);
+      assert.equal(
+        [null, 7].map((result) => validator.validate({ result }).valid),
+        [get !== schema, false],
+      );
+    }
+});
+
 test('z.json() becomes the schema that allows everything', () => {
   const definition = definitionWith({ alone: z.json(), inside: z.array(z.json().optional()) });
   assert.not.match(JSON.stringify(callsDocument(definition, definition)), 'anyOf');
