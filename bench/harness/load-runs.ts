@@ -35,7 +35,7 @@ export interface PreparedLoad {
   teardown(): Promise<unknown>;
 }
 
-/** All loads on a cluster share one store, so their calls take effect in order. */
+/** All loads on a cluster share one store, so their writes take effect in order. */
 const stores = new WeakMap<Cluster, MetadataStore>();
 
 export async function prepareLoad(

@@ -34,7 +34,7 @@ export async function registerBrokers(store: MetadataStore): Promise<void> {
 }
 
 /**
- * Creates the topics. Calls of one store take effect in call order, so the epochs of a partition grow however many
+ * Creates the topics. Writes of one store take effect in call order, so the epochs of a partition grow however many
  * calls are in flight.
  */
 export async function leaderChanges(store: MetadataStore, prefix: string, size: StateSize): Promise<LeaderChanges> {

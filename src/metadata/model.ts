@@ -191,7 +191,7 @@ export interface PartitionInfo {
   offlineReplicas: number[];
   /** Starts at 1 and only grows. */
   leaderEpoch: number;
-  /** Starts at 0, and grows by one with each change of this record. */
+  /** Starts at 0, and grows by one with each change of this record. A recreated topic starts at 0 again. */
   partitionEpoch: number;
   /** During a reassignment: the replicas that were not there before it. Absent otherwise (KIP-455). */
   addingReplicas?: number[];

@@ -16,6 +16,7 @@ export interface ConditionalOptions<Info> extends CallOptions {
   /**
    * The write happens only if each of these fields equals that of the replicated record, whole and by value. Otherwise
    * it rejects with `StaleEpoch`, `details.field` and the record in `details.current`. A whole record works too.
+   * To notice a recreated topic, also expect a partition's `createdAt`, or the topic's `id`.
    */
   expect?: Expected<Info> | undefined;
 }

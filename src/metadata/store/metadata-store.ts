@@ -1,7 +1,7 @@
 /**
  * The metadata store as applications use it. Writes resolve with the applied value, after commit and apply, and in the
- * order in which they took effect. Reads are linearizable by default. Returned values belong to the caller. Every
- * rejection is a `ClusterError`.
+ * order in which they took effect. Reads are linearizable by default, but not ordered with writes that are still
+ * pending. Returned values belong to the caller. Every rejection is a `ClusterError`.
  */
 import type { MetadataHealth } from '../queries/health.js';
 import type {
