@@ -2,7 +2,6 @@
  * Runs the previous release's launcher tests and recipes, unchanged, in a copy of this checkout, so that they get its
  * packages. A file that fails for an intended change runs again with that edit, which checks its other assertions.
  */
-import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +16,7 @@ import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
 
-const PREVIOUS_RELEASE = '95c717c8';
+const PREVIOUS_RELEASE = '01b6c9f0';
 const FOLDERS = ['test/launchers/', 'test/recipes/'];
 const TIMEOUT_MS = 20 * 60_000;
 const root = fileURLToPath(repositoryRoot);
@@ -68,25 +67,8 @@ async function fillCopy(copy: string): Promise<void> {
   const archive = join(copy, 'previous.tar');
   await runProgram(root, 'git', ['archive', `--output=${archive}`, PREVIOUS_RELEASE, ...FOLDERS]);
   await runProgram(copy, 'tar', ['-xf', archive]);
-  followMoves(copy);
   // A user who upgrades changes the version in a build file too.
   await runProgram(copy, process.execPath, ['dist/src/build/package/named-versions.js', '--write']);
-}
-
-/** The release's tests import internal files, some of which have since moved. */
-function followMoves(copy: string): void {
-  const git = (...words: string[]): string[] => execFileSync('git', words, { cwd: root, encoding: 'utf8' }).split('\n');
-  const asImported = (path: string): string => `../${path.replace(/^test\//, '').replace(/\.ts$/, '.js')}`;
-  const moves = git('diff', '--name-status', '--find-renames', '-l0', '--diff-filter=R', PREVIOUS_RELEASE)
-    .filter((line) => line !== '')
-    .map((line) => line.split('\t'));
-  for (const path of git('ls-tree', '-r', '--name-only', PREVIOUS_RELEASE, ...FOLDERS).filter((each) =>
-    /\.[cm]?[jt]s$/.test(each),
-  )) {
-    let text = readFileSync(join(copy, path), 'utf8');
-    for (const [, from = '', to = ''] of moves) text = text.replaceAll(asImported(from), asImported(to));
-    writeFileSync(join(copy, path), text);
-  }
 }
 
 async function runFiles(copy: string, files: readonly string[], { tell }: GateOptions): Promise<Reports> {
