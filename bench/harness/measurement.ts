@@ -11,6 +11,7 @@ import { median, sum } from '../report/figure.js';
 import type { PreparedLoad } from './load-runs.js';
 import type { ResolvedOptions } from './options.js';
 import type { OtherCpu } from './other-programs.js';
+import type { ThreadWatch } from './thread-watch.js';
 import type { Measurement, Throughput } from './types.js';
 
 /** An offered rate counts as reached from this share on. */
@@ -26,6 +27,8 @@ interface Instruments {
   readonly clock: Clock;
   /** Absent if the clock is simulated. */
   readonly meterOtherCpu?: () => () => OtherCpu;
+  /** One for each side. Absent if the clock is simulated. */
+  readonly threads?: readonly ThreadWatch[];
 }
 
 /** Saved rows are found by their names. A delay of 0 is not named, so that it compares with a run without delays. */
@@ -50,10 +53,15 @@ export async function measure(
   sides: readonly PreparedLoad[],
   combination: Combination,
   { warmUpMs, runMs, repeats, onWarmUp }: ResolvedOptions,
-  { warmUp, clock, meterOtherCpu }: Instruments,
+  { warmUp, clock, meterOtherCpu, threads = [] }: Instruments,
 ): Promise<Measurement> {
   const { maxOperations, readStateBytes } = must(sides[0], 'this build has a load');
-  const builds = sides.map((side) => ({ side, runs: [] as LoopResult[], warmUpFailures: [] as Failures[] }));
+  const builds = sides.map((side, position) => ({
+    side,
+    watch: threads[position],
+    runs: [] as LoopResult[],
+    warmUpFailures: [] as Failures[],
+  }));
   const unmeasured = builds.map(({ side, warmUpFailures }) => async (durationMs: number) => {
     const run = await side.run({ ...combination, durationMs, isWarmUp: true });
     if (run.failed > 0) warmUpFailures.push({ failed: run.failed, firstError: run.firstError });
@@ -68,9 +76,10 @@ export async function measure(
   const readOtherCpu = meterOtherCpu?.();
   // Neither build always runs first. No call between the runs goes unmeasured, since it could hide a stall.
   for (let round = 0; round < repeats; round += 1)
-    for (const { side, runs } of round % 2 === 0 ? builds : builds.toReversed())
-      runs.push(await side.run({ ...combination, durationMs: runMs }));
+    for (const { side, watch, runs } of round % 2 === 0 ? builds : builds.toReversed())
+      runs.push(await side.run({ ...combination, durationMs: runMs, ...(watch && { around: watch.record }) }));
   const otherCpu = readOtherCpu?.();
+  const summaries = await Promise.all(threads.map((watch) => watch.summarize()));
   const [own, checkout] = builds.map(({ runs, warmUpFailures }, position): Throughput => {
     const failures = failuresOf(warmUpFailures);
     return {
@@ -79,6 +88,7 @@ export async function measure(
       ...(warmUpMs === undefined && { isLevel: areLevel[position] ?? false }),
       ...(growth?.isGrowing === true && { isGrowing: true }),
       ...(maxOperations !== undefined && { maxOperations }),
+      ...summaries[position],
     };
   });
   return { ...combination, ...must(own, 'this build has run'), ...otherCpu, ...(checkout && { checkout }) };

@@ -7,6 +7,7 @@ import { colourOf, picture, round, text, width } from '../report/svg.js';
 import { drawLines, type Line } from '../report/svg-lines.js';
 import { nameOf } from './measurement.js';
 import { notesOnOtherPrograms } from './other-programs.js';
+import { notesOnBusiest, notesOnLeaders } from './thread-notes.js';
 import type { BenchmarkResult, Measurement, Throughput } from './types.js';
 
 const MAX_COLUMNS = 100;
@@ -40,9 +41,14 @@ export function formatTable({ measurements }: BenchmarkResult): string {
     ...notesOn(oneLine(nameOf(each)), each),
     ...(each.checkout ? notesOn(`${oneLine(nameOf(each))}, in the checkout`, each.checkout) : []),
   ]);
-  return [lines.join('\n'), ...notesOnDelays(measurements), ...notes, ...notesOnOtherPrograms(measurements)].join(
-    '\n\n',
-  );
+  return [
+    lines.join('\n'),
+    ...notesOnDelays(measurements),
+    ...notesOnLeaders(measurements),
+    ...notes,
+    ...notesOnOtherPrograms(measurements),
+    ...notesOnBusiest(measurements),
+  ].join('\n\n');
 }
 
 function notesOnDelays(measurements: readonly Measurement[]): string[] {

@@ -2,11 +2,13 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fitTimeouts } from '../../bench/harness/link-delays.js';
 import { nameOf } from '../../bench/harness/measurement.js';
 import { resolveOptions } from '../../bench/harness/options.js';
+import { describeMovedLeaders } from '../../bench/harness/thread-notes.js';
 import { otherCpuBetween } from '../../bench/harness/other-programs.js';
 import {
   benchmark,
@@ -119,12 +121,55 @@ test('CSV has plain numbers, and names stay text', () => {
   for (const [load, cell] of Object.entries(cells))
     assert.is(
       formatCsv({ measurements: [row({ load })] }).split('\n')[1],
-      `${cell},3,256,memory,0,,12345.679,1500,3000,5000,,2,0,,,,`,
+      `${cell},3,256,memory,0,,12345.679,1500,3000,5000,,2,0,,,,,,,`,
     );
   assert.match(
     formatCsv({ measurements: [row({ checkout: row({ operationsPerSecond: 77 }) })] }),
     /checkout.operationsPerSecond.*\n.*,77,/,
   );
+});
+
+test("a row has its leader and its busiest thread, for which the hooks' work does not count", async () => {
+  const work = (ms: number) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+  const loads: Load[] = [
+    {
+      name: 'slow caller',
+      operation({ store }) {
+        work(100);
+        return store.listBrokers();
+      },
+    },
+    { name: 'slow hook', beforeRun: () => work(1_000), operation: () => delay(100) },
+  ];
+  const options = { nodes: [1], clients: [1], warmUpMs: 0, runMs: 200, repeats: 2 };
+  const [caller, hook] = (await benchmark(loads, options)).measurements;
+  assert.equal([caller?.leader, caller?.busiest?.thread], [1, 'host']);
+  assert.ok(Number(hook?.busiest?.share) < 0.8, JSON.stringify(hook?.busiest));
+});
+
+test('the CSV ends with them, and the rows that share a thread or a leader share a line below the table', () => {
+  const regions = [[1], [2, 3]];
+  const measurements = [
+    row({ regions, leader: 3, busiest: { thread: 'store 1', share: 0.5 } }),
+    row({ regions, leader: 3, busiest: { thread: 'host', share: 0.9 } }),
+    row({ regions, leader: 3, busiest: { thread: 'store 1', share: 0.75 } }),
+  ];
+  assert.match(formatCsv({ measurements }), /,leader,busiestThread,busiestShare\n.*,3,store 1,0\.5\n/);
+  const table = formatTable({ measurements });
+  assert.match(table, '\nLeader: node 3.\n');
+  assert.match(
+    table,
+    'Busiest thread in rows 1, 3: store 1 (50 to 75 % busy).\nBusiest thread in row 2: host, where the load itself runs (90 % busy).',
+  );
+  assert.not.match(formatTable({ measurements: [row({ leader: 3 })] }), /Leader|Busiest/);
+});
+
+test('a comparison warns only if the leaders were in different regions', () => {
+  const ledBy = (leader: number) => row({ regions: [[1], [2, 3]], linkDelayMs: 50, leader });
+  assert.match(describeMovedLeaders([ledBy(1)], [ledBy(3)]).join(), /node 1 led, but node 3 .* the saved run/);
+  assert.match(describeMovedLeaders([{ ...ledBy(1), checkout: ledBy(2) }], []).join(), /node 2 .* the checkout/);
+  for (const saved of [ledBy(2), ledBy(3), row({ linkDelayMs: 50 })])
+    assert.equal(describeMovedLeaders([ledBy(2)], [saved]), []);
 });
 
 test('curves need three values, run from left to right, and omit rows without a result', () => {

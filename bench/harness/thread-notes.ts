@@ -1,0 +1,49 @@
+/** The notes on where the rows were limited: their busiest threads, and with regions their leaders. Pure. */
+import { groupBy } from '../../src/base/collections/group-by.js';
+import { oneLine } from '../../src/base/text/printable.js';
+import { crossesRegions } from '../../src/cluster/options/regions.js';
+import { nameOf } from './measurement.js';
+import type { Measurement, Throughput } from './types.js';
+
+/** One line for each thread that was the busiest in some rows. */
+export function notesOnBusiest(rows: readonly Measurement[]): string[] {
+  const lines = Array.from(groupBy(rows, ({ busiest }) => busiest?.thread)).flatMap(([thread, own]) => {
+    if (thread === undefined) return [];
+    const percents = own.map(({ busiest }) => Math.round(100 * (busiest?.share ?? 0)));
+    const range = [...new Set([Math.min(...percents), Math.max(...percents)])].join(' to ');
+    const name = thread === 'host' ? 'host, where the load itself runs' : thread;
+    return [`Busiest thread${whichRows(own, rows)}: ${name} (${range} % busy).`];
+  });
+  const caveat = 'This is only a hint, since busy time includes waits for the disk and for a core.';
+  return lines.length === 0 ? [] : [[...lines, caveat].join('\n')];
+}
+
+/** Empty without regions. */
+export function notesOnLeaders(rows: readonly Measurement[]): string[] {
+  const lines = Array.from(groupBy(rows, ({ regions, leader }) => regions && leader)).flatMap(([leader, own]) =>
+    leader === undefined ? [] : [`Leader${whichRows(own, rows)}: node ${leader}.`],
+  );
+  return lines.length === 0 ? [] : [lines.join('\n')];
+}
+
+/** Rows are named by their positions in the table, since many names would not fit into a line. */
+function whichRows(own: readonly Measurement[], all: readonly Measurement[]): string {
+  if (own.length === all.length) return '';
+  return ` in ${own.length === 1 ? 'row' : 'rows'} ${own.map((row) => all.indexOf(row) + 1).join(', ')}`;
+}
+
+/** A warning for each row whose leader was in another region than that of the checkout, or of its saved row. */
+export function describeMovedLeaders(rows: readonly Measurement[], saved: readonly Measurement[]): string[] {
+  return rows.flatMap((row) => {
+    const { leader, regions, linkDelayMs, checkout } = row;
+    const other: Throughput | undefined = checkout ?? saved.find((each) => nameOf(each) === nameOf(row));
+    const before = other?.leader;
+    if (regions === undefined || linkDelayMs === 0 || leader === undefined || before === undefined) return [];
+    if (leader === before || !crossesRegions(regions, [leader, before])) return [];
+    const where = checkout === undefined ? 'the saved run' : 'the checkout';
+    return [
+      `${oneLine(nameOf(row))}: node ${leader} led, but node ${before} of another region led in ${where}. ` +
+        "That alone can change the figures. Choose the leader in a load's setup(), with cluster.transferLeadership().",
+    ];
+  });
+}
