@@ -174,4 +174,19 @@ test('the history joins the events of the stream in order, and none appears twic
   assert.is(new Set(events.map(({ number }) => number)).size, 3);
 });
 
+test("the list of events leaves out the links' handshakes, in the history and in the stream", () => {
+  const events = ['connected', 'cut', 'disconnected'].map((change, at): ClusterEvent => ({
+    at,
+    kind: 'link',
+    ends: [1, 2],
+    change,
+  }));
+  const streamed = events.reduce((state, event) => withNews(state, { kind: 'event', event }), initialState);
+  for (const state of [streamed, withNews(initialState, { kind: 'history', events })])
+    assert.equal(
+      state.events.map(({ text }) => text),
+      ['link 1–2 cut'],
+    );
+});
+
 test.run();

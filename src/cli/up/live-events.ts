@@ -4,7 +4,8 @@
  */
 
 import { ClusterError } from '../../index.js';
-import type { Cluster, ClusterEvent, MetadataStore, WatchedChange } from '../../index.js';
+import type { Cluster, MetadataStore, WatchedChange } from '../../index.js';
+import { isHandshake } from '../../base/text/handshakes.js';
 import { clusterText, eventLine, metadataTexts } from '../output/event-lines.js';
 import type { Screen } from '../output/screen.js';
 
@@ -44,14 +45,9 @@ async function followCluster(
 ): Promise<void> {
   await untilAborted(signal, async () => {
     for await (const event of cluster.events({ signal })) {
-      if (isWorthALine(event)) onEvent({ at: event.at, kind: event.kind, text: clusterText(event) });
+      if (!isHandshake(event)) onEvent({ at: event.at, kind: event.kind, text: clusterText(event) });
     }
   });
-}
-
-/** Connections change with nodes and cuts, which are shown anyway. */
-function isWorthALine({ kind, change }: ClusterEvent): boolean {
-  return kind !== 'link' || (change !== 'connected' && change !== 'disconnected');
 }
 
 async function followMetadata(

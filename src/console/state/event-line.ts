@@ -68,7 +68,7 @@ function describeLink({ ends, change, ...more }: ClusterEvent): Pick<EventLine, 
   const name = Array.isArray(ends) ? ends.join('–') : '';
   const { at: _at, kind: _kind, ...details } = more;
   if (change === 'faults') return { text: `link ${name} ${faultsEventText(details)}`, tone: 'plain' };
-  const tone = change === 'cut' || change === 'disconnected' ? 'bad' : change === 'healed' ? 'good' : 'plain';
+  const tone = change === 'cut' ? 'bad' : change === 'healed' ? 'good' : 'plain';
   return {
     text: [`link ${name} ${String(change)}`, fieldsText(details)].filter((part) => part !== '').join(', '),
     tone,

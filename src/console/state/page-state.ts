@@ -1,4 +1,5 @@
 /** The complete state of the page, and how each update changes it. Pure: `feed.ts` delivers the updates. */
+import { isHandshake } from '../../base/text/handshakes.js';
 import type { ClusterEvent } from '../../index.js';
 import type { DashboardState } from '../../service/live/dashboard-state.js';
 import { eventLine, MAX_LINES, type EventLine } from './event-line.js';
@@ -85,6 +86,7 @@ function withDashboard(state: PageState, dashboard: DashboardState): PageState {
 
 /** The history overlaps with the stream, and with what an earlier connection has delivered. */
 function withEvent(state: PageState, event: ClusterEvent): PageState {
+  if (isHandshake(event)) return state;
   const line = eventLine(Math.max(0, ...state.events.map(({ number }) => number)) + 1, event);
   const isShown = state.events.some(({ at, text }) => at === line.at && text === line.text);
   if (isShown && line.at <= state.rememberedUntil) return state;

@@ -17,7 +17,7 @@ const owner: ClusterOwner = {
   },
 };
 
-test('it has the last twenty events with their times, and a partition or a heal takes one line', async () => {
+test('it has the last twenty events with their times, one line for a partition or a heal, and no handshakes', async () => {
   const fixture = new MachineCluster(
     { regions: [[1, 2]], linkDelayMs: 1, electionTimeoutMs: 60_000 },
     owner,
@@ -37,6 +37,12 @@ test('it has the last twenty events with their times, and a partition or a heal 
       'network partitioned: 1 | 2, 3',
       'all links healed',
     ]);
+    const follower = cluster.node(((await cluster.waitForLeader()).id % 3) + 1);
+    await follower.kill();
+    await follower.restart();
+    await cluster.waitForHealthy({ timeoutMs: 60_000 });
+    assert.ok(cluster.recentEvents?.().some(({ change }) => change === 'connected'));
+    assert.not.match((await fixture.explain()).join('\n'), /link +link .*connected/);
   } finally {
     await fixture.stop(new Error('The test has ended.'));
   }
