@@ -46,7 +46,13 @@ export function nodeTable(nodes: readonly NodeStatus[], colours: Colours): strin
     { heading: 'APPLIED', text: ({ appliedIndex }) => appliedIndex, align: 'right' },
     { heading: 'LAST LOG', text: ({ lastLogIndex }) => lastLogIndex, align: 'right' },
   ];
-  return listing(columns, nodes, { colours, wide: true, headers: true });
+  return listing(withRegion(columns, nodes), nodes, { colours, wide: true, headers: true });
+}
+
+/** Adds a last column if the nodes have regions. */
+export function withRegion(columns: readonly Column<NodeStatus>[], nodes: readonly NodeStatus[]): Column<NodeStatus>[] {
+  if (nodes.every(({ region }) => region === undefined)) return [...columns];
+  return [...columns, { heading: 'REGION', text: ({ region }) => region ?? '-', align: 'right' }];
 }
 
 export const ROLE_COLUMN: Column<NodeStatus> = { heading: 'ROLE', text: roleText, colour: roleColour };

@@ -6,7 +6,7 @@ import { done, rowsOf, type VerbResult } from './verb-result.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { parseId } from '../options.js';
 import type { Remote } from './remote.js';
-import { ROLE_COLUMN, type Column } from '../output/tables.js';
+import { ROLE_COLUMN, withRegion, type Column } from '../output/tables.js';
 import {
   readingVerb,
   MEMBER_VERBS,
@@ -49,17 +49,27 @@ export function nodeCommands(ask: AskRemote): Command {
   node.addCommand(
     readingVerb('list', 'list the nodes, with the columns of etcdctl endpoint status').action(
       (options: ParsedRemoteOptions) => {
-        ask(options, async (remote) => rowsOf((await remote.get('/nodes')) as NodeStatus[], NODE_COLUMNS));
+        ask(options, async (remote) => {
+          const nodes = (await remote.get('/nodes')) as NodeStatus[];
+          return rowsOf(nodes, withRegion(NODE_COLUMNS, nodes));
+        });
       },
     ),
   );
   node.addCommand(
-    verb('add', 'add a node, first as a learner and then as a voter').action((options: ParsedRemoteOptions) => {
-      ask(options, async (remote) => {
-        const added = (await remote.send('POST', '/nodes')) as NodeStatus;
-        return done(added, `node ${added.id} added`);
-      });
-    }),
+    verb('add', 'add a node, first as a learner and then as a voter')
+      .option('--region-of <id>', 'join the region of this node, which may be a removed one', parseId)
+      .action((options: ParsedRemoteOptions & { regionOf?: number }) => {
+        const { regionOf } = options;
+        ask(options, async (remote) => {
+          const added = (await remote.send(
+            'POST',
+            '/nodes',
+            regionOf === undefined ? undefined : { regionOf },
+          )) as NodeStatus;
+          return done(added, `node ${added.id} added`);
+        });
+      }),
   );
   node.addCommand(
     namedVerb('remove', 'remove a node for good').action((name: NodeName, options: ParsedRemoteOptions) => {

@@ -9,7 +9,7 @@ import { counted } from '../../base/text/words.js';
 import { rateText, RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
 import { GROUP_COLUMNS, lagText } from '../output/group-table.js';
 import type { Colours } from '../output/screen.js';
-import { listing, ROLE_COLUMN, type Column } from '../output/tables.js';
+import { listing, ROLE_COLUMN, withRegion, type Column } from '../output/tables.js';
 import { cutText, textWidth } from '../output/text-width.js';
 
 export interface LiveState {
@@ -117,7 +117,8 @@ const COLUMNS: readonly Column<NodeStatus>[] = [
 ];
 
 function nodeLines(nodes: readonly NodeStatus[], columns: number, colours: Colours): string[] {
-  const linesOf = (wide: boolean): string[] => listing(COLUMNS, nodes, { colours, wide, headers: true }).split('\n');
+  const linesOf = (wide: boolean): string[] =>
+    listing(withRegion(COLUMNS, nodes), nodes, { colours, wide, headers: true }).split('\n');
   const lines = linesOf(true);
   return lines.every((line) => textWidth(line) <= columns) ? lines : linesOf(false);
 }

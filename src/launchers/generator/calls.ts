@@ -127,8 +127,8 @@ export function listOptions(handles: readonly Handle[]): RecordShape[] {
 
 function methodOf(given: string, operation: Operation, call: Call): Method & { handle: string } {
   const [name = '', handle = 'cluster'] = call.name.split('.').reverse();
-  const { needs = [], query, body } = operation;
-  const { sends = {}, omits = [], spreads, does = operation.does } = call;
+  const { query, body } = operation;
+  const { sends = {}, omits = [], spreads, does = operation.does, needs = operation.needs ?? [] } = call;
   const route = given
     .replace('groups/:id', 'groups/:groupId')
     .replace('transactions/:id', 'transactions/:transactionalId');

@@ -33,7 +33,7 @@ const LIBRARY_OPTIONS: Readonly<Record<string, string>> = {
   consumerGroups: READING,
   rebalances: READING,
   disturbRequests: "Pick<RequestFault, 'when' | 'hold'>",
-  addNode: 'WaitOptions',
+  addNode: 'WaitOptions & { regionOf?: number }',
   removeNode: 'WaitOptions',
   transferLeadership: 'WaitOptions',
   takeSnapshot: 'WaitOptions',

@@ -49,7 +49,7 @@ function addNodeRoutes(app: RouteTable, cluster: Cluster, limits: ServiceLimits)
   const patience = (context: Context): Wait => ({ timeoutMs: limits.membershipMs, ...waitOf(context) });
   app.get('/v1/nodes', async (context) => context.json((await cluster.status()).nodes));
   app.post('/v1/nodes', async (context) => {
-    const node = await cluster.addNode(patience(context));
+    const node = await cluster.addNode({ ...context.var.body, ...patience(context) });
     return context.json(await node.status(), 201);
   });
   app.delete('/v1/nodes/:id', async (context) => {

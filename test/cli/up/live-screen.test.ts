@@ -337,4 +337,11 @@ test('the foot names npx only where that finds this package', () => {
   assert.match(footIn({ npm_command: 'start', npm_package_name: 'conclave' }) ?? '', ': npx conclave status');
 });
 
+test('with regions, the last column has that of each node', () => {
+  const nodes = [node(1, { region: 2 }), node(2, { region: 1 })];
+  const shown = (state: LiveState) => screenLines(state, { columns: 80, rows: 24 }, plain).join('\n');
+  assert.match(shown(live({ status: status({ nodes }) })), /REGION\n1 .* 2\n2 .* 1\n/);
+  assert.not.match(shown(live()), 'REGION');
+});
+
 test.run();

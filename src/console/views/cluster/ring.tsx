@@ -77,7 +77,8 @@ export function Ring({ dashboard, selection, groups, onSelect, onGroups }: RingP
         <ul class="legend regions" aria-label="Regions">
           {regions.map((members, position) => (
             <li key={members.join()} class={`term-${termTone(position)}`}>
-              Region {position + 1}: {members.length === 1 ? 'node' : 'nodes'} {members.join(', ')}
+              Region {dashboard.nodes.find(({ id }) => id === members[0])?.region ?? position + 1}:{' '}
+              {members.length === 1 ? 'node' : 'nodes'} {members.join(', ')}
             </li>
           ))}
         </ul>
