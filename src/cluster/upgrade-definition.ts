@@ -10,6 +10,9 @@ import type { ClusterActors } from './hosts/cluster-actors.js';
 
 type Store = Actor<ClusterActors['metadata-store']>;
 
+/** Gets the warnings of the trials of `migrate`, even if they fail. */
+export type OnTrialWarnings = (warnings: readonly string[]) => void;
+
 /** A store runs `migrate` this often before the upgrade is logged. */
 const TRIALS = 2;
 
@@ -22,8 +25,9 @@ export async function proposeUpgrade(
   proposer: Proposer,
   isShared: boolean,
   options?: CallOptions,
+  onWarnings?: OnTrialWarnings,
 ): Promise<boolean> {
-  const entry = await prepareEntry(store, isShared);
+  const entry = await prepareEntry(store, isShared, onWarnings);
   if (entry !== null) await proposer.propose(entry, uncounted(options));
   return entry !== null;
 }
@@ -58,8 +62,14 @@ async function decodeUpgrade(entry: Uint8Array): Promise<Upgrade> {
   return decodeRecord(entry).values[1] as Upgrade;
 }
 
-async function prepareEntry(store: Store, isShared: boolean): Promise<Uint8Array | null> {
+/** Runs the trials, and changes nothing. Null if no entry is needed. */
+export async function prepareEntry(
+  store: Store,
+  isShared: boolean,
+  onWarnings?: OnTrialWarnings,
+): Promise<Uint8Array | null> {
   const prepared = await store.within(MAX_DELAY_MS).prepareUpgrade(isShared);
+  onWarnings?.(prepared.warnings);
   if ('error' in prepared) throw toClusterError(prepared.error);
   return prepared.entry;
 }

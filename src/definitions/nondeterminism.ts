@@ -3,7 +3,7 @@
  * machine, and leaves their values as they are: a command may spin on the clock, and loggers read it.
  */
 import { syncBuiltinESMExports } from 'node:module';
-import type { HostedStateMachine, Warn } from '../consensus/state-machine/state-machine.js';
+import type { DefinedMachine, HostedStateMachine, Warn } from '../consensus/state-machine/state-machine.js';
 import { captureSite, userFramesOf } from '../base/errors/user-frames.js';
 
 // An import would give a copy of the exports in a bundle.
@@ -30,6 +30,8 @@ export class NondeterminismCheck {
   readonly #warnedCommands = new Set<string | null>();
   /** Names the command that is running. Null between commands, and after a command's first read. */
   #running: (() => string | null) | null = null;
+  /** The warning about the latest read by `migrate`. */
+  #ofMigration: string | null = null;
 
   /**
    * Create it before the user's module is loaded. The wrappers stay even if no check is needed, since that module may
@@ -51,6 +53,7 @@ export class NondeterminismCheck {
     if (definition?.checksDeterminism !== true) return machine;
     return {
       ...machine,
+      definition: this.#watchTrials(definition),
       apply: (entry, context) => {
         this.#running = () => definition.commandIn(entry);
         // A throw ends the thread, so it needs no `finally`.
@@ -58,6 +61,23 @@ export class NondeterminismCheck {
         this.#running = null;
         return result;
       },
+    };
+  }
+
+  /** Two trials within a millisecond read the same time, so their results alone would not show it. */
+  #watchTrials(definition: DefinedMachine): DefinedMachine {
+    return {
+      ...definition,
+      prepareUpgrade: (isShared) => {
+        this.#ofMigration = null;
+        this.#running = () => null;
+        try {
+          return definition.prepareUpgrade(isShared);
+        } finally {
+          this.#running = null;
+        }
+      },
+      trialWarnings: () => [this.#ofMigration ?? [], definition.trialWarnings?.() ?? []].flat(),
     };
   }
 
@@ -90,13 +110,15 @@ export class NondeterminismCheck {
     if (running === null) return;
     this.#running = null;
     const command = running();
-    if (this.#warnedCommands.has(command)) return;
-    this.#warnedCommands.add(command);
+    if (command !== null && this.#warnedCommands.has(command)) return;
     const who = command === null ? 'migrate()' : `The command ${command}()`;
     const remedy = command === null ? 'Compute the new state from the old state alone.' : REMEDIES[source];
     const message =
       `${who} calls ${call}, so replicas and replays can get different results. ${remedy} ` +
       'If the value only goes into a log line, set checkDeterminism: false in the definition.';
-    this.#warn(`nondeterminism in ${who}`, [message, ...userFramesOf(captureSite())].join('\n'));
+    const warning = [message, ...userFramesOf(captureSite())].join('\n');
+    if (command === null) this.#ofMigration = warning;
+    if (!this.#warnedCommands.has(command)) this.#warn(`nondeterminism in ${who}`, warning);
+    this.#warnedCommands.add(command);
   }
 }

@@ -64,6 +64,8 @@ export class DefinedReplica implements Replica<object> {
   #lastMigration: MigrationHash | null = null;
   #onCall: ((name: string) => void) | undefined;
   readonly #warnings = new Warnings();
+  /** By their causes. */
+  readonly #trialWarnings = new Map<string, string>();
 
   constructor(definition: AnyDefinition) {
     this.#definition = definition;
@@ -83,6 +85,7 @@ export class DefinedReplica implements Replica<object> {
       lastMigration: () => this.#lastMigration,
       commandIn,
       prepareUpgrade: (isShared) => this.#prepareUpgrade(isShared),
+      trialWarnings: () => [...this.#trialWarnings.values()],
       capture: () => this.#captureAt(this.#engine?.capture()),
       serialize: () => this.#captureAt().serialize(),
     };
@@ -206,12 +209,14 @@ export class DefinedReplica implements Replica<object> {
 
   #prepareUpgrade(isShared: boolean): Uint8Array | null {
     const definition = this.#definition;
+    this.#trialWarnings.clear();
     // In a log of its own, the first command puts the newest format in force.
     const inForce = isShared ? this.#inForce : ({ ...this.#inForce, format: NEWEST_FORMAT } as const);
     if (this.#isNew && !isShared && definition.version !== undefined) return encodeFirstEntry(definition);
     const upgrade = planUpgrade(definition, inForce);
     if (upgrade === null) return null;
-    if (upgrade.to > inForce.version) tryMigration(upgrade, this.#migrationOptions());
+    if (upgrade.to > inForce.version)
+      this.#warnings.collect(this.#trialWarnings, () => tryMigration(upgrade, this.#migrationOptions()));
     return encodeCall(BuiltInCommand.upgrade, [upgrade]);
   }
 

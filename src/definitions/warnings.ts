@@ -5,6 +5,7 @@ export class Warnings {
   /** The first warning of each cause. */
   readonly #warnings = new Map<string, Parameters<Warn>>();
   #send: Warn | null = null;
+  #collected: Map<string, string> | null = null;
 
   /** `send` also gets the warnings so far, such as those about `state()`. */
   sendTo(send: Warn): void {
@@ -13,10 +14,21 @@ export class Warnings {
   }
 
   warn(...warning: Parameters<Warn>): void {
-    const [cause] = warning;
+    const [cause, message] = warning;
+    if (this.#collected?.has(cause) === false) this.#collected.set(cause, message);
     if (this.#warnings.has(cause)) return;
     this.#warnings.set(cause, warning);
     this.#send?.(...warning);
+  }
+
+  /** Adds the warnings of `work` to `messages` by their causes, even those that were sent before. */
+  collect(messages: Map<string, string>, work: () => void): void {
+    this.#collected = messages;
+    try {
+      work();
+    } finally {
+      this.#collected = null;
+    }
   }
 
   /** Returns a function whose warnings name the user's function, and the log index of a command. */

@@ -15,6 +15,7 @@ import { startEtcdHost, type TakeSnapshotOptions } from './etcd-host.js';
 import type { EtcdStatus } from './etcd-status.js';
 import type { EngineHandle } from '../cluster/engine-handle.js';
 import { createEtcdHandle } from './etcd-handle.js';
+import { setReplicaInternals } from './replica-internals.js';
 
 export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
   /** Resolves with the error that has ended this replica, or with null after `close()`. Never rejects. */
@@ -57,7 +58,7 @@ export async function connectStateMachine(options: ConnectStateMachineOptions): 
   const proposer = createProposer(host.router);
   // An entry of a newer format would put that format in force, which only `upgrade()` may do.
   const clients = new MachineClients(proposer, 1);
-  return {
+  const replica: ConnectedStateMachine = {
     ...createEtcdHandle(host),
     client: (definition, given) => clients.create(definition, given),
     watch: (definition, given) => clients.watch(definition, given),
@@ -67,4 +68,6 @@ export async function connectStateMachine(options: ConnectStateMachineOptions): 
     takeSnapshot: (given) => host.takeSnapshot(given).catch(throwAtCaller),
     close: () => host.close(),
   };
+  setReplicaInternals(replica, host);
+  return replica;
 }

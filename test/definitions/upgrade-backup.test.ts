@@ -10,8 +10,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { adviseOnSavedState } from '../../src/cluster/former-code.js';
 import { startObservedCluster } from '../../src/cluster/start-cluster.js';
 import { upgradeAtStart } from '../../src/cluster/upgrade-definition.js';
+import { nextBackupName } from '../../src/consensus/storage/backup-names.js';
 import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
 import { inspectSnapshot, restoreSnapshot, startCluster } from '../../src/index.js';
 import { onWindows } from '../../src/base/platform/system.js';
@@ -81,6 +83,37 @@ test('only a raised version is saved, and under a name that is free', () =>
     assert.equal(backupsIn(dataDir), ['before-version-4-2.snapshot', 'before-version-4.snapshot']);
     assert.is(fs.readFileSync(join(dataDir, 'before-version-4.snapshot'), 'utf8'), 'earlier');
   }));
+
+test('a state that was saved after a differing replay is marked, and the next equal replay saves it again', () =>
+  withDataDir(async (dataDir) => {
+    const start = (parameters: string) =>
+      warningsOf(async () => (await startCluster({ ...at(dataDir, 1, 3), stateMachine: ledgerAt(parameters) })).stop());
+    await withCluster('first', at(dataDir, 1, 3), (cluster) => cluster.client(ledger).add(7));
+    removeSnapshots(dataDir);
+    for (let run = 0; run < 2; run += 1)
+      assert.match(String(await start('version=2&refused=7')), 'has changed the state');
+    assert.match(backupsIn(dataDir).join(), /^before-version-2\.snapshot,[^,]*\.replay-differed-\d+$/);
+    await rejects(start(''), { code: 'UnsupportedVersion', message: /before-version-2\.snapshot.*differing replay/ });
+
+    for (let run = 0; run < 2; run += 1) assert.equal(await start('version=2'), []);
+    assert.equal(backupsIn(dataDir), ['before-version-2-2.snapshot', 'before-version-2.snapshot']);
+    await rejects(start(''), { code: 'UnsupportedVersion', message: /before-version-2-2\.snapshot\. To go back/ });
+    const restored = join(dataDir, 'restored');
+    await restoreSnapshot(join(dataDir, 'before-version-2-2.snapshot'), restored, { stateMachine: ledger, nodes: 1 });
+    await withCluster('restored', at(restored, 1), async (cluster) =>
+      assert.equal(await cluster.client(ledger).amounts(), [7]),
+    );
+  }));
+
+test('the newest file has the highest numbers, and the refused code is also told the file that it can run', () => {
+  const names = ['2-10', '2-9', '10', '3'].map((part) => `before-version-${part}.snapshot`);
+  assert.is(nextBackupName(names, 2), 'before-version-2-11.snapshot');
+  assert.match(
+    adviseOnSavedState('data', names, 1) ?? '',
+    /is \S*version-10\.snapshot.*restore \S*version-2-10\.snapshot/,
+  );
+  assert.is(adviseOnSavedState('data', names, 10), null);
+});
 
 test("a restore warns if the definition's version is not that of the snapshot", () =>
   withDataDir(async (dataDir) => {

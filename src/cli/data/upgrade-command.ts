@@ -1,11 +1,16 @@
 /** `conclave upgrade`: its options, and its request to a running process. `upgrade.ts` has the forms that use etcd. */
 
 import { Command, Option } from 'commander';
+import { counted } from '../../base/text/words.js';
 import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.js';
 import { outputOption, stateMachineOption, type OutputFormat } from '../options.js';
-import { usageError } from '../errors.js';
+import type { UpgradeResponse } from '../../service/routes/upgrade-route.js';
+import { ExitCode, remark, usageError } from '../errors.js';
+import { ServiceError } from '../remote/remote.js';
+import type { Terminal } from '../output/terminal.js';
 import { done } from '../remote/verb-result.js';
 import { parseToken, parseUrl, type RemoteRequest, type Work } from '../remote/verbs.js';
+import { warningInCommandTerms } from '../rewording.js';
 import { onRunningCluster, optionalTimeout, type ParsedSource } from './location-options.js';
 
 export interface UpgradeRequest {
@@ -15,10 +20,13 @@ export interface UpgradeRequest {
   stateMachine?: URL;
 }
 
-type ParsedUpgrade = ParsedEtcdOptions & Partial<ParsedSource> & Pick<UpgradeRequest, 'output' | 'stateMachine'>;
+type ParsedUpgrade = ParsedEtcdOptions &
+  Partial<ParsedSource> &
+  Pick<UpgradeRequest, 'output' | 'stateMachine'> & { dryRun?: true };
 
 const HELP = `
 Examples:
+  $ conclave upgrade --url http://127.0.0.1:7400 --dry-run
   $ conclave upgrade --url http://127.0.0.1:7400
   $ conclave upgrade --endpoints http://127.0.0.1:2379 --prefix /conclave
 
@@ -35,6 +43,7 @@ export function upgradeCommand(ask: (request: UpgradeRequest | RemoteRequest) =>
     .addOption(new Option('--url <url>', 'URL of a running process (CONCLAVE_URL is ignored)').argParser(parseUrl))
     // Parsed later, since a wrong CONCLAVE_TOKEN must not refuse the other forms.
     .addOption(new Option('--token <token>', 'with --url: its token, if it requires one').env('CONCLAVE_TOKEN'))
+    .option('--dry-run', 'with --url: only try migrate(), and exit with 1 if it fails or warns')
     .addOption(optionalTimeout('with --url, for the whole command'));
   return addEtcdOptions(command, 'etcd')
     .addOption(stateMachineOption())
@@ -46,6 +55,7 @@ export function upgradeCommand(ask: (request: UpgradeRequest | RemoteRequest) =>
 }
 
 function throughEtcd(options: ParsedUpgrade, command: Command): UpgradeRequest {
+  if (options.dryRun === true) throw usageError('--dry-run needs --url.');
   const misplaced = ['token', 'timeout'].find((name) => command.getOptionValueSource(name) === 'cli');
   if (misplaced !== undefined) throw usageError(`--${misplaced} needs --url.`);
   const { output, stateMachine } = options;
@@ -56,14 +66,47 @@ function throughProcess(options: ParsedUpgrade, url: string): RemoteRequest {
   const misplaced = options.stateMachine === undefined ? givenEtcdFlag(options) : '--state-machine';
   if (misplaced !== undefined)
     throw usageError(`The process at --url uses its own state machine and etcd. Remove ${misplaced}.`);
-  return onRunningCluster({ ...options, url, token: parseToken(options.token ?? '') }, askToUpgrade);
+  return onRunningCluster(
+    { ...options, url, token: parseToken(options.token ?? '') },
+    options.dryRun === true ? askToTry : askToUpgrade,
+  );
 }
 
-const askToUpgrade: Work = async (remote) => {
-  const report = (await remote.postSlow('/upgrade')) as VersionChange;
-  const hint = report.from === report.to ? '; for a later one, first restart that process with its code' : '';
-  return done(report, `the prefix of ${remote.url} ${describeVersionChange(report)}${hint}`);
+const askToUpgrade: Work = async (remote, _print, takeOver) => {
+  const { warnings: _shown, ...change } = await showWarnings(remote.postSlow('/upgrade'), takeOver);
+  return done(change, describePrefix(remote.url, change));
 };
+
+const askToTry: Work = async (remote, _print, takeOver) => {
+  const { from, to, warnings = [] } = await showWarnings(remote.postSlow('/upgrade/dry-run'), takeOver);
+  const outcome = warnings.length === 0 ? 'passed' : `gave ${counted(warnings.length, 'warning')}`;
+  const line =
+    from === to
+      ? describePrefix(remote.url, { from, to })
+      : `the trials of version ${to} ${outcome}; the prefix of ${remote.url} still has version ${from}`;
+  return { ...done({ from, to, warnings }, line), exitCode: warnings.length === 0 ? ExitCode.ok : ExitCode.failure };
+};
+
+/** Prints the warnings of the trials, whether the request succeeds or not. */
+async function showWarnings(request: Promise<unknown>, takeOver: () => Terminal): Promise<UpgradeResponse> {
+  const show = (warnings: unknown): void => {
+    if (!Array.isArray(warnings)) return;
+    for (const warning of warnings) remark(takeOver().stderr, `warning: ${warningInCommandTerms(String(warning))}`);
+  };
+  try {
+    const response = (await request) as UpgradeResponse;
+    show(response.warnings);
+    return response;
+  } catch (error) {
+    if (error instanceof ServiceError) show(error.details['warnings']);
+    throw error;
+  }
+}
+
+function describePrefix(url: string, change: VersionChange): string {
+  const hint = change.from === change.to ? '; for a later one, first restart that process with its code' : '';
+  return `the prefix of ${url} ${describeVersionChange(change)}${hint}`;
+}
 
 export interface VersionChange {
   readonly from: number;

@@ -83,6 +83,8 @@ export interface NodeStoreOptions extends Hosted {
   readonly snapshotsOnlyOnRequest?: boolean | undefined;
   /** Where a definition's results are recorded, so that a replay can be compared with them. */
   readonly resultFile?: ResultFile | undefined;
+  /** The log indexes of the backups that were saved after a differing replay. */
+  readonly markedIndexes?: readonly number[] | undefined;
   readonly isTracing: boolean;
   readonly meters?: MetadataStoreMeters;
 }
@@ -136,7 +138,10 @@ export class NodeStore {
     this.#machine = options.machine;
     this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, options.pendingRules);
     this.#state = state;
-    this.captures = new StateCaptures(state, options.machine);
+    this.captures = new StateCaptures(state, options.machine, {
+      indexes: options.markedIndexes ?? [],
+      isEqual: () => this.#replayCheck?.hasDiffered === false,
+    });
     const watching = { machine: options.machine, appliedIndex: () => state.appliedIndex, now: () => shell.now() };
     this.#watchedQueries = options.machine.definition === undefined ? null : new WatchedQueries(watching);
     this.#meters = meters;

@@ -11,13 +11,27 @@ import type { CapturedState, HostedStateMachine } from '../state-machine/state-m
 import { must } from '../../base/errors/assert.js';
 import type { CaptureControl, CaptureForm, CaptureProgress } from '../ports/messages.js';
 
+/** The states that a replay must capture on its way. */
+export interface ReplayPlan {
+  readonly indexes: readonly number[];
+  /** Whether the replay has given the acknowledged results so far. Otherwise its state is not captured. */
+  readonly isEqual: () => boolean;
+}
+
+const NO_PLAN: ReplayPlan = { indexes: [], isEqual: () => false };
+
 export class StateCaptures implements CaptureControl {
   readonly #state: Pick<ReplicatedState, 'appliedIndex' | 'capture'>;
   readonly #machine: HostedStateMachine;
   readonly #planned = new Map<string, AgreedIndex>();
   readonly #captured = new Map<string, Record<CaptureForm, Iterator<Uint8Array>>>();
+  /** By log index. Null until the replay has reached it. */
+  readonly #replayed: Map<number, ReturnType<ReplicatedState['capture']> | null>;
+  readonly #isReplayEqual: () => boolean;
 
-  constructor(state: Pick<ReplicatedState, 'appliedIndex' | 'capture'>, machine: HostedStateMachine) {
+  constructor(state: Pick<ReplicatedState, 'appliedIndex' | 'capture'>, machine: HostedStateMachine, replay = NO_PLAN) {
+    this.#replayed = new Map(replay.indexes.map((index) => [index, null]));
+    this.#isReplayEqual = replay.isEqual;
     this.#state = state;
     this.#machine = machine;
   }
@@ -26,6 +40,13 @@ export class StateCaptures implements CaptureControl {
     const captured = this.#state.capture();
     this.#keep(id, captured);
     return captured.description;
+  }
+
+  claimReplayed(id: string, index: number): SnapshotDescription | null {
+    const captured = this.#replayed.get(index) ?? null;
+    this.#replayed.delete(index);
+    if (captured !== null) this.#keep(id, captured);
+    return captured?.description ?? null;
   }
 
   plan(id: string, agreedIndex: SharedArrayBuffer): void {
@@ -48,20 +69,23 @@ export class StateCaptures implements CaptureControl {
     this.#captured.delete(id);
   }
 
-  /** Splits entries that are about to be applied at each agreed index. Call `captureDue` before each part. */
+  /** Splits entries that are about to be applied at each planned index. Call `captureDue` before each part. */
   split(runs: readonly EntryRun[]): (readonly EntryRun[])[] {
-    for (const agreed of this.#planned.values()) {
-      const lastIndex = lastIndexOf(must(runs.at(-1), 'a run'));
-      const index = agreed.raise(lastIndex);
-      if (index !== null && must(runs[0], 'a run').firstIndex <= index && index < lastIndex)
+    if (this.#planned.size + this.#replayed.size === 0) return [runs];
+    const { firstIndex } = must(runs[0], 'a run');
+    const lastIndex = lastIndexOf(must(runs.at(-1), 'a run'));
+    const agreedIndexes = Array.from(this.#planned.values(), (agreed) => agreed.raise(lastIndex));
+    for (const index of [...agreedIndexes, ...this.#replayed.keys()])
+      if (index !== null && firstIndex <= index && index < lastIndex)
         return splitRuns(runs, index).flatMap((part) => this.split(part));
-    }
     return [runs];
   }
 
   captureDue(): void {
+    const { appliedIndex } = this.#state;
+    if (this.#replayed.get(appliedIndex) === null && this.#isReplayEqual())
+      this.#replayed.set(appliedIndex, this.#state.capture());
     for (const [id, agreed] of this.#planned) {
-      const { appliedIndex } = this.#state;
       if (agreed.raise(appliedIndex) !== appliedIndex) continue;
       this.#planned.delete(id);
       this.#keep(id, this.#machine.capture());

@@ -191,6 +191,11 @@ export interface CaptureProgress {
 export interface CaptureControl {
   /** Captures the whole state now, with its sessions and request ids. */
   captureSnapshot(id: string): SnapshotDescription;
+  /**
+   * Takes over the snapshot that the replay has captured at this index, for a marked backup. Null if it has captured
+   * none, and it then no longer will.
+   */
+  claimReplayed(id: string, index: number): SnapshotDescription | null;
   /** Captures the state machine's own state once it reaches an `AgreedIndex`. */
   plan(id: string, agreedIndex: SharedArrayBuffer): void;
   progress(id: string): CaptureProgress;
@@ -198,6 +203,11 @@ export interface CaptureControl {
   nextSlice(id: string, form: CaptureForm): Uint8Array | null;
   release(id: string): void;
 }
+
+export type PreparedUpgrade = ({ readonly entry: Uint8Array | null } | { readonly error: ErrorValue }) & {
+  /** Of the trials of `migrate`, even if they have failed. */
+  readonly warnings: readonly string[];
+};
 
 export interface StateStoreControl {
   readonly captures: CaptureControl;
@@ -210,7 +220,7 @@ export interface StateStoreControl {
   /** See `DefinedMachine.lacksVersion`. */
   lacksVersion(): boolean;
   /** See `DefinedMachine.prepareUpgrade`. Other state machines need no entry. */
-  prepareUpgrade(isShared: boolean): { readonly entry: Uint8Array | null } | { readonly error: ErrorValue };
+  prepareUpgrade(isShared: boolean): PreparedUpgrade;
   metrics(): MetadataStoreMetrics;
   /** Takes a snapshot of the current state. Resolves with its index once it is durable. */
   takeSnapshot(): Promise<number>;

@@ -2,7 +2,8 @@
 import { ClusterError } from '../../index.js';
 import { readArgument } from '../../base/text/call-arguments.js';
 import { uncounted } from '../../consensus/client/options.js';
-import { formatOf } from '../../definitions/calls/methods.js';
+import { formatOf, notInVersion } from '../../definitions/calls/methods.js';
+import type { Description } from '../../definitions/format.js';
 import type { Step } from '../../definitions/state-pages.js';
 import type { CommonParts } from '../parts.js';
 import { readInteger, waitOf } from '../requests/body.js';
@@ -11,23 +12,32 @@ import type { Context, RouteTable } from '../requests/route-table.js';
 import type { Served, ServedMachine } from '../served.js';
 import { DEFAULT_ROWS, MAX_ROWS } from './browse-routes.js';
 import { MachineCalls, type DefinedMachine } from './machine-calls.js';
+import { createMissingVersionCheck } from './missing-version.js';
+
+const BLAMES_CALLER: readonly number[] = [400, 404];
 
 export function addMachineRoutes(app: RouteTable, parts: CommonParts): void {
   const { served, options } = parts;
   const { machine } = served;
   let created: MachineCalls | undefined;
   const calls = (): MachineCalls => (created ??= new MachineCalls(defined(machine), parts));
+  const findMissingVersion = createMissingVersionCheck(served);
   app.get('/v1/calls', async (context) => context.json(await calls().list(context)));
   app.get('/v1/calls/openapi.json', async (context) => {
     const { callsDocument } = await import('../api/openapi.js');
     return context.json(callsDocument(defined(machine).definition, await calls().versionInForce(context), options));
   });
   app.post('/v1/calls/:name', async (context) => {
+    const missingVersion = findMissingVersion();
     try {
       return context.json(await calls().run(context));
     } catch (error) {
-      if (!isUnavailable(error, served)) throw error;
-      return context.json(errorBody(error), 503);
+      if (isUnavailable(error, served)) return context.json(errorBody(error), 503);
+      const missing = BLAMES_CALLER.includes(errorStatus(error)) ? await missingVersion : null;
+      if (missing === null) throw error;
+      const isExplained = error instanceof ClusterError && error.details['reason'] === 'notInVersion';
+      const refusal = isExplained ? error : refuseWithout(missing, defined(machine), context.req.param('name'));
+      return context.json(errorBody(refusal), 503);
     }
   });
   app.get('/v1/state', async (context) => context.json(await readState(defined(machine), context)));
@@ -40,6 +50,12 @@ export function addMachineRoutes(app: RouteTable, parts: CommonParts): void {
 function isUnavailable(error: unknown, served: Served): boolean {
   if (!(error instanceof ClusterError) || error.code === 'OutcomeUnknown') return false;
   return served.hasEnded() || errorStatus(error) === 500;
+}
+
+/** Like the library's error, for a name or for arguments that only the missing version would accept. */
+function refuseWithout(missing: Description, { definition }: DefinedMachine, name: string): ClusterError {
+  const kind = Object.hasOwn(definition.queries, name) ? 'query' : 'command';
+  return new ClusterError('InvalidArgument', notInVersion(missing, kind, name), { reason: 'notInVersion' });
 }
 
 function defined(machine: ServedMachine | null): DefinedMachine {

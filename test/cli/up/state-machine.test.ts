@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../../src/index.js';
@@ -17,8 +17,9 @@ import { keysInEtcd, putInEtcd } from '../../support/etcd/etcd-gateway.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { repositoryRoot } from '../../support/project/repository.js';
-import { ask, codeIn } from '../../support/service/service.js';
+import { ask, codeIn, withService } from '../../support/service/service.js';
 import { SEATS_MODULE } from '../../support/machines/seats-machine.js';
+import { moduleOf, v1, type v2 } from '../../support/machines/till.js';
 import { whileWriting } from '../../support/clusters.js';
 
 const test = suite('up --state-machine');
@@ -316,18 +317,80 @@ withEtcd('a process without the version in force is not ready, until upgrade --u
   try {
     const { status, text } = await ask(newer, 'GET /readyz');
     assert.match(`${status} ${text}`, /^503 .*version 1 is in force, and this process lacks it/);
+    const headers = { Authorization: 'Bearer secret' };
+    // Only version 1 has tip().
+    for (const name of ['refund', 'cents', 'cents?waitMs=1', 'tip']) {
+      const refusal = await ask(newer, `POST /v1/calls/${name}`, { headers });
+      assert.match(`${refusal.status} ${refusal.text}`, /^503 .*InvalidArgument.*lacks it.*"reason":"notInVersion"/);
+    }
     const upgrade = (...more: string[]) =>
       runCommand(['upgrade', '--url', newer.url, ...more], { CONCLAVE_TOKEN: 'secret' });
     assert.match((await upgrade('--prefix=/alone')).stderr, 'Remove --prefix');
     assert.match((await upgrade()).stdout, 'now has version 2; it had version 1');
     assert.equal(JSON.parse((await upgrade('-o', 'json')).stdout), { from: 2, to: 2 });
     await eventually(async () => (await ask(newer, 'GET /readyz')).status === 200, 'readiness');
+    assert.is((await ask(newer, 'POST /v1/calls/tip', { headers })).status, 404);
   } finally {
     secondStart = await stop(newer);
   }
   assert.not.match(secondStart, 'Created');
   assert.match(secondStart, 'This process lacks it, and so serves no call');
 });
+
+withEtcd(
+  'upgrade --url prints the warnings of its trials at every run, and --dry-run only tries',
+  async ({ endpoints }) => {
+    const options = { engine: 'etcd', endpoints, prefix: '/tried', proposalTimeoutMs: 60_000 } as const;
+    await using older = await connectStateMachine({ ...options, stateMachine: moduleOf('v1') });
+    const module = write(
+      'random.mjs',
+      `import { defineStateMachine } from '${new URL('../../../src/definitions/state-machine.js', import.meta.url).href}';
+    import { v2 } from '${moduleOf('v2').href}';
+    export default defineStateMachine({
+      ...v2,
+      migrate: (state) => ({ salt: state.euros > 1 ? Math.random() : 0, ...v2.migrate(state) }),
+    });`,
+    );
+    const stateMachine = pathToFileURL(module);
+    const { default: definition } = (await import(stateMachine.href)) as { default: typeof v2 };
+    await using runner = await connectStateMachine({ ...options, stateMachine });
+    await withService(
+      { name: 'till', definition, runner },
+      { token: 'operator', callToken: 'caller' },
+      async (service) => {
+        const upgradeAfter = async (euros: number, ...more: string[]): Promise<string> => {
+          await older.client(v1).pay(euros);
+          const { exitCode, stdout, stderr } = await conclave(
+            'upgrade',
+            '--url',
+            service.url,
+            '--token=operator',
+            ...more,
+          );
+          return `${exitCode} ${stdout}${stderr}`;
+        };
+        assert.match(
+          await upgradeAfter(1, '--dry-run'),
+          /^0 the trials of version 2 passed; .* still has version 1\n$/,
+        );
+        assert.match(
+          await upgradeAfter(12, '--dry-run'),
+          /^1 .*warning: migrate\(\) calls Math.random.*\n.*13 is unlucky/,
+        );
+        assert.match(
+          await upgradeAfter(1, '--dry-run'),
+          /^1 .*gave 2 warnings[^]*Math\.random[^]*differ at state\.salt/,
+        );
+        const headers = { Authorization: 'Bearer caller' };
+        assert.is((await ask(service, 'POST /v1/upgrade/dry-run', { headers })).status, 403);
+        assert.is((await ask(service, 'POST /v1/calls/refund', { headers })).status, 400, 'a call of a later version');
+        assert.match(await upgradeAfter(1, '-o', 'json'), /^0 {"from":1,"to":2}\n.*Math\.random.*\n.*state\.salt/);
+      },
+    );
+    const { exitCode, stderr } = await conclave('upgrade', '--dry-run', '--prefix=/tried');
+    assert.match(`${exitCode} ${stderr}`, /^2 .*--dry-run needs --url/);
+  },
+);
 
 withEtcd('with nothing to upgrade, the command saves nothing, and it ignores CONCLAVE_URL', async ({ endpoints }) => {
   const options = {
