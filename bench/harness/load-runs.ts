@@ -23,7 +23,7 @@ interface Run {
   readonly durationMs: number;
   readonly isWarmUp?: boolean;
   /** Wraps only the measured part. */
-  readonly around?: (loop: () => Promise<LoopResult>) => Promise<LoopResult>;
+  readonly around?: ((loop: () => Promise<LoopResult>) => Promise<LoopResult>) | undefined;
 }
 
 export interface PreparedLoad {

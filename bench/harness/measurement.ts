@@ -22,6 +22,13 @@ const SINGLE_WARM_UP_MS = 1_000;
 type Combination = Pick<Measurement, 'load' | 'nodes' | 'clients' | 'durability' | 'rate' | 'linkDelayMs'>;
 type Failures = Pick<LoopResult, 'failed' | 'firstError'>;
 
+interface Build {
+  readonly side: PreparedLoad;
+  readonly watch: ThreadWatch | undefined;
+  readonly runs: LoopResult[];
+  readonly warmUpFailures: Failures[];
+}
+
 interface Instruments {
   readonly warmUp: WarmUp;
   readonly clock: Clock;
@@ -53,14 +60,14 @@ export async function measure(
   sides: readonly PreparedLoad[],
   combination: Combination,
   { warmUpMs, runMs, repeats, onWarmUp }: ResolvedOptions,
-  { warmUp, clock, meterOtherCpu, threads = [] }: Instruments,
+  { warmUp, clock, meterOtherCpu, threads }: Instruments,
 ): Promise<Measurement> {
   const { maxOperations, readStateBytes } = must(sides[0], 'this build has a load');
-  const builds = sides.map((side, position) => ({
+  const builds = sides.map((side, position): Build => ({
     side,
-    watch: threads[position],
-    runs: [] as LoopResult[],
-    warmUpFailures: [] as Failures[],
+    watch: threads?.[position],
+    runs: [],
+    warmUpFailures: [],
   }));
   const unmeasured = builds.map(({ side, warmUpFailures }) => async (durationMs: number) => {
     const run = await side.run({ ...combination, durationMs, isWarmUp: true });
@@ -74,12 +81,9 @@ export async function measure(
   else if (maxOperations === undefined) areLevel = await warmUp.untilLevel(unmeasured, onWarmUp, growth);
   else for (const run of unmeasured) await run(SINGLE_WARM_UP_MS);
   const readOtherCpu = meterOtherCpu?.();
-  // Neither build always runs first. No call between the runs goes unmeasured, since it could hide a stall.
-  for (let round = 0; round < repeats; round += 1)
-    for (const { side, watch, runs } of round % 2 === 0 ? builds : builds.toReversed())
-      runs.push(await side.run({ ...combination, durationMs: runMs, ...(watch && { around: watch.record }) }));
+  await runInTurns(builds, { ...combination, durationMs: runMs }, repeats);
   const otherCpu = readOtherCpu?.();
-  const summaries = await Promise.all(threads.map((watch) => watch.summarize()));
+  const summaries = await Promise.all(builds.map(async ({ watch }) => await watch?.summarize()));
   const [own, checkout] = builds.map(({ runs, warmUpFailures }, position): Throughput => {
     const failures = failuresOf(warmUpFailures);
     return {
@@ -92,6 +96,17 @@ export async function measure(
     };
   });
   return { ...combination, ...must(own, 'this build has run'), ...otherCpu, ...(checkout && { checkout }) };
+}
+
+/** Neither build always runs first. No call between the runs goes unmeasured, since it could hide a stall. */
+async function runInTurns(
+  builds: readonly Build[],
+  run: Parameters<PreparedLoad['run']>[0],
+  repeats: number,
+): Promise<void> {
+  for (let round = 0; round < repeats; round += 1)
+    for (const { side, watch, runs } of round % 2 === 0 ? builds : builds.toReversed())
+      runs.push(await side.run({ ...run, around: watch?.record }));
 }
 
 /** A run can end early at `maxOperations`, so a warm-up of a given length may need many. */

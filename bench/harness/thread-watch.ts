@@ -7,9 +7,9 @@ import type { LoopResult } from '../load/closed-loop.js';
 import { sum } from '../report/figure.js';
 import type { Throughput } from './types.js';
 
-export type ThreadSummary = Pick<Throughput, 'leader' | 'busiest'>;
+type ThreadSummary = Pick<Throughput, 'leader' | 'busiest'>;
 
-export interface WatchedRun {
+interface WatchedRun {
   readonly before: ClusterMetrics;
   readonly after: ClusterMetrics;
   readonly tookMs: number;
@@ -47,7 +47,7 @@ export class ThreadWatch {
 }
 
 /** A thread's share covers the runs after which it has responded. */
-export function summarizeThreads(runs: readonly WatchedRun[]): ThreadSummary {
+function summarizeThreads(runs: readonly WatchedRun[]): ThreadSummary {
   const samples = runs.flatMap(({ before, after, tookMs }) =>
     actorsBetween(before, after, true).flatMap(({ kind, id, busy }) =>
       busy === null || tookMs === 0 ? [] : [{ thread: `${kind} ${id}`.trim(), busyMs: busy * tookMs, tookMs }],

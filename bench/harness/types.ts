@@ -125,8 +125,8 @@ export interface Throughput {
   /** The node that led at the end of the runs. Absent if none did. */
   readonly leader?: number;
   /**
-   * The thread that worked for the largest share of the runs, from 0 to 1, such as `host` or `store 1`. That includes its
-   * waits for the disk and for a core.
+   * The thread that worked for the largest share of the runs, from 0 to 1, such as `host` or `store 1`. That includes
+   * its waits for the disk and for a core.
    */
   readonly busiest?: { readonly thread: string; readonly share: number };
 }

@@ -17,17 +17,16 @@ export type OnTrialWarnings = (warnings: readonly string[]) => void;
 const TRIALS = 2;
 
 /**
- * `store` must have applied every acknowledged write, since it tries the migration. `isShared`: other processes write
- * to the log too. Resolves with whether an entry was needed, once it is applied.
+ * For a log to which other processes write too. `store` must have applied every acknowledged write, since it tries the
+ * migration. Resolves with whether an entry was needed, once it is applied.
  */
 export async function proposeUpgrade(
   store: Store,
   proposer: Proposer,
-  isShared: boolean,
   options?: CallOptions,
   onWarnings?: OnTrialWarnings,
 ): Promise<boolean> {
-  const entry = await prepareEntry(store, isShared, onWarnings);
+  const entry = await prepareEntry(store, true, onWarnings);
   if (entry !== null) await proposer.propose(entry, uncounted(options));
   return entry !== null;
 }
@@ -62,7 +61,7 @@ async function decodeUpgrade(entry: Uint8Array): Promise<Upgrade> {
   return decodeRecord(entry).values[1] as Upgrade;
 }
 
-/** Runs the trials, and changes nothing. Null if no entry is needed. */
+/** Runs the trials, and changes nothing. Null if no entry is needed. `isShared`: other processes write too. */
 export async function prepareEntry(
   store: Store,
   isShared: boolean,

@@ -2,7 +2,6 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fitTimeouts } from '../../bench/harness/link-delays.js';
@@ -131,20 +130,26 @@ test('CSV has plain numbers, and names stay text', () => {
 
 test("a row has its leader and its busiest thread, for which the hooks' work does not count", async () => {
   const work = (ms: number) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+  const clusterOptions = { electionTimeoutMs: 60_000 };
   const loads: Load[] = [
     {
       name: 'slow caller',
+      clusterOptions,
       operation({ store }) {
-        work(100);
+        work(200);
         return store.listBrokers();
       },
     },
-    { name: 'slow hook', beforeRun: () => work(1_000), operation: () => delay(100) },
+    {
+      name: 'slow hook',
+      beforeRun: () => work(1_000),
+      operation: ({ store }) => store.listBrokers(),
+    },
   ];
-  const options = { nodes: [1], clients: [1], warmUpMs: 0, runMs: 200, repeats: 2 };
+  const options = { nodes: [2], linkDelayMs: [40], clients: [1], warmUpMs: 0, runMs: 200, repeats: 2 };
   const [caller, hook] = (await benchmark(loads, options)).measurements;
-  assert.equal([caller?.leader, caller?.busiest?.thread], [1, 'host']);
-  assert.ok(Number(hook?.busiest?.share) < 0.8, JSON.stringify(hook?.busiest));
+  assert.equal([typeof caller?.leader, caller?.busiest?.thread], ['number', 'host']);
+  assert.ok(Number(hook?.busiest?.share) < 0.7, JSON.stringify(hook?.busiest));
 });
 
 test('the CSV ends with them, and the rows that share a thread or a leader share a line below the table', () => {
