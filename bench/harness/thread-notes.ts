@@ -12,7 +12,7 @@ export function notesOnBusiest(rows: readonly Measurement[]): string[] {
     const percents = own.map(({ busiest }) => Math.round(100 * (busiest?.share ?? 0)));
     const range = [...new Set([Math.min(...percents), Math.max(...percents)])].join(' to ');
     const name = thread === 'host' ? 'host, where the load itself runs' : thread;
-    return [`Busiest thread${whichRows(own, rows)}: ${name} (${range} % busy).`];
+    return [`Busiest thread${whichRows(own, rows)}: ${name} (${range} %).`];
   });
   const caveat = 'This is only a hint, since busy time includes waits for the disk and for a core.';
   return lines.length === 0 ? [] : [[...lines, caveat].join('\n')];
@@ -29,7 +29,11 @@ export function notesOnLeaders(rows: readonly Measurement[]): string[] {
 /** Rows are named by their positions in the table, since many names would not fit into a line. */
 function whichRows(own: readonly Measurement[], all: readonly Measurement[]): string {
   if (own.length === all.length) return '';
-  return ` in ${own.length === 1 ? 'row' : 'rows'} ${own.map((row) => all.indexOf(row) + 1).join(', ')}`;
+  const numbers = own.map((row) => all.indexOf(row) + 1);
+  const firsts = numbers.filter((number) => !numbers.includes(number - 1));
+  const lasts = numbers.filter((number) => !numbers.includes(number + 1));
+  const ranges = firsts.map((first, position) => [...new Set([first, lasts[position]])].join('-'));
+  return ` in ${own.length === 1 ? 'row' : 'rows'} ${ranges.join()}`;
 }
 
 /** A warning for each row whose leader was in another region than that of the checkout, or of its saved row. */

@@ -142,6 +142,7 @@ test("a row has its leader and its busiest thread, for which the hooks' work doe
     },
     {
       name: 'slow hook',
+      clusterOptions,
       beforeRun: () => work(1_000),
       operation: ({ store }) => store.listBrokers(),
     },
@@ -158,13 +159,14 @@ test('the CSV ends with them, and the rows that share a thread or a leader share
     row({ regions, leader: 3, busiest: { thread: 'store 1', share: 0.5 } }),
     row({ regions, leader: 3, busiest: { thread: 'host', share: 0.9 } }),
     row({ regions, leader: 3, busiest: { thread: 'store 1', share: 0.75 } }),
+    row({ regions, leader: 3, busiest: { thread: 'store 1', share: 0.6 } }),
   ];
   assert.match(formatCsv({ measurements }), /,leader,busiestThread,busiestShare\n.*,3,store 1,0\.5\n/);
   const table = formatTable({ measurements });
   assert.match(table, '\nLeader: node 3.\n');
   assert.match(
     table,
-    'Busiest thread in rows 1, 3: store 1 (50 to 75 % busy).\nBusiest thread in row 2: host, where the load itself runs (90 % busy).',
+    'Busiest thread in rows 1,3-4: store 1 (50 to 75 %).\nBusiest thread in row 2: host, where the load itself runs (90 %).',
   );
   assert.not.match(formatTable({ measurements: [row({ leader: 3 })] }), /Leader|Busiest/);
 });
