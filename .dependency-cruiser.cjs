@@ -93,6 +93,7 @@ const parts = {
       'cluster/faults/faults-in-force',
       'cluster/kafka/broker-health',
       'cluster/kafka/faults/move-leader',
+      'etcd/replica-internals',
       'cluster/kafka/isolation/baseline',
       'cluster/metrics/prometheus',
       'cluster/internals',

@@ -105,7 +105,7 @@ export class DashboardBuilder {
     const checked = status.nodes.find(({ id }) => id === metrics.node);
     const known = describeNode(metrics, checked, this.#lastKnown.get(metrics.node));
     this.#lastKnown.set(metrics.node, known);
-    return known;
+    return { ...known, ...(checked?.region !== undefined && { region: checked.region }) };
   }
 
   #describeClient({ client }: ClusterMetrics): DashboardClient {
