@@ -1029,6 +1029,12 @@ func (h *Cluster) AddNode() (Node, error) {
 	return Node{h.client, got.ID}, err
 }
 
+// AddNodeInRegionOf adds a Raft node to the region of another.
+func (h *Cluster) AddNodeInRegionOf(regionOf int) (Node, error) {
+	got, err := call[struct{ ID int }](h.client, request{"POST /v1/nodes", []any{}, members{"regionOf": regionOf}, nil})
+	return Node{h.client, got.ID}, err
+}
+
 // RemoveNode removes a Raft node.
 func (h *Cluster) RemoveNode(id int) error {
 	_, err := call[any](h.client, request{"DELETE /v1/nodes/{}", []any{id}, members{}, nil})

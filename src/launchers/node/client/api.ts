@@ -1024,9 +1024,16 @@ export class ClusterCalls {
   }
 
   /** Adds a Raft node. */
-  async addNode(options?: WaitOptions): Promise<Node> {
+  async addNode(options?: WaitOptions & { regionOf?: number }): Promise<Node> {
     checkArguments('addNode(options)', arguments, 'waits');
     const { id } = await this.client.call<{ id: number }>('POST /v1/nodes', [], { ...options });
+    return new Node(this.client, id);
+  }
+
+  /** Adds a Raft node to the region of another. */
+  async addNodeInRegionOf(regionOf: number): Promise<Node> {
+    checkArguments('addNodeInRegionOf(regionOf)', arguments);
+    const { id } = await this.client.call<{ id: number }>('POST /v1/nodes', [], { regionOf });
     return new Node(this.client, id);
   }
 

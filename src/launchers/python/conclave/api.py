@@ -930,6 +930,11 @@ class ClusterCalls:
         return Node(self._client, self._client.call("POST /v1/nodes", [], {})["id"])
     add_node_async = awaitable(add_node)
 
+    def add_node_in_region_of(self, region_of: int) -> Node:
+        """Adds a Raft node to the region of another."""
+        return Node(self._client, self._client.call("POST /v1/nodes", [], {"regionOf": region_of})["id"])
+    add_node_in_region_of_async = awaitable(add_node_in_region_of)
+
     def remove_node(self, id: int) -> None:
         """Removes a Raft node."""
         self._client.call("DELETE /v1/nodes/{}", [id], {})

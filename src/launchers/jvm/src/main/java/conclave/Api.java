@@ -892,6 +892,11 @@ public final class Api {
       return new Node(client, Json.pick(Integer.class, client.call("POST /v1/nodes", List.of(), Map.of()), "id"));
     }
 
+    /** Adds a Raft node to the region of another. */
+    public Node addNodeInRegionOf(int regionOf) {
+      return new Node(client, Json.pick(Integer.class, client.call("POST /v1/nodes", List.of(), Map.of("regionOf", regionOf)), "id"));
+    }
+
     /** Removes a Raft node. */
     public void removeNode(int id) {
       client.call("DELETE /v1/nodes/{}", List.of(id), Map.of());
