@@ -6,6 +6,7 @@
 import { ClusterError } from '../../base/errors/errors.js';
 import { warn } from '../../base/errors/warn.js';
 import { clearTimeout, performance, setTimeout } from '../../base/time/real-time.js';
+import { UNCOUNTED, uncounted } from '../../consensus/client/options.js';
 import type { ServiceLimits } from '../limits.js';
 import { Refusal, serviceStopping } from '../requests/error-response.js';
 import { SharedQueries } from './shared-queries.js';
@@ -42,8 +43,9 @@ export class WaitingCalls {
 
   async respond(query: WaitedQuery, request: WaitRequest): Promise<TaggedResult> {
     const { waitMs, after, options, signal } = request;
-    const read = (): Promise<TaggedResult> => this.#read(query, options);
-    if (after === undefined) return await read();
+    if (after === undefined) return await this.#read(query, options);
+    // Waiting calls have their own limit, so `maxPendingCalls` does not refuse them.
+    const read = (): Promise<TaggedResult> => this.#read(query, uncounted(options));
     if (this.#stopping.aborted) throw serviceStopping();
     if (signal.aborted) throw hungUp();
     if (this.#calls.size >= this.#maxCalls) return await this.#respondWithoutWaiting(query, request);
@@ -57,7 +59,9 @@ export class WaitingCalls {
   }
 
   #read({ key, run }: WaitedQuery, options: WaitRequest['options']): Promise<TaggedResult> {
-    return this.#queries.run(`${options.timeoutMs} ${key}`, async () => withTag(await run(options)));
+    return this.#queries.run(`${options.timeoutMs} ${UNCOUNTED in options} ${key}`, async () =>
+      withTag(await run(options)),
+    );
   }
 
   async #respondWithoutWaiting(query: WaitedQuery, request: WaitRequest): Promise<TaggedResult> {
