@@ -4,6 +4,8 @@
  */
 import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.js';
 import { MachineRecord, withRecord } from '../src/consensus/state-machine/machine-record.js';
+import { withTimes } from '../src/consensus/state-machine/handler-times.js';
+import { processNow } from '../src/base/time/real-time.js';
 import { must } from '../src/base/errors/assert.js';
 import { warnOfFullHeap } from '../src/consensus/metrics/heap-warning.js';
 import { serveActor } from '../src/runtime/serve.js';
@@ -34,17 +36,18 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
       if (kind === undefined || context.config.checksResults === true) context.warn(cause, message, kind);
     });
     const record = new MachineRecord(context.config.record);
+    const { times, abandonedReads } = record.share(processNow);
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
     return new StateStore(context, {
       // On a shared log, the store compares the results itself.
-      machine: withRecord(nondeterminism.watch(machine), record, files !== null),
+      machine: withRecord(withTimes(nondeterminism.watch(machine), times), record, files !== null),
       controller: null,
       pendingRules: () => null,
       publish: () => null,
       // A cheap `apply` would lose more through the additional messages than it gains.
       maxUnsplitEntries: Number.POSITIVE_INFINITY,
       sliceMs: SLICE_MS,
-      abandonedReads: record.abandonedReads,
+      abandonedReads,
     });
   });
 }

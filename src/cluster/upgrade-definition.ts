@@ -1,7 +1,8 @@
 /** Puts the version of a user's definition in force: at the start of a cluster, and for `upgrade()` on etcd. */
 import { toClusterError } from '../base/errors/errors.js';
 import type { Actor } from '../runtime/actor-system.js';
-import { uncounted, type CallOptions } from '../consensus/client/options.js';
+import type { CallOptions } from '../consensus/client/options.js';
+import { uncounted } from '../consensus/client/uncounted.js';
 import type { Proposer } from '../consensus/client/proposer.js';
 import { MAX_DELAY_MS } from '../consensus/client/start-options.js';
 import { checkDeadline, type StartDeadline } from '../consensus/client/waiting.js';

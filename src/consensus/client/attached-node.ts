@@ -4,7 +4,9 @@
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import type { LoadGate } from './load-gate.js';
-import type { Read, ReadLane, ReadLink, SharedReplica } from './reads.js';
+import type { Read, ReadLane, ReadLink } from './reads.js';
+import type { MachineRecord, SharedReplica } from '../state-machine/machine-record.js';
+import { processNow } from '../../base/time/real-time.js';
 import type { HostToEngine, ParkedRead, ReadBatch } from '../engine.js';
 import { flattenProposal, unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import {
@@ -25,13 +27,14 @@ export interface Target {
   post(message: HostToEngine): void;
 }
 
-export interface AttachedNodeOptions {
+/** One incarnation of a node. */
+export interface NodeAttachment {
   readonly id: number;
   readonly instanceId: number;
   readonly nodePort: MessagePort;
   readonly storePort: MessagePort;
-  readonly replica: SharedReplica | undefined;
-  readonly queryGate: LoadGate;
+  /** Absent for the metadata. */
+  readonly record?: MachineRecord | undefined;
 }
 
 export class AttachedNode implements ReadLink {
@@ -48,8 +51,8 @@ export class AttachedNode implements ReadLink {
   /** Remains the same object while the same admission of the same term is open. */
   #target: Target | null = null;
 
-  constructor({ id, instanceId, nodePort, storePort, replica, queryGate }: AttachedNodeOptions) {
-    this.replica = replica;
+  constructor({ id, instanceId, nodePort, storePort, record }: NodeAttachment, queryGate: LoadGate) {
+    this.replica = record?.share(processNow);
     this.queryGate = queryGate;
     this.id = id;
     this.instanceId = instanceId;

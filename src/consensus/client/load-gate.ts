@@ -6,22 +6,14 @@
  * permanent limit would fail cheap calls behind slow ones, which all could have finished.
  */
 import type { CallKind, HandlerTimes, HandlerTotals } from '../state-machine/handler-times.js';
-import type { Ticket, TicketedCall } from './backlog.js';
 import type { PacerHost } from './batch-pacer.js';
 import type { Interruption, TimedCall } from './call.js';
+import type { LoadSample, Ticket, TicketedCall } from './ticket.js';
 
 export interface LoadHost extends PacerHost {
   readonly maxPendingCalls?: number | undefined;
   /** The time in which the leader reaches a majority and back. Absent if it is not known. */
   readonly roundTripMs?: (() => number) | undefined;
-}
-
-/** A replica's totals at one moment. */
-export interface LoadSample extends HandlerTotals {
-  readonly times: HandlerTimes;
-  readonly atMs: number;
-  /** The calls of the sampling gate that were answered until then. */
-  readonly answered: number;
 }
 
 /** Why a call has ended without its response. */
@@ -139,14 +131,14 @@ export class LoadGate {
 
   /** Call this when a call ends without its response. Returns null unless an overload is the cause. */
   interrupted(ticket: Ticket | null, cause: Interruption): Overload | null {
-    const since = ticket?.since ?? null;
-    if (ticket === null || since === null || cause === 'Stopped') return null;
+    if (!ticket?.since || cause === 'Stopped') return null;
     if (this.#periods === null && ticket.gate === null) return null;
+    const { since } = ticket;
     const { times } = since;
     const now = this.#sampleNow(times);
     const waitedMs = now.atMs - ticket.call.calledAtMs;
     const busyMs = busyOf(now) - busyOf(since);
-    if (busyMs <= 0 || busyMs < BUSY_SHARE * waitedMs) return null;
+    if (busyMs <= BUSY_SHARE * waitedMs) return null;
     if (this.#periods === null) {
       this.#periods = { older: since, newer: now };
       this.measure(times);

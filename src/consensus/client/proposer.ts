@@ -9,14 +9,8 @@ import { invalid } from '../../base/errors/errors.js';
 import { tooLarge } from './outcomes.js';
 import type { ResultForm } from './call.js';
 import { clientLimits } from './limits.js';
-import {
-  readCallArguments,
-  UNCOUNTED,
-  unreadable,
-  type CallArguments,
-  type CallOptions,
-  type ReadOptions,
-} from './options.js';
+import { readCallArguments, unreadable, type CallArguments, type CallOptions, type ReadOptions } from './options.js';
+import { UNCOUNTED } from './uncounted.js';
 import type { Router } from './router.js';
 import type { Writer } from './write.js';
 

@@ -13,10 +13,11 @@ import {
   type ReadResults,
   type ReadBatch,
 } from '../engine.js';
-import type { MachineRecord } from '../state-machine/machine-record.js';
+import type { SharedReplica } from '../state-machine/machine-record.js';
 import { ClusterError, toClusterError, type ErrorValue } from '../../base/errors/errors.js';
 import { clearTimeout, setImmediate, setTimeout } from '../../base/time/real-time.js';
-import { Backlog, Ticket } from './backlog.js';
+import { Backlog } from './backlog.js';
+import { Ticket } from './ticket.js';
 import { BatchPacer } from './batch-pacer.js';
 import type { AbortWatch, ResultForm, Call, Interruption, TimedCall } from './call.js';
 import type { Caller } from './call-sites.js';
@@ -24,9 +25,6 @@ import { ResultMeter } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import type { LoadGate, LoadHost, Overload } from './load-gate.js';
 import { beyondPendingCalls, notLeader, overloaded } from './outcomes.js';
-
-/** What a client uses of the memory that it shares with the replica of a user's state machine. */
-export type SharedReplica = Pick<MachineRecord, 'times' | 'abandonedReads'>;
 
 /** One incarnation of a node, as reads see it. */
 export interface ReadLink {

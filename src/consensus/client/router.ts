@@ -3,7 +3,6 @@
  * and sends writes and reads there. It never relays messages between actors. One router serves all stores of a cluster.
  * Each attached client has a router of its own.
  */
-import type { MessagePort } from 'node:worker_threads';
 import type { ParkedRead } from '../engine.js';
 import type { StateMachineError } from '../state-machine/state-machine.js';
 import { assert } from '../../base/errors/assert.js';
@@ -32,13 +31,13 @@ import {
   withTimeoutCauses,
   type LostMajority,
 } from './outcomes.js';
-import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
+import { AttachedNode, type NodeAttachment, type Target, NodeEvent } from './attached-node.js';
 import { LoadGate, type LoadHost, type Overload } from './load-gate.js';
 import type { CallArguments } from './options.js';
 import { OverloadReport } from './overload-report.js';
 import { Proposals, type Explain, type Trace } from './proposals.js';
 import { Reads } from './reads.js';
-import type { Read, ReadLane, ReadLink, SharedReplica } from './reads.js';
+import type { Read, ReadLane, ReadLink } from './reads.js';
 import type { ExtensionHost, RouterExtension } from './router-extension.js';
 import type { EncodedCommand, Write, Writer } from './write.js';
 import { INDEX_REQUEST } from '../engine.js';
@@ -139,18 +138,12 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   }
 
   /** Attaches a node's new incarnation, which replaces the previous one. */
-  attachNode(
-    id: number,
-    instanceId: number,
-    nodePort: MessagePort,
-    storePort: MessagePort,
-    replica?: SharedReplica,
-  ): void {
+  attachNode(attachment: NodeAttachment): void {
+    const { id, instanceId, nodePort, storePort } = attachment;
     const before = this.#links.get(id);
     assert(instanceId >= (before?.instanceId ?? 0), 'no earlier run of a node replaces a later one');
     if (before !== undefined) this.#detach(before);
-    const queryGate = new LoadGate('query', this.#loadHost);
-    const link = new AttachedNode({ id, instanceId, nodePort, storePort, replica, queryGate });
+    const link = new AttachedNode(attachment, new LoadGate('query', this.#loadHost));
     if (this.#ended === 'stopped') {
       link.close();
       return;

@@ -1,5 +1,5 @@
 /** One pending write: its payload, sealed once, and its place among all unanswered writes. */
-import type { Ticket } from './backlog.js';
+import type { Ticket } from './ticket.js';
 import type { ResultForm, Call, Interruption, TimedCall } from './call.js';
 import { Caller } from './call-sites.js';
 import type { Batch } from './send-window.js';

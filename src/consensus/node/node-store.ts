@@ -13,6 +13,7 @@ import type { SnapshotRead, SnapshotWrite } from '../raft/messages.js';
 import type { ResultDifference } from '../state-machine/result-difference.js';
 import { toResultRuns, type ResultRun } from '../state-machine/result-runs.js';
 import { ControllerHolder } from '../state-machine/controller-holder.js';
+import type { Result } from '../state-machine/envelope.js';
 import type { ReplicatedState } from '../state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../state-machine/read-queue.js';
@@ -278,11 +279,18 @@ export class NodeStore {
   }
 
   /** Applies one slice, and returns the entries that are left. */
-  #apply(given: readonly EntryRun[], { answer, replayEnd }: Committed): readonly EntryRun[] {
+  #apply(given: readonly EntryRun[], committed: Committed): readonly EntryRun[] {
     const before = this.#state.appliedIndex;
-    const isSliceOver = answer ? this.#beginSlice?.() : undefined;
+    const isSliceOver = committed.answer ? this.#beginSlice?.() : undefined;
     const results = this.#state.applyRuns(given, isSliceOver);
     const [runs, rest] = isSliceOver === undefined ? [given, []] : splitRuns(given, this.#state.appliedIndex);
+    this.#afterApplying(runs, results, committed, before);
+    return rest;
+  }
+
+  /** `before`: the applied index before these entries. */
+  #afterApplying(runs: readonly EntryRun[], results: readonly Result[], committed: Committed, before: number): void {
+    const { answer, replayEnd } = committed;
     this.#tracer?.entries('entry applied', runs);
     // Before responding, so that the hashes are kept even if the caller closes at once.
     this.#resultCheck?.applied(runs, results, answer);
@@ -300,7 +308,6 @@ export class NodeStore {
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
     for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();
-    return rest;
   }
 
   #pullAgain(appliedBytes: number): void {

@@ -2,7 +2,7 @@
  * The time that one replica spends in the user's commands and queries. The replica's thread writes it, and the host
  * reads it to recognise an overload. It is in shared memory, since a busy thread would send its figures too late.
  */
-import { processNow } from '../../base/time/real-time.js';
+import type { HostedStateMachine } from './state-machine.js';
 
 export type CallKind = 'command' | 'query';
 
@@ -16,6 +16,11 @@ export interface HandlerTotals extends Readonly<Record<CallKind, CallTotals>> {
   /** Includes the queries of watches. */
   readonly ms: number;
   readonly running: { readonly kind: CallKind | 'watch'; readonly ms: number } | null;
+}
+
+interface RecentWork {
+  readonly name: string;
+  ms: number;
 }
 
 /** Positions in the memory. The time of a kind follows its number of calls. `running` holds a kind's position, or 0. */
@@ -36,13 +41,13 @@ export class HandlerTimes {
   readonly #costliestName: Uint16Array;
   readonly #now: () => number;
   // Only the replica's thread uses the fields below.
-  readonly #recentByName = new Map<string, { readonly name: string; ms: number }>();
-  #current: { readonly name: string; ms: number } | null = null;
-  #costliest: { readonly name: string; ms: number } | null = null;
+  readonly #recentByName = new Map<string, RecentWork>();
+  #current: RecentWork | null = null;
+  #costliest: RecentWork | null = null;
   #kind: number = Field.command;
   #halvedAgoMs = 0;
 
-  constructor(memory = new SharedArrayBuffer(HANDLER_TIMES_BYTES), offset = 0, now = processNow) {
+  constructor(now: () => number, memory = new SharedArrayBuffer(HANDLER_TIMES_BYTES), offset = 0) {
     this.#fields = new Float64Array(memory, offset, Field.length);
     this.#runningName = new Uint16Array(memory, offset + FIELD_BYTES, MAX_NAME_LENGTH + 1);
     this.#costliestName = new Uint16Array(memory, offset + FIELD_BYTES + NAME_BYTES, MAX_NAME_LENGTH + 1);
@@ -109,6 +114,34 @@ export class HandlerTimes {
   #get(position: number): number {
     return this.#fields[position] ?? 0;
   }
+}
+
+/** Wraps a user's machine, so that its commands and queries are timed. */
+export function withTimes(machine: HostedStateMachine, times: HandlerTimes): HostedStateMachine {
+  const namesCalls = machine.definition?.onCall !== undefined;
+  function begin(kind: CallKind | 'watch'): void {
+    times.begin(kind);
+    if (!namesCalls) times.name('');
+  }
+  machine.definition?.onCall?.((name) => times.name(name));
+  return {
+    ...machine,
+    apply(command, context) {
+      begin('command');
+      // A throw ends the node, so it needs no `finally`.
+      const result = machine.apply(command, context);
+      times.end();
+      return result;
+    },
+    query(request, isWatched) {
+      begin(isWatched === true ? 'watch' : 'query');
+      try {
+        return machine.query(request, isWatched);
+      } finally {
+        times.end();
+      }
+    },
+  };
 }
 
 function writeName(stored: Uint16Array, name: string): void {

@@ -4,7 +4,7 @@
  * memory, so that it costs no messages and can be read while the thread is blocked, paused or dead.
  */
 import { ABANDONED_READS_BYTES, AbandonedReads } from './abandoned-reads.js';
-import { HANDLER_TIMES_BYTES, HandlerTimes, type CallKind } from './handler-times.js';
+import { HANDLER_TIMES_BYTES, HandlerTimes } from './handler-times.js';
 import { withoutErrorFields } from './outcome.js';
 import { hashResult } from './result-hash.js';
 import type { HostedStateMachine, StateMachine } from './state-machine.js';
@@ -26,11 +26,15 @@ const ABANDONED_OFFSET = TIMES_OFFSET + HANDLER_TIMES_BYTES;
 const HEADER_OFFSET = ABANDONED_OFFSET + ABANDONED_READS_BYTES;
 const RECORD_BYTES = HEADER_OFFSET + Header.length * Int32Array.BYTES_PER_ELEMENT;
 
-export class MachineRecord {
-  readonly memory: SharedArrayBuffer;
+/** The parts of a record by which a client notices an overload, and the replica skips reads. */
+export interface SharedReplica {
   readonly times: HandlerTimes;
   /** The only part that the host writes. */
   readonly abandonedReads: AbandonedReads;
+}
+
+export class MachineRecord {
+  readonly memory: SharedArrayBuffer;
   readonly #indexes: Float64Array;
   readonly #hashes: Int32Array;
   readonly #running: Float64Array;
@@ -39,12 +43,18 @@ export class MachineRecord {
 
   constructor(memory = new SharedArrayBuffer(RECORD_BYTES)) {
     this.memory = memory;
-    this.times = new HandlerTimes(memory, TIMES_OFFSET);
-    this.abandonedReads = new AbandonedReads(memory, ABANDONED_OFFSET);
     this.#indexes = new Float64Array(memory, 0, RECORDED_RESULTS);
     this.#hashes = new Int32Array(memory, HASHES_OFFSET, RECORDED_RESULTS);
     this.#running = new Float64Array(memory, RUNNING_OFFSET, Running.length);
     this.#header = new Int32Array(memory, HEADER_OFFSET, Header.length);
+  }
+
+  /** `now` must be one clock for all threads. */
+  share(now: () => number): SharedReplica {
+    return {
+      times: new HandlerTimes(now, this.memory, TIMES_OFFSET),
+      abandonedReads: new AbandonedReads(this.memory, ABANDONED_OFFSET),
+    };
   }
 
   /** Changes as long as the thread is not blocked. 0 until the machine is loaded. */
@@ -151,13 +161,6 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord, w
       record.noteProgress();
     }
   }
-  const { times } = record;
-  const namesCalls = machine.definition?.onCall !== undefined;
-  function begin(kind: CallKind | 'watch'): void {
-    times.begin(kind);
-    if (!namesCalls) times.name('');
-  }
-  machine.definition?.onCall?.((name) => times.name(name));
   record.isDefinition = machine.definition !== undefined;
   return {
     ...machine,
@@ -165,22 +168,13 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord, w
       // The hot path needs no `finally`, since a throw ends the node.
       record.runningIndex = context.index;
       record.noteProgress(Method.apply);
-      begin('command');
       const result = machine.apply(command, context);
-      times.end();
       record.noteProgress();
       if (withResults) record.addResult(context.index, hashResult(withoutErrorFields(result)));
       return result;
     },
     noteRead: (batch, position) => record.noteRead(batch, position),
-    query(request, isWatched) {
-      begin(isWatched === true ? 'watch' : 'query');
-      try {
-        return run(Method.query, () => machine.query(request));
-      } finally {
-        times.end();
-      }
-    },
+    query: (request, isWatched) => run(Method.query, () => machine.query(request, isWatched)),
     capture: () => run(Method.snapshot, () => machine.capture()),
     restore: (bytes) => run(Method.restore, () => machine.restore(bytes)),
     dump: () => run(Method.snapshot, () => machine.dump()),

@@ -115,27 +115,22 @@ export class ReadQueue {
     this.#unfinished.clear();
   }
 
-  #answer({ id, requests }: ReadBatch, confirmed: boolean): void {
+  #answer(batch: ReadBatch, confirmed: boolean): void {
+    const { id, requests } = batch;
     const values: unknown[] = [];
     const errors: ReadResults['errors'][number][] = [];
     const parked: number[] = [];
     const begun: Unfinished[] = [];
     const index = this.#options.appliedIndex();
-    const { abandoned, beginSlice } = this.#options;
-    let isSliceOver = requests.length > 1 ? beginSlice?.() : undefined;
-    let sliceStart = 0;
+    const sendIfDue = this.#earlySender(batch, values);
     for (const request of requests) {
       const position = values.length;
-      if (position > sliceStart && isSliceOver?.() === true) {
-        this.#postEarly({ id, requests }, values, sliceStart);
-        sliceStart = position;
-        isSliceOver = beginSlice?.();
-      }
-      if (request === INDEX_REQUEST || abandoned?.has({ batch: id, position }) === true) {
+      sendIfDue?.();
+      if (request === INDEX_REQUEST || this.#isAbandoned(id, position)) {
         values.push(undefined);
         continue;
       }
-      const pieces = this.#options.inPieces?.answer(request) ?? null;
+      const pieces = this.#piecesOf(request);
       if (pieces !== null) {
         values.push(undefined);
         parked.push(position);
@@ -155,6 +150,28 @@ export class ReadQueue {
       this.#unfinished.set(nameOfParked(read), read);
       this.continue(read);
     }
+  }
+
+  #isAbandoned(batch: number, position: number): boolean {
+    return this.#options.abandoned?.has({ batch, position }) === true;
+  }
+
+  #piecesOf(request: unknown): Iterator<unknown, unknown> | null {
+    return this.#options.inPieces?.answer(request) ?? null;
+  }
+
+  /** Call the result before each request. It sends the new `values` whenever a slice of work is over. */
+  #earlySender(batch: ReadBatch, values: unknown[]): (() => void) | null {
+    const { beginSlice } = this.#options;
+    if (beginSlice === undefined || batch.requests.length === 1) return null;
+    let isSliceOver = beginSlice();
+    let sliceStart = 0;
+    return () => {
+      if (values.length === sliceStart || !isSliceOver()) return;
+      this.#postEarly(batch, values, sliceStart);
+      sliceStart = values.length;
+      isSliceOver = beginSlice();
+    };
   }
 
   /**

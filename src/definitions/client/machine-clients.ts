@@ -9,13 +9,8 @@ import type { Description, Failure, Format, FormatVersion } from '../format.js';
 import { createMethods, formatOf, handlersOf, notInVersion, queriesOf } from '../calls/methods.js';
 import { copyValue, rootPath } from '../values/values.js';
 import { Caller, CallSites } from '../../consensus/client/call-sites.js';
-import {
-  readOptions,
-  readSignal,
-  uncounted,
-  type CallOptions,
-  type ReadOptions,
-} from '../../consensus/client/options.js';
+import { readOptions, readSignal, type CallOptions, type ReadOptions } from '../../consensus/client/options.js';
+import { uncounted } from '../../consensus/client/uncounted.js';
 import type { NodeOption, Proposer } from '../../consensus/client/proposer.js';
 import { watchQuery } from './query-watch.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';

@@ -56,7 +56,7 @@ export class BrokerStore {
   }
 
   attachNode(id: number, instanceId: number, nodePort: MessagePort, storePort: MessagePort): void {
-    this.#router.attachNode(id, instanceId, nodePort, storePort);
+    this.#router.attachNode({ id, instanceId, nodePort, storePort });
   }
 
   /** Asks for an image of this index, even if nothing in it has changed. */

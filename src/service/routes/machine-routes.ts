@@ -1,7 +1,7 @@
 /** The routes of a user's definition: its calls, and the pages of its state. */
 import { ClusterError } from '../../index.js';
 import { readArgument } from '../../base/text/call-arguments.js';
-import { uncounted } from '../../consensus/client/options.js';
+import { uncounted } from '../../consensus/client/uncounted.js';
 import { formatOf, notInVersion } from '../../definitions/calls/methods.js';
 import type { Description } from '../../definitions/format.js';
 import type { Step } from '../../definitions/state-pages.js';

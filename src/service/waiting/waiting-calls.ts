@@ -6,7 +6,7 @@
 import { ClusterError } from '../../base/errors/errors.js';
 import { warn } from '../../base/errors/warn.js';
 import { clearTimeout, performance, setTimeout } from '../../base/time/real-time.js';
-import { UNCOUNTED, uncounted } from '../../consensus/client/options.js';
+import { UNCOUNTED, uncounted } from '../../consensus/client/uncounted.js';
 import type { ServiceLimits } from '../limits.js';
 import { Refusal, serviceStopping } from '../requests/error-response.js';
 import { SharedQueries } from './shared-queries.js';

@@ -19,17 +19,18 @@ test('a load gets few captures, and the full limit returns after it', () => {
 
 test("a call that times out captures one stack, which has the caller's line", async () => {
   const bench = new Bench();
-  const { prepareStackTrace } = Error;
+  const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace');
   const stacks: Error[] = [];
   Error.prepareStackTrace = (error, frames) => {
     if (frames.length > 0) stacks.push(error);
-    return [String(error), ...frames].join('\n    at ');
+    return [String(error), ...frames.map((frame) => `${frame.getFunctionName()} (file:1)`)].join('\n    at ');
   };
   try {
     const client = new MachineClients(createProposer(bench.router)).create(defineText(), { timeoutMs: 1 });
     const waitForError = async (): Promise<Error | undefined> => {
       try {
         await client.text();
+        return undefined;
       } catch (error) {
         return error as Error;
       }

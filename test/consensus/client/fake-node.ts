@@ -82,7 +82,7 @@ export class FakeNode {
       this.localReads.push(...message.batch.requests);
       this.#receiveReads(message.batch);
     });
-    router.attachNode(id, instanceId, node.port1, store.port1);
+    router.attachNode({ id, instanceId, nodePort: node.port1, storePort: store.port1 });
   }
 
   /** The writes received, as texts. */

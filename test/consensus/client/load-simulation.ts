@@ -27,7 +27,8 @@ export class SimulatedClock implements Clock {
 
   after(ms: number, work: () => void): () => void {
     const timer = { atMs: this.#nowMs + ms, work: work as (() => void) | null };
-    let [low, high] = [0, this.#timers.length];
+    let low = 0;
+    let high = this.#timers.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (must(this.#timers[middle], 'a timer').atMs > timer.atMs) low = middle + 1;
@@ -70,7 +71,7 @@ export interface SimulatedCall extends CallPlan {
 
 export class SimulatedReplica {
   readonly clock = new SimulatedClock();
-  readonly times = new HandlerTimes(undefined, 0, this.clock.now);
+  readonly times = new HandlerTimes(this.clock.now);
   readonly calls: SimulatedCall[] = [];
   readonly ran: SimulatedCall[] = [];
   readonly #queue: ((next: () => void) => void)[] = [];
@@ -138,7 +139,7 @@ export class SimulatedClient {
         ...error,
         message: overload === null ? '' : report.add(overload),
       }),
-      collectResult: () => must(null, 'no result in pieces'),
+      collectResult: () => must<never>(null, 'no result in pieces'),
       route: () => this.#link,
       scheduleFlush: () => this.#scheduleFlush(),
     };

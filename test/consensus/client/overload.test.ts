@@ -50,7 +50,8 @@ test('a run in which no call expires is the same with and without the rule', () 
     clock.run(12_000);
     return replica.calls;
   };
-  let [compared, nearLimit] = [0, 0];
+  let compared = 0;
+  let nearLimit = 0;
   for (let seed = 1; seed <= 150; seed += 1) {
     const without = run(seed, false);
     if (without.some(({ outcome }) => outcome !== 'ok')) continue;

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ListedResults } from '../../../src/consensus/ports/messages.js';
 import { AbandonedReads } from '../../../src/consensus/state-machine/abandoned-reads.js';
-import { MachineRecord, withRecord } from '../../../src/consensus/state-machine/machine-record.js';
+import { HandlerTimes, withTimes } from '../../../src/consensus/state-machine/handler-times.js';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { BuiltInQuery, encodeCall } from '../../../src/definitions/format.js';
 import { createListMachine } from '../state-machine/replicated-tester.js';
@@ -57,21 +57,22 @@ test('only abandoned reads are skipped', () => {
 });
 
 test("the user's calls are timed, but neither watches nor Conclave's own count as queries", () => {
-  const record = new MachineRecord();
-  const machine = withRecord(hostUserMachine(defineText()()), record);
+  let nowMs = 0;
+  const times = new HandlerTimes(() => (nowMs += 1));
+  const machine = withTimes(hostUserMachine(defineText()()), times);
   machine.query(encodeCall(BuiltInQuery.describe, []));
-  assert.is(record.times.read().ms, 0);
+  assert.is(times.read().ms, 0);
   machine.query(READ_TEXT, true);
-  assert.equal([record.times.read().query.calls, record.times.costliest()], [0, 'text']);
+  assert.equal([times.read().query.calls, times.costliest()], [0, 'text']);
   machine.query(READ_TEXT);
   machine.apply(encodeCall('add', ['a']), { index: 1, term: 1 });
-  const { command, query, ms, running } = new MachineRecord(record.memory).times.read();
+  const { command, query, ms, running } = times.read();
   assert.equal([command.calls, query.calls, running], [1, 1, null]);
   assert.ok(ms > command.ms + query.ms);
 
-  const ofBytes = new MachineRecord();
-  withRecord(hostUserMachine(createListMachine()), ofBytes).apply(Uint8Array.of(1), { index: 1, term: 1 });
-  assert.equal([ofBytes.times.read().command.calls, ofBytes.times.costliest()], [1, '']);
+  const ofBytes = new HandlerTimes(() => 0);
+  withTimes(hostUserMachine(createListMachine()), ofBytes).apply(Uint8Array.of(1), { index: 1, term: 1 });
+  assert.equal([ofBytes.read().command.calls, ofBytes.costliest()], [1, '']);
 });
 
 test.run();

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine, connectStore, startCluster, type ClusterError } from '../../../src/index.js';
+import type { Service } from '../../../src/service/service.js';
 import type { ServedMachine } from '../../../src/service/served.js';
 import { codeOf, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
@@ -45,12 +46,13 @@ function onBoth(name: string, limit: { maxPendingCalls?: number }, body: (runner
 }
 
 const isBlocked = (): Promise<unknown> => eventually(() => existsSync(file), 'a blocked handler');
-const serve = (runner: Runner, body: Parameters<typeof withService<void>>[2]): Promise<void> =>
+const serve = (runner: Runner, body: (service: Service) => Promise<void>): Promise<void> =>
   withService({ name: 'slow', definition: slow, runner }, {}, body);
 
 onBoth('a result leaves before the rest of its batch has run', {}, async (runner) => {
   const client = runner.client(slow);
-  const [first, blocked] = [client.work(25), client.block(file)];
+  const first = client.work(25);
+  const blocked = client.block(file);
   assert.is(await first, 2);
   await isBlocked();
   rmSync(file);
@@ -82,7 +84,7 @@ onBoth('errors and one warning name an overload, and unsent calls have no effect
     await isBlocked();
     const call = (): Promise<unknown> => runner.client(slow, { timeoutMs: 400 }).work(0);
     const fail = (): Promise<ClusterError[]> =>
-      Promise.all([1, 2, 3].map(() => call().catch((error: unknown) => error) as never));
+      Promise.all([1, 2, 3].map(() => call().catch((error: unknown) => error))) as Promise<ClusterError[]>;
     errors = [...(await fail()), ...(await fail())];
     rmSync(file);
     await blocked;
@@ -102,7 +104,7 @@ onBoth('a query whose caller has hung up does not run', {}, (runner) =>
   serve(runner, async (service) => {
     const blocked = runner.client(slow).blockingQuery(file);
     await isBlocked();
-    const pending = async () => (await runner.metrics?.())?.client.readsPending;
+    const pending = async () => (await runner.metrics()).client.readsPending;
     const headers = { 'Content-Type': 'application/json' };
     const sent = request(`${service.url}/v1/calls/lookup`, { method: 'POST', headers }).on('error', () => undefined);
     sent.end('{}');
@@ -131,7 +133,7 @@ onBoth('maxPendingCalls refuses with 429, but no watch, waiting call or own call
     const watch = runner.watch(slow).count();
     const watched = watch.next();
     const others = [ask(service, 'GET /v1/calls'), ask(service, 'GET /v1/state'), post(`count?waitMs=1&after=${tag}`)];
-    await eventually(async () => ((await runner.metrics?.())?.client.readsPending ?? 0) >= 6, 'all reads');
+    await eventually(async () => (await runner.metrics()).client.readsPending >= 6, 'all reads');
     rmSync(file);
     assert.equal(
       (await Promise.all(others)).map(({ status }) => status),
