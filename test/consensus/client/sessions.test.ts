@@ -63,14 +63,17 @@ test(
     const node = bench.node(1);
     await node.lead(1, 1);
     const { details } = await rejection(bench.write('a', { timeoutMs: 20 }), 'OutcomeUnknown');
-    await node.lead(1, 2);
-    const end = new AbortController();
-    const options = { requestId: String(details['requestId']), signal: end.signal };
-    const retries = Array.from({ length: clientLimits.maxUnknownWrites }, () => bench.write('a', options));
-    await node.receives(retries.length);
-    end.abort();
-    await Promise.allSettled(retries);
-    await node.lead(1, 3);
+    const length = clientLimits.maxUnknownWrites / 2;
+    for (const round of [1, 2]) {
+      await node.lead(1, 1 + round);
+      const end = new AbortController();
+      const options = { requestId: String(details['requestId']), signal: end.signal };
+      const retries = Array.from({ length }, () => bench.write('a', options));
+      await node.receives(1 + round * length);
+      end.abort();
+      await Promise.allSettled(retries);
+    }
+    await node.lead(1, 4);
     void bench.write('b');
     await eventually(() => node.commands.at(-1) === 'b', 'the next write');
     assert.is(node.writes.at(-1)?.lowestUnanswered, 1);
