@@ -25,14 +25,15 @@ import { reviewTopics } from '../input/topic-review.js';
 import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
 import { coloursFor } from '../output/screen.js';
 import { countsText, factLines, topicTable } from '../output/tables.js';
+import { stepTimeoutMs } from '../../consensus/client/waiting.js';
 import type { Terminal } from '../output/terminal.js';
 import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
 import type { UpFilling } from './up-filling.js';
 import { readEtcdInput } from './up-input.js';
 import { startAndServe, type UpRun } from './start-and-serve.js';
 
-/** The connection timeout. A reachable etcd responds sooner, unless it has no majority. */
-const LONGEST_CONNECT_MS = 10_000;
+/** Without `startTimeoutMs`, a start fails after this time without progress. So a long replay gets all of `--timeout`. */
+const DEFAULT_PATIENCE_MS = stepTimeoutMs(0);
 
 type Run = UpRun<UpEtcdRequest>;
 
@@ -73,7 +74,7 @@ export async function joinEtcd<Connected>(
       engine: 'etcd',
       ...location,
       ...(logLevel === null ? {} : { logger: { level: logLevel, write } }),
-      startTimeoutMs: Math.min(Math.ceil(timeoutMs / 2), LONGEST_CONNECT_MS),
+      ...(timeoutMs / 2 < DEFAULT_PATIENCE_MS && { startTimeoutMs: Math.ceil(timeoutMs / 2) }),
       signal: wait.signal,
     });
     progress.end(`Joined ${location.prefix} in etcd at ${endpoints} in ${elapsedMs(beganAtMs)} ms`);

@@ -264,7 +264,9 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     if (cause !== 'Timeout') return error;
     const { describeStall, describeLostMajority } = this.options;
     const lostMajority = describeLostMajority?.(call && call.deadline - call.calledAtMs);
-    return withTimeoutCauses(error, { call, stall: describeStall?.(), lostMajority, overload });
+    // In an overload a handler is always running, but one that is faster than the window is not stuck.
+    const stall = found !== null && found.callMs < found.windowMs ? null : describeStall?.();
+    return withTimeoutCauses(error, { call, stall, lostMajority, overload });
   }
 
   withAdvice(error: ClusterError): ClusterError {

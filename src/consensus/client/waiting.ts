@@ -75,6 +75,18 @@ export class StartDeadline implements Deadline {
     this.#allowance.renew(steps * this.#stepMs);
   }
 
+  /** Settles with `work`. Meanwhile it extends the deadline whenever `progress` has grown. */
+  follow<Result>(work: Promise<Result>, progress: () => number): Promise<Result> {
+    let last = progress();
+    const poll = (): void => {
+      if (progress() > last) this.advance();
+      last = progress();
+      timer = setTimeout(poll, POLL_INTERVAL_MS).unref();
+    };
+    let timer = setTimeout(poll, POLL_INTERVAL_MS).unref();
+    return work.finally(() => clearTimeout(timer));
+  }
+
   pauseDuring<Result>(work: Promise<Result>): Promise<Result> {
     return this.#allowance.pauseDuring(work);
   }

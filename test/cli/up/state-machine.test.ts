@@ -15,6 +15,7 @@ import { runCommand, startUp as up, type CommandResult } from '../../support/cli
 import { eventually } from '../../support/deadline.js';
 import { keysInEtcd, putInEtcd } from '../../support/etcd/etcd-gateway.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
+import slow from '../../support/machines/slow-machine.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { ask, codeIn, withService } from '../../support/service/service.js';
@@ -218,6 +219,24 @@ withEtcd('--max-pending-calls reaches both engines, and the warning of an overlo
       service.child.kill();
       await service.ended;
     }
+  }
+});
+
+withEtcd('on etcd, up waits for a backlog of commands that takes over ten seconds', async ({ endpoints }) => {
+  const stateMachine = new URL('../../support/machines/slow-machine.js', import.meta.url);
+  const options = { engine: 'etcd', endpoints, prefix: '/backlog', proposalTimeoutMs: 60_000 } as const;
+  await using writer = await connectStateMachine({ ...options, stateMachine });
+  await writer.client(slow).work(0);
+  const before = (await writer.status()).head.index;
+  const calls = Promise.all(Array.from({ length: 22 }, () => writer.client(slow).work(500)));
+  await eventually(async () => (await writer.status()).head.index > before, 'the commands in the log');
+  const place = ['--endpoints', endpoints.join(), '--prefix=/backlog'];
+  const service = await up('--engine=etcd', ...place, '--state-machine', fileURLToPath(stateMachine));
+  try {
+    assert.equal((await ask(service, 'POST /v1/calls/count', { body: {} })).body, { result: 23 });
+  } finally {
+    service.child.kill();
+    await Promise.all([service.ended, calls]);
   }
 });
 

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { endsBy, stepTimeoutMs, StartDeadline } from '../../../src/consensus/client/waiting.js';
 import { codeOf } from '../../support/clusters.js';
-import { withDeadline } from '../../support/deadline.js';
+import { eventually, withDeadline } from '../../support/deadline.js';
 import { pause } from '../../support/runtime/pause.js';
 
 const test = suite('deadline of a start');
@@ -17,6 +17,15 @@ test('without a limit, a start continues as long as it makes progress', async ()
   while (deadline.at < firstEnd + 4 * STEP_MS) deadline.advance();
   assert.is(await withDeadline('its end', 60_000, waiting), 'Timeout');
   assert.ok(performance.now() > firstEnd + 3.5 * STEP_MS, 'it has lasted a step longer than its progress');
+});
+
+test('progress extends the deadline while a step does not respond', async () => {
+  const deadline = new StartDeadline(null, 60_000, null, 'leader');
+  const { at } = deadline;
+  let applied = 0;
+  const work = eventually(() => (applied += 1) > 0 && deadline.at > at, 'an extension', 10_000);
+  assert.ok(await deadline.follow(work, () => applied));
+  deadline.end();
 });
 
 test('a limit is not extended', async () => {

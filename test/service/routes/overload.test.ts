@@ -12,7 +12,7 @@ import * as assert from 'uvu/assert';
 import { connectStateMachine, connectStore, startCluster, type ClusterError } from '../../../src/index.js';
 import type { Service } from '../../../src/service/service.js';
 import type { ServedMachine } from '../../../src/service/served.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
+import { codeOf, whileWriting, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
 import slow from '../../support/machines/slow-machine.js';
@@ -144,6 +144,18 @@ onBoth('maxPendingCalls refuses with 429, but no watch, waiting call or own call
     assert.is(await client.work(0), 2);
   }),
 );
+
+withEtcd('on etcd, a process starts while another keeps every replica busy', async (etcd) => {
+  const options = { ...optionsAt(etcd, 0, { prefix: '/busy' }), stateMachine, proposalTimeoutMs };
+  await using writer = await connectStateMachine(options);
+  await whileWriting(
+    () => writer.client(slow).work(25),
+    async () => {
+      await eventually(async () => (await writer.client(slow).count()) > 32, 'a backlog');
+      await (await connectStateMachine(options)).close();
+    },
+  );
+});
 
 test('maxPendingCalls needs a state machine and a positive integer', async () => {
   await rejects(startCluster({ maxPendingCalls: 5 }), /maxPendingCalls .* needs stateMachine/);
