@@ -7,7 +7,7 @@ import type { ActorSystem } from '../../runtime/actor-system.js';
 import { LinkHost } from './link-host.js';
 import type { NodeHost, NodeInstance } from './node-host.js';
 import { MAX_NODES } from '../../consensus/raft/limits.js';
-import { crossesRegions, type Regions } from '../options/regions.js';
+import { crossesRegions, joinRegion, type Regions } from '../options/regions.js';
 import type { ClusterActors } from './cluster-actors.js';
 
 export interface LinkTableOptions {
@@ -23,7 +23,9 @@ export interface LinkTableOptions {
 export class LinkTable {
   readonly #options: LinkTableOptions;
   readonly #links = new Map<string, LinkHost>();
+  /** Removed nodes stay listed, so that their replacements can join their regions. */
   #regions: Regions = [];
+  #hasRegions = false;
   #regionDelayMs = 0;
 
   constructor(options: LinkTableOptions) {
@@ -44,13 +46,21 @@ export class LinkTable {
 
   /** Delays the links between regions, also those that are created later. */
   async delayBetween(regions: Regions, delayMs: number): Promise<void> {
-    this.#regions = regions;
+    this.#regions = [...this.#options.nodes.keys()].reduce((known, id) => joinRegion(known, id), regions);
+    this.#hasRegions = regions.length > 0;
     this.#regionDelayMs = delayMs;
     await Promise.all(this.all().map((link) => this.#delay(link)));
   }
 
-  /** Creates the links from a new node to all others. */
-  connect(id: number): void {
+  /** The number of the node's region, from 1. Undefined until the user has put a node into a region. */
+  regionOf(id: number): number | undefined {
+    return this.#hasRegions ? this.#regions.findIndex((ids) => ids.includes(id)) + 1 : undefined;
+  }
+
+  /** Creates the links from a new node to all others. It joins the region of the node `regionOf`. */
+  connect(id: number, regionOf?: number): void {
+    this.#regions = joinRegion(this.#regions, id, regionOf);
+    this.#hasRegions ||= regionOf !== undefined;
     for (const other of this.#options.nodes.values()) {
       const link = this.#create(other.id < id ? [other.id, id] : [id, other.id]);
       this.#links.set(linkKey(id, other.id), link);

@@ -26,6 +26,12 @@ export function crossesRegions(regions: Regions, [a, b]: readonly [number, numbe
   return !regions.some((ids) => ids.includes(a) && ids.includes(b));
 }
 
+/** Puts a node into the region of the node `regionOf`, or else into a new one. A returning node keeps its region. */
+export function joinRegion(regions: Regions, id: number, regionOf = id): Regions {
+  const known = regions.some((ids) => ids.includes(regionOf)) ? regions : [...regions, [regionOf]];
+  return known.map((ids) => (ids.includes(regionOf) && !ids.includes(id) ? [...ids, id] : ids));
+}
+
 interface Distances {
   readonly regions: Regions;
   readonly linkDelayMs: number;
@@ -41,7 +47,7 @@ export function describeDoubtfulRegions(
   if (missing.length > 0)
     return [
       `The regions list ${missing.join(', ')}, but the cluster has only the nodes ${nodeIds.join(', ')}. ` +
-        'Start it with more nodes, since a node that is added later is its own region.',
+        'Start it with more nodes, since a node that is added later is its own region unless it gets regionOf.',
     ];
   if (regions.some((ids) => ids.length === nodeIds.length))
     return ['All nodes are in one region, so no link is delayed. List two regions or more.'];

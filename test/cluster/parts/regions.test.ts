@@ -78,6 +78,26 @@ test('a node that is added later is its own region, even if it is listed', async
   assert.match(warnings.join(), 'The regions list 2, but the cluster has only the nodes 1.');
 });
 
+test('a new node joins the region of a present or a removed node, and the status numbers the regions', () =>
+  withCluster('regionOf', { regions: [[2, 3]], linkDelayMs: 2, proposalTimeoutMs: 30_000 }, async (cluster) => {
+    const regionsOf = async () => (await cluster.status()).nodes.map(({ id, region }) => `${id} in ${region}`);
+    assert.equal(await regionsOf(), ['1 in 2', '2 in 1', '3 in 1']);
+    await rejects(cluster.addNode({ regionOf: 4 }), { code: 'NodeNotFound', message: /Node 4 has never existed/ });
+    await rejects(cluster.addNode({ regionOf: '1' as never }), /regionOf must be an integer/);
+    await cluster.removeNode(3);
+    await cluster.addNode({ regionOf: 3 });
+    await cluster.addNode({ regionOf: 1 });
+    assert.equal(await regionsOf(), ['1 in 2', '2 in 1', '4 in 1', '5 in 2']);
+    assert.equal(await farLinks(cluster), ['1-2', '1-4', '2-5', '4-5']);
+  }));
+
+test('without a delay, regionOf is refused, and the status has no regions', () =>
+  withCluster('no regions', { nodes: 1 }, async (cluster) => {
+    await rejects(cluster.addNode({ regionOf: 1 }), /Start the cluster with linkDelayMs/);
+    assert.equal(cluster.nodeIds, [1]);
+    assert.not.ok('region' in (await cluster.node(1).status()));
+  }));
+
 test('a link that has crashed gets its delay again', async () => {
   const threads: { delayMs: number; crash: () => void }[] = [];
   const spawn = () => {
