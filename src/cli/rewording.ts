@@ -14,6 +14,8 @@ const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   compareStates: 'Compare their states with conclave verify.',
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
   startTimeout: 'Check that etcd runs and has a majority.',
+  electionTimeout:
+    'Check the disk. If it is only slow, start conclave up with an --election-timeout of several times the duration of a sync.',
   // Only `conclave call` has a flag for the request id, and it adds that advice itself.
   requestId: 'It may still take effect.',
   tlsFiles: 'check the certificates',
@@ -34,6 +36,7 @@ const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
   ['diverged', ['compareResults', 'forceSnapshot']],
   ['forcedSnapshot', ['forceMethod']],
   ['notInVersion', ['upgrade', 'upgradeForCommand']],
+  ['slowSyncs', ['electionTimeout']],
   ['startTimeout', ['startTimeout']],
   ['tls', ['tlsFiles']],
 ]);

@@ -10,6 +10,8 @@ export const ADVICE = {
   compareStates: 'Compare their states with conclave verify, or cluster.verify().',
   proposalTimeout: 'Keep less in the state, or set a larger proposalTimeoutMs.',
   startTimeout: 'Set a larger startTimeoutMs to allow more time.',
+  electionTimeout:
+    'Check the disk. If it is only slow, raise electionTimeoutMs to several times the duration of a sync.',
   requestId: 'Retry it with the same request id. The error has it as details.requestId.',
   tlsFiles: 'check caFile, certFile and keyFile',
   restartBroker: 'Use restart().',

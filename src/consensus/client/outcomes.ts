@@ -91,8 +91,8 @@ export function queryCrashed(method: string | undefined, replica: string, cause:
 /** What a timeout's error gains if faults keep the Raft nodes from their majority. */
 export interface LostMajority {
   readonly message: string;
-  /** Absent if the majority is only slow. */
-  readonly details?: { readonly reason: 'lostMajority'; readonly faults: readonly MajorityFault[] };
+  /** It has no `reason` if the majority is only behind slow links. */
+  readonly details?: { readonly reason?: 'lostMajority' | 'slowSyncs'; readonly faults?: readonly MajorityFault[] };
 }
 
 interface TimeoutCauses {

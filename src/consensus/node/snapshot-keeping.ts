@@ -56,6 +56,12 @@ type SnapshotReason = 'log' | 'writes' | 'caller';
 /** `failure`: null unless a caller's snapshot has failed. */
 type Ended = (failure: ClusterError | null) => void;
 
+/** The shell's `now()` and `diskMs()` when a step began. */
+interface StepStart {
+  readonly at: number;
+  readonly diskMs: number;
+}
+
 export interface SnapshotKeepingOptions {
   readonly shell: StoreShell;
   readonly store: SnapshotStore;
@@ -204,9 +210,9 @@ export class SnapshotKeeping {
   /** A snapshot that is kept as a captured state is encoded only now, which also counts for the cooldown. */
   read(read: SnapshotRead): SnapshotPart {
     const { shell, store } = this.#options;
-    const startedAt = shell.now();
+    const start = this.#beginStep();
     const part = store.read(read);
-    const tookMs = this.#endStep(startedAt);
+    const tookMs = this.#endStep(start);
     if (tookMs > 0) this.#pacer.coolDown(tookMs, shell.now());
     this.#pacer.spentTime(tookMs);
     this.#schedule();
@@ -274,9 +280,9 @@ export class SnapshotKeeping {
   #begin(reason: SnapshotReason): void {
     this.#keepingMs = 0;
     this.#reason = reason;
-    const { shell, store, capture } = this.#options;
-    const startedAt = shell.now();
-    this.#pacer.beginSnapshot(reason === 'writes', startedAt);
+    const { store, capture } = this.#options;
+    const start = this.#beginStep();
+    this.#pacer.beginSnapshot(reason === 'writes', start.at);
     this.#keeping = store.keep({
       ...capture(),
       requested: this.#ended.length > 0,
@@ -284,14 +290,14 @@ export class SnapshotKeeping {
       trimsLog: reason === 'log',
     });
     this.#schedule();
-    this.#writeSlice(startedAt);
+    this.#writeSlice(start);
   }
 
-  #writeSlice(startedAt = this.#options.shell.now()): void {
+  #writeSlice(start = this.#beginStep()): void {
     const { shell, store, kept } = this.#options;
     const done = this.#step();
     if (done === null) return;
-    const tookMs = this.#endStep(startedAt);
+    const tookMs = this.#endStep(start);
     this.#keepingMs += tookMs;
     // The last step mostly waits for the disk, which takes no CPU time from the other nodes.
     this.#pacer.spentTime(done ? tookMs : this.#target.nodes * tookMs);
@@ -327,17 +333,24 @@ export class SnapshotKeeping {
     else if (isForLog) shell.warn(FAILED_SNAPSHOT, `${UNTRIMMED_LOG} Cause: ${message}`);
   }
 
+  #beginStep(): StepStart {
+    const { shell } = this.#options;
+    return { at: shell.now(), diskMs: shell.diskMs?.() ?? 0 };
+  }
+
   /** Returns the duration of a step, during which the thread was blocked. */
-  #endStep(startedAt: number): number {
+  #endStep(start: StepStart): number {
     const { shell, callTimeoutMs } = this.#options;
-    const tookMs = shell.now() - startedAt;
-    if (tookMs >= WARNED_SHARE_OF_TIMEOUT * callTimeoutMs) {
+    const tookMs = shell.now() - start.at;
+    if (tookMs < WARNED_SHARE_OF_TIMEOUT * callTimeoutMs) return tookMs;
+    const diskMs = (shell.diskMs?.() ?? 0) - start.diskMs;
+    const blocked = `A snapshot blocked the state machine for ${Math.round(tookMs)} ms, and calls time out after ${callTimeoutMs} ms.`;
+    if (diskMs > tookMs / 2)
       shell.warn(
-        'slow snapshot',
-        `A snapshot blocked the state machine for ${Math.round(tookMs)} ms, and calls time out after ${callTimeoutMs} ms. ` +
-          ADVICE.proposalTimeout,
+        'slow disk',
+        `${blocked} It waited ${Math.round(diskMs)} ms for the disk. Check the data folder's disk.`,
       );
-    }
+    else shell.warn('slow snapshot', `${blocked} ${ADVICE.proposalTimeout}`);
     return tookMs;
   }
 

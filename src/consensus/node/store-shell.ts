@@ -10,6 +10,8 @@ export interface StoreShell {
   /** The thread's monotonic clock, in milliseconds. */
   now(): number;
   unixMs(): number;
+  /** The time that the thread has spent in disk calls so far. Absent if the disk takes no time. */
+  diskMs?(): number;
   /** Restarts a running timer. The driver delivers the messages that have arrived before it fires a timer. */
   startTimer(timer: StoreTimer, delayMs: number): void;
   stopTimer(timer: StoreTimer): void;

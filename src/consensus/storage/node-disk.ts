@@ -7,6 +7,7 @@ import { BOOT_ID } from '../../base/platform/boot-id.js';
 import { openFile, removeAll, renamePath, syncFolder } from '../../base/platform/files.js';
 import { codeOf } from '../../base/errors/system-errors.js';
 import { diskFailure, type Disk, type DiskFile } from './disk.js';
+import type { DiskRecord } from './disk-record.js';
 import { lockKeeper, type HeldLock } from './lock-file.js';
 
 const OPEN_FLAGS = { create: 'w+', write: 'r+', read: 'r' } as const;
@@ -19,24 +20,33 @@ export interface NodeDiskOptions {
   readonly lock?: HeldLock;
   /** Called with the duration of each sync. */
   readonly synced?: (tookMs: number) => void;
+  /** Shows another thread whether this one is in a call. */
+  readonly record?: DiskRecord;
 }
 
 type Attempt = <T>(operation: string, path: string, call: () => T) => T;
 
 let openFiles = 0;
+let diskMs = 0;
 
 /** The files that the disks of this thread have opened and not closed. */
 export function countOpenFiles(): number {
   return openFiles;
 }
 
-export function createNodeDisk({ lock, synced }: NodeDiskOptions = {}): Disk {
-  const attempt = lock === undefined ? attemptFreely : attemptWith(lock);
+/** The time that this thread has spent in the calls of disks with a record. */
+export function countDiskMs(): number {
+  return diskMs;
+}
+
+export function createNodeDisk({ lock, synced, record }: NodeDiskOptions = {}): Disk {
+  const attempt = recording(lock === undefined ? attemptFreely : attemptWith(lock), record);
+  const attemptWithoutLock = recording(attemptFreely, record);
   return {
     open(path, mode) {
       const descriptor = attempt('open', path, () => openFile(path, OPEN_FLAGS[mode]));
       openFiles += 1;
-      return new NodeDiskFile({ path, descriptor, attempt, synced });
+      return new NodeDiskFile({ path, descriptor, attempt, attemptWithoutLock, synced });
     },
     list: (folder) => attempt('list', folder, () => (fs.existsSync(folder) ? fs.readdirSync(folder).sort() : [])),
     makeFolder(path) {
@@ -52,7 +62,7 @@ export function createNodeDisk({ lock, synced }: NodeDiskOptions = {}): Disk {
       attempt('sync', path, () => syncFolder(path));
     },
     folderId: (path) => attempt('inspect', path, () => String(fs.statSync(path, { bigint: true }).ino)),
-    usableBytes: (folder) => spaceOfDisk(folder)?.usableBytes ?? null,
+    usableBytes: (folder) => attemptWithoutLock('inspect', folder, () => spaceOfDisk(folder)?.usableBytes ?? null),
     bootId: BOOT_ID,
   };
 }
@@ -61,6 +71,7 @@ interface OpenFile {
   readonly path: string;
   readonly descriptor: number;
   readonly attempt: Attempt;
+  readonly attemptWithoutLock: Attempt;
   readonly synced: NodeDiskOptions['synced'];
 }
 
@@ -68,12 +79,14 @@ class NodeDiskFile implements DiskFile {
   readonly path: string;
   readonly #descriptor: number;
   readonly #attempt: Attempt;
+  readonly #attemptWithoutLock: Attempt;
   readonly #synced: NodeDiskOptions['synced'];
 
-  constructor({ path, descriptor, attempt, synced }: OpenFile) {
+  constructor({ path, descriptor, attempt, attemptWithoutLock, synced }: OpenFile) {
     this.path = path;
     this.#descriptor = descriptor;
     this.#attempt = attempt;
+    this.#attemptWithoutLock = attemptWithoutLock;
     this.#synced = synced;
   }
 
@@ -122,9 +135,23 @@ class NodeDiskFile implements DiskFile {
 
   /** Works even after the lock is lost. */
   close(): void {
-    attemptFreely('close', this.path, () => fs.closeSync(this.#descriptor));
+    this.#attemptWithoutLock('close', this.path, () => fs.closeSync(this.#descriptor));
     openFiles -= 1;
   }
+}
+
+function recording(attempt: Attempt, record: DiskRecord | undefined): Attempt {
+  if (record === undefined) return attempt;
+  return (operation, path, call) => {
+    const startedAt = performance.now();
+    record.noteStep();
+    try {
+      return attempt(operation, path, call);
+    } finally {
+      record.noteStep();
+      diskMs += performance.now() - startedAt;
+    }
+  };
 }
 
 function attemptWith(lock: HeldLock): Attempt {

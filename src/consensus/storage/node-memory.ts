@@ -3,6 +3,7 @@
  * write them. Memory that a node no longer needs is reused for the next one.
  */
 import type { Disk } from './disk.js';
+import { DiskRecord } from './disk-record.js';
 import { createLogFiles } from './log-files.js';
 import { createNodeDisk } from './node-disk.js';
 import { clearSharedMemory, createSharedDisk, createSharedMemory } from './shared-disk.js';
@@ -32,7 +33,16 @@ export function releaseFilesInMemory({ memory }: NodeFiles): void {
 }
 
 /** `synced` is called with the duration of each sync of a file; a disk in memory never syncs. */
-export function diskOf({ lock, memory }: NodeFiles, part: keyof NodeMemory, synced?: (tookMs: number) => void): Disk {
+export function diskOf(files: NodeFiles, part: keyof NodeMemory, synced?: (tookMs: number) => void): Disk {
+  const { lock, memory, diskRecord } = files;
   if (memory !== null) return createSharedDisk(memory[part]);
-  return createNodeDisk({ ...(lock === null ? {} : { lock }), ...(synced === undefined ? {} : { synced }) });
+  const record = new DiskRecord(diskRecord);
+  return createNodeDisk({
+    ...(lock !== null && { lock }),
+    record,
+    synced(tookMs) {
+      record.lastSyncMs = tookMs;
+      synced?.(tookMs);
+    },
+  });
 }

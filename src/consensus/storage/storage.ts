@@ -46,6 +46,8 @@ export interface NodeFiles {
   readonly lock: HeldLock | null;
   /** Null: on disk. */
   readonly memory: NodeMemory | null;
+  /** The memory of the `DiskRecord` of the thread that uses the files. */
+  readonly diskRecord?: SharedArrayBuffer;
 }
 
 export function isStorageIdentity(value: unknown): value is StorageIdentity {

@@ -163,7 +163,9 @@ function describeNode(
   }
   const last = known ?? checked;
   const silent = { ...NOTHING_KNOWN, ...(last === undefined ? {} : countsOf(last)), id, paused, answers: false };
-  if (up) return { ...silent, role: last === undefined || last.role === 'stopped' ? 'follower' : last.role };
+  // The status knows if another node has replaced a leader that does not respond.
+  const role = (paused ? last : (checked ?? known))?.role ?? 'follower';
+  if (up) return { ...silent, role: role === 'stopped' ? 'follower' : role };
   return {
     ...silent,
     role: 'stopped',
