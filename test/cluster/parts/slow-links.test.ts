@@ -70,6 +70,7 @@ test('a cluster that has a leader has not lost its majority, however slow its li
     const error = (await view.waitForIndex(1e9, { timeoutMs: 1 }).catch((thrown: unknown) => thrown)) as ClusterError;
     assert.match(error.message, /may respond slowly: links 1-2, 1-3, 2-3 are delayed/);
     assert.is(error.details['reason'], undefined);
+    assert.equal(error.details['faults'], ['delayed']);
   }));
 
 test.run();
