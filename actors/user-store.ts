@@ -12,6 +12,7 @@ import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import { importUserModule } from '../src/runtime/user-module.js';
 import { setCurrentNodeId } from '../src/definitions/node-id.js';
 import { NondeterminismCheck } from '../src/definitions/nondeterminism.js';
+import { isUpgradeEntry } from '../src/definitions/upgrade-entry.js';
 import { StateStore } from './state-store.js';
 import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 
@@ -35,7 +36,7 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
     return new StateStore(context, {
       // On a shared log, the store compares the results itself.
-      machine: withRecord(nondeterminism.watch(machine), record, files !== null),
+      machine: withRecord(nondeterminism.watch(machine), record, files !== null, isUpgradeEntry),
       controller: null,
       pendingRules: () => null,
       publish: () => null,

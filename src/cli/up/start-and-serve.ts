@@ -75,6 +75,10 @@ function slowSyncsError(error: unknown): CommandError | null {
 function stalledEntryError(error: unknown): CommandError | null {
   if (!(error instanceof ClusterError) || error.details['reason'] !== 'stalled') return null;
   const stall = error.details as unknown as NamedStall;
+  if (stall.method === 'migrate') {
+    const cause = describeStall(stall, 'Check it for an endless loop. If it is only slow, raise --timeout.');
+    return new CommandError(`Timed out during the upgrade. ${cause}`, ExitCode.timeout);
+  }
   if (stall.method !== 'apply') return null;
   const remedy =
     'If it never returns, correct it in place, under the same version: no replica has a result for that entry yet. If it is only slow, raise --timeout.';

@@ -1,11 +1,12 @@
 /** Keeps a started `up` running until Ctrl-C, the end of its handle, or the limit of `--exit-when-unready`. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../base/errors/errors.js';
-import { whyNotReady } from '../../service/readiness.js';
+import { checkReadiness, isMigrating } from '../../service/readiness.js';
 import { handleOf, type Servable, type ServedHandle } from '../../service/served.js';
 import { asSentence } from '../../base/text/words.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { formatDuration } from '../output/tables.js';
+import { UnreadyTime, type Readiness } from './unready-time.js';
 import type { ServingRequest } from './up-command.js';
 
 const POLL_INTERVAL_MS = 250;
@@ -27,21 +28,25 @@ export async function stayUp(
   if (error !== null) throw error;
 }
 
-/** Rejects once the handle has not been ready for `limitMs` without a break, after it was ready once. */
+async function probe(handle: ServedHandle): Promise<{ readiness: Readiness; reason: string }> {
+  try {
+    const status = await handle.status();
+    const reason = checkReadiness(status);
+    if (reason === null) return { readiness: 'ready', reason: '' };
+    return { readiness: isMigrating(status) ? 'migrating' : 'unready', reason };
+  } catch (error) {
+    return { readiness: 'unready', reason: messageOf(error) };
+  }
+}
+
+/** Rejects once the handle's `UnreadyTime` reaches `limitMs`. */
 export async function watchReadiness(handle: ServedHandle, limitMs: number, signal: AbortSignal): Promise<void> {
-  let hasBeenReady = false;
-  let unreadySince: number | null = null;
+  const unreadyTime = new UnreadyTime();
   while (!signal.aborted) {
-    const reason = await whyNotReady(handle).catch(messageOf);
-    if (reason === null) {
-      hasBeenReady = true;
-      unreadySince = null;
-    } else if (hasBeenReady) {
-      unreadySince ??= performance.now();
-      if (performance.now() - unreadySince >= limitMs) {
-        const message = `Not ready for ${formatDuration(limitMs)} (--exit-when-unready): ${asSentence(reason)}`;
-        throw new CommandError(message, ExitCode.failure);
-      }
+    const { readiness, reason } = await probe(handle);
+    if (unreadyTime.count(readiness, performance.now()) >= limitMs) {
+      const message = `Not ready for ${formatDuration(limitMs)} (--exit-when-unready): ${asSentence(reason)}`;
+      throw new CommandError(message, ExitCode.failure);
     }
     await delay(POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
   }

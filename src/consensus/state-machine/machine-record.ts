@@ -5,15 +5,17 @@
  */
 import { withoutErrorFields } from './outcome.js';
 import { hashResult } from './result-hash.js';
-import type { HostedStateMachine, StateMachine } from './state-machine.js';
+import type { HostedStateMachine } from './state-machine.js';
 import type { ParkedRead } from '../engine.js';
 
 /** A power of two, so that the count of results may overflow. */
 export const RECORDED_RESULTS = 2 ** 17;
 
-const METHODS = [null, 'apply', 'query', 'snapshot', 'restore'] as const;
+const METHODS = [null, 'apply', 'query', 'snapshot', 'restore', 'migrate'] as const;
+/** `migrate`: a definition's upgrade, in its trials and in the log. */
+export type RecordedMethod = NonNullable<(typeof METHODS)[number]>;
 /** Positions in `METHODS`. */
-const Method = { none: 0, apply: 1, query: 2, snapshot: 3, restore: 4 } as const;
+const Method = { none: 0, apply: 1, query: 2, snapshot: 3, restore: 4, migrate: 5 } as const;
 const Header = { results: 0, progress: 1, method: 2, isDefinition: 3, length: 4 } as const;
 /** The entry that is being applied, and the read that is being answered. */
 const Running = { index: 0, batch: 1, position: 2, length: 3 } as const;
@@ -43,7 +45,7 @@ export class MachineRecord {
     return Atomics.load(this.#header, Header.progress);
   }
 
-  get runningMethod(): keyof StateMachine | null {
+  get runningMethod(): RecordedMethod | null {
     return METHODS[Atomics.load(this.#header, Header.method)] ?? null;
   }
 
@@ -58,8 +60,8 @@ export class MachineRecord {
 
   /** A log index up to which all entries are applied. */
   get finishedIndex(): number {
-    const { runningIndex } = this;
-    return this.runningMethod === 'apply' ? runningIndex - 1 : runningIndex;
+    const { runningIndex, runningMethod } = this;
+    return runningMethod === 'apply' || runningMethod === 'migrate' ? runningIndex - 1 : runningIndex;
   }
 
   /** The read whose query is running, or was running when the thread ended. */
@@ -133,7 +135,12 @@ export function slotOf(position: number): number {
 }
 
 /** Wraps a user's machine, so that its calls are written to `record`, and its results too if a host reads them. */
-export function withRecord(machine: HostedStateMachine, record: MachineRecord, withResults = true): HostedStateMachine {
+export function withRecord(
+  machine: HostedStateMachine,
+  record: MachineRecord,
+  withResults = true,
+  isUpgrade: (entry: Uint8Array) => boolean = () => false,
+): HostedStateMachine {
   function run<Result>(method: number, call: () => Result): Result {
     record.noteProgress(method);
     try {
@@ -142,13 +149,20 @@ export function withRecord(machine: HostedStateMachine, record: MachineRecord, w
       record.noteProgress();
     }
   }
-  record.isDefinition = machine.definition !== undefined;
+  const { definition } = machine;
+  record.isDefinition = definition !== undefined;
   return {
     ...machine,
+    ...(definition !== undefined && {
+      definition: {
+        ...definition,
+        prepareUpgrade: (...given) => run(Method.migrate, () => definition.prepareUpgrade(...given)),
+      },
+    }),
     apply(command, context) {
       // The hot path needs no `finally`, since a throw ends the node.
       record.runningIndex = context.index;
-      record.noteProgress(Method.apply);
+      record.noteProgress(definition !== undefined && isUpgrade(command) ? Method.migrate : Method.apply);
       const result = machine.apply(command, context);
       record.noteProgress();
       if (withResults) record.addResult(context.index, hashResult(withoutErrorFields(result)));

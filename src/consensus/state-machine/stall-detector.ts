@@ -1,10 +1,9 @@
 /** Tells from samples of its record whether the thread of a user's state machine is blocked, and in which method. */
-import type { MachineRecord } from './machine-record.js';
-import type { StateMachine } from './state-machine.js';
+import type { MachineRecord, RecordedMethod } from './machine-record.js';
 
 /** A method that has not returned. For `apply`, `index` is the log index of its entry. */
 export interface Stall {
-  readonly method: keyof StateMachine;
+  readonly method: RecordedMethod;
   readonly index: number;
 }
 
@@ -18,7 +17,7 @@ export class StallDetector {
   }
 
   /** The method that has been running since the last sample or longer. Null if there is none. */
-  get method(): keyof StateMachine | null {
+  get method(): RecordedMethod | null {
     const { runningMethod, progress } = this.record;
     return progress === this.#progress ? runningMethod : null;
   }
