@@ -32,6 +32,10 @@ export const performance = {
   timeOrigin: nodePerformance.timeOrigin,
 };
 
+export function isClockStopped(): boolean {
+  return stoppedAt !== null;
+}
+
 /** Stops `performance.now()`, and so every deadline of this thread, until the result is called. */
 export function stopClock(): () => void {
   const stop = {};

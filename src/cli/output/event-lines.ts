@@ -3,6 +3,7 @@
 import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo } from '../../index.js';
 import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
 import { faultsEventText } from '../../cluster/faults/link-fault-text.js';
+import { describeTransfer } from '../../cluster/leadership/transfer-reason.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
 import { printable } from '../../base/text/printable.js';
 import { processText } from './engine-text.js';
@@ -58,7 +59,7 @@ export function clusterText(event: ClusterEvent): string {
     case 'leader':
       return details['leader'] === null
         ? 'no leader'
-        : `node ${shown(details['leader'])} leads term ${shown(details['term'])}`;
+        : `node ${shown(details['leader'])} leads term ${shown(details['term'])}${describeTransfer(details)}`;
     case 'controller':
       return controllerText(details);
     case 'health':

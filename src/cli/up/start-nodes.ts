@@ -30,7 +30,7 @@ export function clusterOptions(
   log: LogSink['write'],
   { timeoutMs, signal }: TimeLimit['wait'],
 ): ClusterOptions {
-  const { nodes, data, durability, logLevel, electionTimeoutMs, regions, linkDelayMs } = options;
+  const { nodes, data, durability, logLevel, electionTimeoutMs, regions, linkDelayMs, preferredLeaders } = options;
   const callTimeoutMs = fitTimeoutMs(DEFAULT_TIMEOUT_MS, linkDelayMs ?? 0);
   return {
     ...(logLevel === null ? {} : { logger: { level: logLevel, write: log } }),
@@ -42,6 +42,7 @@ export function clusterOptions(
     }),
     ...(regions !== undefined && { regions }),
     ...(linkDelayMs !== undefined && { linkDelayMs }),
+    ...(preferredLeaders !== undefined && { preferredLeaders }),
     startTimeoutMs: timeoutMs,
     signal,
   };

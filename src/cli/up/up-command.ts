@@ -62,6 +62,7 @@ export interface NodesRequest extends ServingRequest {
   electionTimeoutMs?: number;
   regions?: Regions;
   linkDelayMs?: number;
+  preferredLeaders?: number[];
 }
 
 /** The options for Kafka's metadata that do not depend on the engine. */
@@ -160,6 +161,11 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
       '--link-delay <duration>',
       'delay each direction between Raft nodes of different regions, such as 70ms',
       parseLinkDelay,
+    )
+    .option(
+      '--preferred-leaders <ids>',
+      'keep the leadership on a fit one of these Raft nodes, such as 3,4,5',
+      (text: string, earlier: number[] = []) => [...earlier, ...parseIds(text)],
     )
     .addOption(stateMachineOption())
     .option('--no-compare-results', 'with --state-machine: turn off the automatic checks of results and state')
@@ -293,7 +299,7 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
     data,
     durability,
     wipe,
-    ...timingOf(options),
+    ...raftOptionsOf(options),
     strict,
     ...(options.eager === true && { eager: true }),
     advice,
@@ -304,14 +310,17 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
   };
 }
 
-function timingOf(options: ParsedClusterOptions): Pick<NodesRequest, 'electionTimeoutMs' | 'regions' | 'linkDelayMs'> {
-  const { electionTimeout, regions, linkDelay } = options;
+function raftOptionsOf(
+  options: ParsedClusterOptions,
+): Pick<NodesRequest, 'electionTimeoutMs' | 'regions' | 'linkDelayMs' | 'preferredLeaders'> {
+  const { electionTimeout, regions, linkDelay, preferredLeaders } = options;
   if (regions !== undefined && linkDelay === undefined)
     throw usageError('--regions requires --link-delay, such as --link-delay 70ms.');
   return {
     ...(electionTimeout !== undefined && { electionTimeoutMs: electionTimeout }),
     ...(regions !== undefined && { regions }),
     ...(linkDelay !== undefined && { linkDelayMs: linkDelay }),
+    ...(preferredLeaders !== undefined && { preferredLeaders }),
   };
 }
 
@@ -388,6 +397,7 @@ const EMBEDDED_FLAGS = [
   'electionTimeout',
   'regions',
   'linkDelay',
+  'preferredLeaders',
 ] as const;
 
 function workOf(options: ParsedClusterOptions): UpWork {
@@ -442,6 +452,7 @@ export interface ParsedClusterOptions
   electionTimeout?: number;
   regions?: Regions;
   linkDelay?: number;
+  preferredLeaders?: number[];
 }
 
 /** Throws a usage `CommandError` if killing the leader would leave no majority. */

@@ -1,7 +1,16 @@
 /** The headings of the flags of `conclave up`, and the text that follows them in its help. */
 
 export const UP_FLAG_GROUPS = {
-  'Raft nodes:': ['nodes', 'data', 'durability', 'wipe', 'election-timeout', 'regions', 'link-delay'],
+  'Raft nodes:': [
+    'nodes',
+    'data',
+    'durability',
+    'wipe',
+    'election-timeout',
+    'regions',
+    'link-delay',
+    'preferred-leaders',
+  ],
   'Your own state machine:': ['state-machine', 'no-compare-results', 'call-token', 'idempotency-key', 'max-call-bytes'],
   'The HTTP service:': ['listen', 'token', 'read-only', 'allow-host', 'exit-when-unready'],
   'etcd, in place of the Raft nodes:': [

@@ -241,9 +241,15 @@ export class Reads {
     this.#retry();
   }
 
-  /** Ends one read of a batch that has no response. */
-  failSent(link: ReadLink, { batch, position }: ParkedRead, errorOf: (read: Read) => ClusterError): void {
+  /** One read of a batch that has no response. Undefined once its caller has gone. */
+  findSent(link: ReadLink, { batch, position }: ParkedRead): Read | undefined {
     const read = (link.reads.linearizable.get(batch) ?? link.reads.local.get(batch))?.[position];
+    return read !== undefined && this.#pending.has(read) ? read : undefined;
+  }
+
+  /** Ends one read of a batch that has no response. */
+  failSent(link: ReadLink, sent: ParkedRead, errorOf: (read: Read) => ClusterError): void {
+    const read = this.findSent(link, sent);
     if (read !== undefined) this.#fail(read, errorOf(read));
   }
 

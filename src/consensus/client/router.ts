@@ -158,6 +158,17 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     if (link !== undefined) this.#reads.failSent(link, read, ({ method }) => queryCrashed(method, replica, cause));
   }
 
+  /** The deadline of a read to which this node has not responded. Null once its caller has gone. */
+  deadlineOfSentRead(id: number, read: ParkedRead): number | null {
+    const link = this.#links.get(id);
+    return (link && this.#reads.findSent(link, read)?.deadline) ?? null;
+  }
+
+  failSentRead(id: number, read: ParkedRead, error: ClusterError): void {
+    const link = this.#links.get(id);
+    if (link !== undefined) this.#reads.failSent(link, read, () => error);
+  }
+
   /** A majority of the voters is lost with their logs. No call can ever succeed, so none waits. */
   setPermanentlyLost(lost: boolean): void {
     if (this.#ended === 'stopped') return;

@@ -6,7 +6,7 @@ import { ClusterError, invalid } from '../../base/errors/errors.js';
 import { remainingMs, timeoutMessage, type Deadline } from '../../consensus/client/waiting.js';
 import { performance } from '../../base/time/real-time.js';
 import { STATUS_TIMEOUT_MS } from '../metrics/gather.js';
-import type { ClusterHost } from './cluster-host.js';
+import type { ClusterHost } from '../hosts/cluster-host.js';
 
 /** The pause after a failed attempt, as a multiple of its duration. */
 const PAUSE_FACTOR = 3;

@@ -1,0 +1,27 @@
+/** The transfer of the leadership before a leader stops. */
+import { ClusterError } from '../../base/errors/errors.js';
+import { includesMember } from '../../consensus/raft/configuration.js';
+import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { NodeHost } from '../hosts/node-host.js';
+import { gatherCandidates } from './candidates.js';
+import { chooseSuccessor } from './fitness.js';
+
+/** Does nothing unless the node leads, and another one can take over. */
+export async function handOver(host: ClusterHost, node: NodeHost): Promise<void> {
+  if (host.router.leader()?.id !== node.id || node.paused) return;
+  const raft = node.running().raft.within(host.options.electionTimeoutMs * 2);
+  const { committedBefore } = host.keeper;
+  try {
+    const { nodes } = await gatherCandidates(host, node);
+    const status = await raft.status();
+    const followers = status.followers
+      .filter(({ member, connected }) => connected && includesMember(status.configuration.voters, member))
+      .sort((one, other) => other.matchIndex - one.matchIndex)
+      .flatMap(({ member }) => nodes.filter(({ id }) => id === member.id));
+    const successor = chooseSuccessor(followers, host.options.preferredLeaders, committedBefore);
+    if (successor !== undefined) await raft.transferLeadership(successor);
+  } catch (error) {
+    // The node stops in any case. The others elect a leader once its threads have ended.
+    if (!(error instanceof ClusterError)) throw error;
+  }
+}

@@ -1,0 +1,151 @@
+/** Runs the option `preferredLeaders`: checks the nodes at intervals, and makes the transfers that the policy wants. */
+import { ClusterError } from '../../base/errors/errors.js';
+import { warn } from '../../base/errors/warn.js';
+import { clearTimeout, isClockStopped, performance, setTimeout } from '../../base/time/real-time.js';
+import { deadlineIn, remainingMs, type Deadline } from '../../consensus/client/waiting.js';
+import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { NodeHost } from '../hosts/node-host.js';
+import { STATUS_TIMEOUT_MS } from '../metrics/gather.js';
+import { BLOCKED_AFTER_MS, describeBlocked } from '../status.js';
+import { gatherCandidates, hasWorkingPreferred, usableLinks } from './candidates.js';
+import { TransferPolicy, type Transfer } from './transfer-policy.js';
+
+/** A round trip is added, so that a distant node can apply a commit before the next check. */
+const INTERVAL_MS = 250;
+
+export class LeaderKeeper {
+  readonly #host: ClusterHost;
+  readonly #policy: TransferPolicy;
+  #timer: NodeJS.Timeout | undefined;
+  /** The transfer that is running. */
+  #transfer: Transfer | null = null;
+  #userTransfers = 0;
+  #breakpointAt = Number.NEGATIVE_INFINITY;
+
+  constructor(host: ClusterHost) {
+    this.#host = host;
+    this.#policy = new TransferPolicy(host.options.preferredLeaders);
+  }
+
+  get committedBefore(): number {
+    return this.#policy.committedBefore;
+  }
+
+  /** Waits a limited time for a preferred leader, and then continues in the background. */
+  async start(start: Deadline): Promise<void> {
+    const { options, changes } = this.#host;
+    if (options.preferredLeaders.length === 0) return;
+    // The preference must not use up the time of the start.
+    const limit = deadlineIn(Math.min(options.proposalTimeoutMs, remainingMs(start) / 2), null, 'a preferred leader');
+    await changes.until(() => this.#checkAtStart(limit), limit).catch(unlessClusterError);
+    this.#arm();
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
+
+  /** Call it when the leader changes. Returns the details that its event gains. */
+  noteLeader(id: number | null): Partial<Pick<Transfer, 'from' | 'reason'>> {
+    this.#policy.noteLeader(id, performance.now(), this.#userTransfers > 0);
+    const transfer = this.#transfer;
+    return transfer?.to === id ? { from: transfer.from, reason: transfer.reason } : {};
+  }
+
+  /** Runs a user's transfer without interference, and warns if it will be undone. */
+  async allowTransfer(to: number, transfer: () => Promise<void>): Promise<void> {
+    this.#userTransfers += 1;
+    await transfer().finally(() => (this.#userTransfers -= 1));
+    const { preferredLeaders } = this.#host.options;
+    const leader = this.#host.nodes.get(to);
+    if (leader === undefined || preferredLeaders.includes(to) || !hasWorkingPreferred(this.#host, leader)) return;
+    warn(
+      `The transfer to node ${to} will be undone, since the preferred leaders are ${preferredLeaders.join(', ')}. ` +
+        `To keep it, start the cluster with node ${to} among them.`,
+    );
+  }
+
+  async #checkAtStart(limit: Deadline): Promise<true | null> {
+    const host = this.#host;
+    host.checkRuns();
+    await this.#check(remainingMs(limit));
+    const leader = this.#findLeader();
+    if (leader === undefined) return null;
+    return host.options.preferredLeaders.includes(leader.id) || !hasWorkingPreferred(host, leader) || null;
+  }
+
+  #arm(): void {
+    if (this.#host.stopped) return;
+    const roundTripMs = Math.max(0, ...usableLinks(this.#host).map((link) => link.roundTripMs));
+    this.#timer = setTimeout(() => void this.#check().then(() => this.#arm()), INTERVAL_MS + roundTripMs).unref();
+  }
+
+  /** Undefined unless a leader has committed an entry of its term, and no one else is replacing it. */
+  #findLeader(): NodeHost | undefined {
+    const { router, nodes, leaving } = this.#host;
+    const leader = router.leader();
+    if (leader?.committedInTerm !== true || this.#userTransfers > 0 || leaving.has(leader.id)) return undefined;
+    const node = nodes.get(leader.id);
+    return node?.paused === false && !node.isEnding ? node : undefined;
+  }
+
+  async #check(limitMs = Number.POSITIVE_INFINITY): Promise<void> {
+    const leader = this.#findLeader();
+    if (leader === undefined) return;
+    const candidates = await gatherCandidates(this.#host, leader);
+    const now = performance.now();
+    if (isClockStopped()) this.#breakpointAt = now;
+    // A machine that was paused in a debugger looks blocked until its call returns, so it gets the whole time again.
+    if (now < this.#breakpointAt + BLOCKED_AFTER_MS || leader !== this.#findLeader()) return;
+    if (leader.isMachineBlocked) this.#rejectRunningWatch(leader);
+    const transfer = this.#policy.decide({
+      ...candidates,
+      now,
+      leaderId: leader.id,
+      isLeaderBlocked: leader.isBlocked,
+      isQueryRunning: this.#findQueryDeadline(leader) !== null,
+    });
+    if (transfer !== null) await this.#attempt(leader, transfer, limitMs);
+  }
+
+  /** The deadline of the slow query that the leader runs. Null if there is none, or its caller has gone. */
+  #findQueryDeadline(leader: NodeHost): number | null {
+    const read = leader.instance?.record?.runningRead ?? null;
+    if (read === null || this.#host.replicas?.stallOf(leader)?.method !== 'query') return null;
+    return this.#host.router.deadlineOfSentRead(leader.id, read);
+  }
+
+  /** A watch has no deadline, so it would follow the leadership and block one node after the other. */
+  #rejectRunningWatch(leader: NodeHost): void {
+    const read = leader.instance?.record?.runningRead ?? null;
+    if (read === null || this.#findQueryDeadline(leader) !== Number.POSITIVE_INFINITY) return;
+    const cause = describeBlocked(`node ${leader.id}`, 'query');
+    const message = `The watch has ended, because ${cause}. Check its query for an endless loop or slow work.`;
+    const error = new ClusterError('InvalidArgument', message, { reason: 'queryBlocked' });
+    this.#host.router.failSentRead(leader.id, read, error);
+  }
+
+  async #attempt(leader: NodeHost, transfer: Transfer, limitMs: number): Promise<void> {
+    const { router, options, changes } = this.#host;
+    const startedAt = performance.now();
+    const timeoutMs = Math.min(limitMs, 2 * options.electionTimeoutMs + STATUS_TIMEOUT_MS);
+    this.#transfer = transfer;
+    try {
+      const refused = await leader.running().raft.within(timeoutMs).transferLeadership(transfer.to);
+      // The old leader's response can overtake the report of the new one.
+      const reported = deadlineIn(Math.min(limitMs, STATUS_TIMEOUT_MS), null, 'the new leader');
+      if (refused === null) await changes.until(() => router.leader()?.id === transfer.to || null, reported);
+    } catch (error) {
+      unlessClusterError(error);
+    }
+    this.#transfer = null;
+    const now = performance.now();
+    if (router.leader()?.id === transfer.to) this.#policy.noteSuccess(transfer.to, now);
+    else this.#policy.noteFailure(transfer.to, now - startedAt, now);
+  }
+}
+
+/** A transfer is optional, so a node that ends or does not respond fails nothing else. */
+function unlessClusterError(error: unknown): void {
+  if (!(error instanceof ClusterError)) throw error;
+}
