@@ -165,7 +165,7 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
     .option(
       '--preferred-leaders <ids>',
       'keep the leadership on a fit one of these Raft nodes, such as 3,4,5',
-      (text: string, earlier: number[] = []) => [...earlier, ...parseIds(text)],
+      (text: string, earlier?: number[]) => [...(earlier ?? []), ...parseIds(text)],
     )
     .addOption(stateMachineOption())
     .option('--no-compare-results', 'with --state-machine: turn off the automatic checks of results and state')

@@ -15,7 +15,7 @@ export interface LeaderCheck {
   readonly now: number;
   readonly leaderId: number;
   readonly isLeaderBlocked: boolean;
-  /** The leader runs a slow query whose caller still waits. The query would follow it, and hold up the next node too. */
+  /** The leader runs a slow query whose caller still waits. The query would hold up the next leader too. */
   readonly isQueryRunning: boolean;
   readonly commitIndex: number;
   readonly nodes: readonly Candidate[];

@@ -164,13 +164,16 @@ function describeNode(
   const last = known ?? checked;
   const silent = { ...NOTHING_KNOWN, ...(last === undefined ? {} : countsOf(last)), id, paused, answers: false };
   // The status knows if another node has replaced a leader that does not respond.
-  const role = (paused ? last : (checked ?? known))?.role ?? 'follower';
-  if (up) return { ...silent, role: role === 'stopped' ? 'follower' : role };
+  if (up) return { ...silent, role: runningRoleOf(paused ? last : (checked ?? known)) };
   return {
     ...silent,
     role: 'stopped',
     ...(checked?.stopReason === undefined ? {} : { stopReason: checked.stopReason }),
   };
+}
+
+function runningRoleOf(last: DashboardNode | NodeStatus | undefined): NodeStatus['role'] {
+  return last === undefined || last.role === 'stopped' ? 'follower' : last.role;
 }
 
 const NOTHING_KNOWN = { voter: false, term: 0, commitIndex: 0, appliedIndex: 0, lastLogIndex: 0, snapshotIndex: 0 };

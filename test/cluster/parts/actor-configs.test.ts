@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { ClusterHost } from '../../../src/cluster/hosts/cluster-host.js';
 import { LinkHost } from '../../../src/cluster/hosts/link-host.js';
 import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
+import { DiskRecord } from '../../../src/consensus/storage/disk-record.js';
 import { unflatten, type FlatFrame } from '../../../src/consensus/transport/flat-frames.js';
 import type { LinkConfig } from '../../../src/consensus/transport/link-state.js';
 import type { NodeToLink } from '../../../src/consensus/transport/messages.js';
@@ -73,8 +74,11 @@ test("each option reaches its actor, and a restart changes only the node's insta
           identity: { clusterId, member },
           durability: 'os',
           memory: null,
+          diskRecord: new DiskRecord().memory,
         };
         const limits = { ...defaultRaftLimits, trailingEntries: 45 };
+        const records = [...raft, ...store].map((config) => config.files?.diskRecord);
+        assert.is(new Set(records).size, 6, 'each thread has its own record of disk calls');
         for (const { hello, ...config } of lastTwo(raft)) {
           assert.equal([hello.clusterId, hello.member], [clusterId, member]);
           assert.equal(config, { ...durations, files, bootstrap, limits, seed: 77 + hello.instanceId });
