@@ -116,16 +116,27 @@ async function takeStep(
 ): Promise<Obstacle | 'done' | null> {
   const leader = host.leader();
   if (leader === null) return 'notLeader';
-  try {
+  const ask = async (): Promise<Obstacle | 'done' | null> => {
     const status = await leader.within(remainingMs(deadline)).status();
     if (status.role !== 'leader' || !status.committedInTerm) return 'notLeader';
     const step = nextStep(status);
     if (step === 'notCaughtUp' || step === 'done') return step;
-    return await leader.within(remainingMs(deadline)).changeMembership(step);
+    return leader.within(remainingMs(deadline)).changeMembership(step);
+  };
+  const asking = new AbortController();
+  // A stalled leader does not respond, even after another node has replaced it.
+  const replaced = host.changes.until(
+    () => ((host.leader() ?? leader) === leader ? null : ('noResponse' as const)),
+    deadlineIn(Number.POSITIVE_INFINITY, asking.signal, 'another leader'),
+  );
+  try {
+    return await Promise.race([ask(), replaced]);
   } catch (error) {
     // The leader ended or is blocked. The next leader's configuration shows whether the step was taken.
     if (error instanceof ClusterError) return 'noResponse';
     throw error;
+  } finally {
+    asking.abort();
   }
 }
 

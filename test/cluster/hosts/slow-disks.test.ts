@@ -39,6 +39,11 @@ test('a stalled leader is named and replaced, and its removal does not hold up o
         assert.is(nodes[0]?.role, 'follower');
         await eventually(async () => (await whyNotReady(cluster)) === null, 'the readiness');
 
+        const successor = await cluster.waitForLeader();
+        await successor.kill();
+        assert.match((await whyNotReady(cluster)) ?? '', /^no leader/);
+        await successor.restart();
+
         const waiting = new AbortController();
         const removal = cluster.removeNode(1, { signal: waiting.signal });
         await eventually(() => !cluster.nodeIds.includes(1), 'the removal to commit');
@@ -54,6 +59,21 @@ test('a stalled leader is named and replaced, and its removal does not hold up o
       });
       await restored;
       assert.equal(cluster.nodeIds, [1, 2, 3]);
+    }),
+  ));
+
+test('the removal of a leader that stalls in that very change continues with the next leader', () =>
+  withSlowDisks(({ dataDir, whileStalled }) =>
+    withCluster('stalled removal', { ...OPTIONS, dataDir }, async (cluster) => {
+      await cluster.transferLeadership(1);
+      await cluster.waitForHealthy();
+      const { removed } = await whileStalled(1, async () => {
+        const removal = cluster.removeNode(1);
+        await Promise.race([removal, eventually(() => !cluster.nodeIds.includes(1), 'the removal to commit')]);
+        return { removed: removal };
+      });
+      await removed;
+      assert.equal(nodeFolders(dataDir), ['node-2', 'node-3']);
     }),
   ));
 

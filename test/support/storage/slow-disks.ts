@@ -3,12 +3,15 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withDataDir } from './data-dirs.js';
 
-/** A stall waits for a child process, because ending a thread would interrupt `Atomics.wait`. */
+/**
+ * A stall waits for a child process, because ending a thread would interrupt `Atomics.wait`. The child also ends after
+ * four minutes, since a test that has crashed cannot exit before that.
+ */
 const PRELOAD = `
   const fs = require('node:fs');
   const { join } = require('node:path');
   const { execFileSync } = require('node:child_process');
-  const WAIT = 'setInterval(() => fs.existsSync(process.argv[1]) || process.exit(), 50)';
+  const WAIT = 'setInterval(() => (fs.existsSync(process.argv[1]) && process.uptime() < 240) || process.exit(), 50)';
   const { openSync, fdatasyncSync } = fs;
   const paths = new Map();
   fs.openSync = (path, ...rest) => {
