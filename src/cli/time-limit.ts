@@ -1,4 +1,5 @@
 /** The `--timeout` of a command that starts a cluster. Time in which the process could not run does not count. */
+import { ClusterError } from '../base/errors/errors.js';
 import { Allowance } from '../base/time/allowance.js';
 import { CommandError, ExitCode, isTimeout } from './errors.js';
 import { MAX_TIMEOUT_MS } from './options.js';
@@ -23,9 +24,10 @@ export class TimeLimit {
     return !(error instanceof CommandError) && (this.#allowance.signal.aborted || isTimeout(error));
   }
 
-  /** `step`: what the command was doing. Advises `--timeout` only if that limit has passed. */
+  /** `step`: what the command was doing. Advises `--timeout` only if that limit has passed, and may help. */
   error(step: string, cause: unknown): CommandError {
-    if (isTimeout(cause) && !this.#allowance.signal.aborted)
+    const areSyncsSlow = cause instanceof ClusterError && cause.details['reason'] === 'slowSyncs';
+    if (areSyncsSlow || (isTimeout(cause) && !this.#allowance.signal.aborted))
       return new CommandError(`Timed out: ${asSentence(step)} ${inCommandTerms(cause)}`, ExitCode.timeout);
     const message = `Timed out after ${formatDuration(this.#limitMs)}: ${asSentence(step)} Raise --timeout to allow more time.`;
     return new CommandError(message, ExitCode.timeout);

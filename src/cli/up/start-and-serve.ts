@@ -7,7 +7,6 @@ import { coloursFor, withPlainText } from '../output/screen.js';
 import { checkAddress, serve } from './serving.js';
 import type { Terminal } from '../output/terminal.js';
 import type { ServingRequest } from './up-command.js';
-import { inCommandTerms } from '../rewording.js';
 import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
 import { describeStall, type NamedStall } from '../../cluster/stalled-machine.js';
@@ -57,19 +56,12 @@ export async function startAndServe<Options extends ServingRequest, Served exten
     await stayUp(served, options, terminal.interrupt, (signal) => writeEvents(handleOf(served), store, signal, stderr));
     return ExitCode.ok;
   } catch (error) {
-    throw limit.hasTimedOut(error)
-      ? (stalledEntryError(error) ?? slowSyncsError(error) ?? limit.error(progress.step, error))
-      : error;
+    throw limit.hasTimedOut(error) ? (stalledEntryError(error) ?? limit.error(progress.step, error)) : error;
   } finally {
     limit.end();
     progress.stop();
     for (const end of endings) await end();
   }
-}
-
-function slowSyncsError(error: unknown): CommandError | null {
-  if (!(error instanceof ClusterError) || error.details['reason'] !== 'slowSyncs') return null;
-  return new CommandError(inCommandTerms(error), ExitCode.timeout);
 }
 
 function stalledEntryError(error: unknown): CommandError | null {

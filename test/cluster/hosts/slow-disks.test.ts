@@ -6,6 +6,7 @@ import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { inCommandTerms } from '../../../src/cli/rewording.js';
+import { TimeLimit } from '../../../src/cli/time-limit.js';
 import { internalsOf } from '../../../src/cluster/internals.js';
 import { startCluster, type Cluster, type ClusterError, type ClusterStatus } from '../../../src/index.js';
 import { whyNotReady } from '../../../src/service/readiness.js';
@@ -125,12 +126,15 @@ test('slow syncs that prevent an election are named in the status, and in the er
       assert.match(error.message, cause);
       assert.match(inCommandTerms(error), '--election-timeout');
     });
-    const { message } = (await startCluster(options).then(
+    const failure = (await startCluster(options).then(
       (cluster) => cluster.stop(),
       (thrown: unknown) => thrown,
     )) as ClusterError;
-    assert.match(message, cause);
-    assert.not.match(message, 'startTimeoutMs');
+    assert.match(failure.message, cause);
+    assert.not.match(failure.message, 'startTimeoutMs');
+    const limit = new TimeLimit(0, new AbortController().signal);
+    await eventually(() => limit.wait.signal.aborted, "the command's limit");
+    assert.match(limit.error('Starting', failure).message, '--election-timeout');
   }));
 
 test.run();
