@@ -10,7 +10,7 @@ import { TimeLimit } from '../../../src/cli/time-limit.js';
 import { internalsOf } from '../../../src/cluster/internals.js';
 import { startCluster, type Cluster, type ClusterError, type ClusterStatus } from '../../../src/index.js';
 import { whyNotReady } from '../../../src/service/readiness.js';
-import { registerBrokers, withCluster } from '../../support/clusters.js';
+import { codeOf, registerBrokers, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import failing from '../../support/machines/failing-machine.js';
 import { nodeFolders } from '../../support/storage/data-dirs.js';
@@ -83,10 +83,10 @@ test('a new node whose disk stalls is not shown as stopped, and its failed addit
     withCluster('stalled learner', { ...OPTIONS, nodes: 1, dataDir }, async (cluster) => {
       await whileStalled(2, async () => {
         const adding = new AbortController();
-        const failure = rejects(cluster.addNode({ signal: adding.signal }), { code: 'Aborted' });
+        const failure = codeOf(cluster.addNode({ signal: adding.signal }));
         assert.is.not((await statusOnceBlocked(cluster)).nodes[1]?.role, 'stopped');
         adding.abort();
-        await failure;
+        assert.is(await failure, 'Aborted');
         assert.equal(nodeFolders(dataDir), ['node-1', 'node-2']);
       });
       await eventually(() => nodeFolders(dataDir).length === 1, 'the folder to be removed');

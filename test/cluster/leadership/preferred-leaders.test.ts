@@ -11,7 +11,7 @@ import { resolveOptions } from '../../../src/cluster/options/options.js';
 import { resolveConnectOptions } from '../../../src/etcd/connect-options.js';
 import type { Cluster, ClusterEvent } from '../../../src/index.js';
 import { withUp } from '../../support/cli/up.js';
-import { withCluster } from '../../support/clusters.js';
+import { codeOf, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { asOneTest } from '../../support/fixtures.js';
 import { withDebugger } from '../../support/runtime/debugger.js';
@@ -103,14 +103,13 @@ test('without a preference, a clean stop passes over a replica that has the whol
 test('a blocking query keeps the leader until its caller has gone, and a blocking watch is rejected', () =>
   withCluster('blocked', { ...OPTIONS, stateMachine, preferredLeaders: [1] }, async (cluster) => {
     const caller = new AbortController();
-    const query = rejects(cluster.client(uneven, { signal: caller.signal }).block(), { code: 'Aborted' });
+    const query = codeOf(cluster.client(uneven, { signal: caller.signal }).block());
     await eventually(() => blockedNodesOf(cluster), 'the query to block');
-    const written = cluster.client(uneven).add(7);
+    const written = codeOf(cluster.client(uneven).add(7));
     await waitForChecks(1_000);
     assert.is(await leaderOf(cluster), 1);
     caller.abort();
-    await query;
-    assert.is(await written, 1);
+    assert.equal([await query, await written], ['Aborted', '']);
     const { leader, from, reason } = lastLeaderEvent(cluster);
     assert.equal([from, reason], [1, 'blocked']);
 
@@ -122,11 +121,11 @@ test('a blocking query keeps the leader until its caller has gone, and a blockin
 test('a breakpoint causes no transfer', () =>
   withCluster('breakpoint', { ...OPTIONS, stateMachine, preferredLeaders: [1] }, (cluster) =>
     withDebugger('metadata-store (node 1)', async (resume) => {
-      const written = cluster.client(uneven).pauseInDebugger();
+      const written = codeOf(cluster.client(uneven).pauseInDebugger());
       await eventually(() => blockedNodesOf(cluster), 'the node to look blocked');
       await waitForChecks(1_000);
       await resume();
-      await written;
+      assert.is(await written, '');
       assert.is(await leaderOf(cluster), 1);
       assert.not.ok(cluster.recentEvents().some(({ reason }) => reason === 'blocked'));
     }),
