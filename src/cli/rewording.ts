@@ -15,6 +15,8 @@ const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
   maxPendingCalls: 'start conclave up with --max-pending-calls',
   startTimeout: 'Check that etcd runs and has a majority.',
+  electionTimeout:
+    'Check the disk. If it is only slow, start conclave up with an --election-timeout of several times the duration of a sync.',
   // Only `conclave call` has a flag for the request id, and it adds that advice itself.
   requestId: 'It may still take effect.',
   tlsFiles: 'check the certificates',
@@ -35,6 +37,7 @@ const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
   ['diverged', ['compareResults', 'forceSnapshot']],
   ['forcedSnapshot', ['forceMethod']],
   ['notInVersion', ['upgrade', 'upgradeForCommand']],
+  ['slowSyncs', ['electionTimeout']],
   ['startTimeout', ['startTimeout']],
   ['tls', ['tlsFiles']],
 ]);

@@ -37,6 +37,10 @@ export function processNow(): number {
   return performance.timeOrigin + realNow();
 }
 
+export function isClockStopped(): boolean {
+  return stoppedAt !== null;
+}
+
 /** Stops `performance.now()`, and so every deadline of this thread, until the result is called. */
 export function stopClock(): () => void {
   const stop = {};

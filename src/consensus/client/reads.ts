@@ -252,7 +252,7 @@ export class Reads {
 
   #parkedAnswered(link: ReadLink, { index, answers }: ParkedResults): void {
     for (const result of answers) {
-      const read = link.parked.get(nameOfParked(result)) ?? findSent(link, result);
+      const read = link.parked.get(nameOfParked(result)) ?? findInBatch(link, result);
       if (read === undefined) continue;
       if (link.parked.delete(nameOfParked(result))) read.parked = null;
       this.#countAnswer(link, read);
@@ -305,9 +305,15 @@ export class Reads {
     this.#retry();
   }
 
+  /** One read of a batch that has no response. Undefined once its caller has gone. */
+  findSent(link: ReadLink, sent: ParkedRead): Read | undefined {
+    const read = findInBatch(link, sent);
+    return read !== undefined && this.#pending.has(read) ? read : undefined;
+  }
+
   /** Ends one read of a batch that has no response. */
-  failSent(link: ReadLink, name: ParkedRead, errorOf: (read: Read) => ClusterError): void {
-    const read = findSent(link, name);
+  failSent(link: ReadLink, sent: ParkedRead, errorOf: (read: Read) => ClusterError): void {
+    const read = this.findSent(link, sent);
     if (read !== undefined) this.#fail(read, errorOf(read));
   }
 
@@ -451,7 +457,7 @@ function firstOf({ waiting }: ReadLane): Read | undefined {
   return waiting.values().next().value;
 }
 
-function findSent({ reads }: ReadLink, { batch, position }: ParkedRead): Read | undefined {
+function findInBatch({ reads }: ReadLink, { batch, position }: ParkedRead): Read | undefined {
   return (reads.linearizable.get(batch) ?? reads.local.get(batch))?.[position];
 }
 

@@ -1,6 +1,7 @@
 /** The text for a cluster event: one line, made from plain data whose fields depend on the kind. */
 import type { ClusterEvent, HealthProblem } from '../../index.js';
 import { faultsEventText } from '../../cluster/faults/link-fault-text.js';
+import { describeTransfer } from '../../cluster/leadership/transfer-reason.js';
 import { reasonText } from './reason-text.js';
 
 export interface EventLine {
@@ -41,9 +42,9 @@ function describe(event: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
   }
 }
 
-function describeLeader({ leader, term }: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
+function describeLeader({ leader, term, ...details }: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
   if (typeof leader !== 'number') return { text: 'no leader', tone: 'bad' };
-  return { text: `node ${leader} leads in term ${String(term)}`, tone: 'good' };
+  return { text: `node ${leader} leads in term ${String(term)}${describeTransfer(details)}`, tone: 'good' };
 }
 
 function describeController({ writer, here, term }: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {

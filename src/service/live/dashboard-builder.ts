@@ -163,12 +163,17 @@ function describeNode(
   }
   const last = known ?? checked;
   const silent = { ...NOTHING_KNOWN, ...(last === undefined ? {} : countsOf(last)), id, paused, answers: false };
-  if (up) return { ...silent, role: last === undefined || last.role === 'stopped' ? 'follower' : last.role };
+  // The status knows if another node has replaced a leader that does not respond.
+  if (up) return { ...silent, role: runningRoleOf(paused ? last : (checked ?? known)) };
   return {
     ...silent,
     role: 'stopped',
     ...(checked?.stopReason === undefined ? {} : { stopReason: checked.stopReason }),
   };
+}
+
+function runningRoleOf(last: DashboardNode | NodeStatus | undefined): NodeStatus['role'] {
+  return last === undefined || last.role === 'stopped' ? 'follower' : last.role;
 }
 
 const NOTHING_KNOWN = { voter: false, term: 0, commitIndex: 0, appliedIndex: 0, lastLogIndex: 0, snapshotIndex: 0 };

@@ -20,7 +20,8 @@ export class HandlerFailures {
   /** Tells what the user's code has thrown from a malformed request, which has the same code in the library. */
   toRefusal(call: string, error: ClusterError): Error {
     const { reason, command, query } = error.details;
-    if (reason === 'queryCrashed') return new Refusal('CallFailed', error.message, { details: error.details });
+    if (reason === 'queryCrashed' || reason === 'queryBlocked')
+      return new Refusal('CallFailed', error.message, { details: error.details });
     if (command === undefined && query === undefined) return error;
     const { message: _message, stack: _stack, ...fields } = error.cause as Error;
     const at = firstUserFrame(error.cause);
