@@ -97,6 +97,7 @@ const parts = {
       'cluster/kafka/isolation/baseline',
       'cluster/metrics/prometheus',
       'cluster/internals',
+      'cluster/status',
       'consensus/state-machine/request-id',
       'consensus/state-machine/result-difference',
       'consensus/metrics/histogram',
@@ -124,13 +125,14 @@ const parts = {
     ],
   },
   console: {
-    may: ['cluster/faults/link-fault-text'],
+    may: ['cluster/faults/link-fault-text', 'cluster/leadership/transfer-reason'],
     types: ['cluster/faults/faults-in-force', 'index', 'service', 'drill/trace', 'definitions/state-pages'],
   },
   cli: {
     may: [
       'cluster/faults/faults-in-force',
       'cluster/faults/link-fault-text',
+      'cluster/leadership/transfer-reason',
       'cluster/options/regions',
       'cluster/backup-warning',
       'cluster/machine-name',
@@ -310,6 +312,7 @@ const folders = [
       'kafka/registry',
       'cluster/hosts/cluster-actors',
       'definitions/node-id',
+      'definitions/upgrade-entry',
       'definitions/nondeterminism',
     ].map(pathOf),
     comment: 'The rest lives in the host thread.',

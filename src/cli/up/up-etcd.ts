@@ -32,7 +32,7 @@ import type { UpFilling } from './up-filling.js';
 import { readEtcdInput } from './up-input.js';
 import { startAndServe, type UpRun } from './start-and-serve.js';
 
-/** Without `startTimeoutMs`, a start fails after this time without progress. So a long replay gets all of `--timeout`. */
+/** By default, a start fails after this time without progress. So a long replay gets all of `--timeout`. */
 const DEFAULT_PATIENCE_MS = stepTimeoutMs(0);
 
 type Run = UpRun<UpEtcdRequest>;

@@ -5,7 +5,7 @@ import { BLOCKED_AFTER_MS } from '../status.js';
 
 const INTERVAL_MS = 250;
 
-export class ThreadDisk {
+class ThreadDisk {
   readonly record = new DiskRecord();
   #call: number | null = null;
   #waitedMs = 0;

@@ -1,10 +1,10 @@
 /** Gathers what the host knows of each node's fitness to lead. */
 import { includesMember } from '../../consensus/raft/configuration.js';
-import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { LinkHost } from '../hosts/link-host.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import { STATUS_TIMEOUT_MS } from '../metrics/gather.js';
 import type { Candidate } from './fitness.js';
+import type { LeadershipHost } from './leadership-host.js';
 
 export interface Candidates {
   readonly nodes: readonly Candidate[];
@@ -12,7 +12,7 @@ export interface Candidates {
   readonly commitIndex: number;
 }
 
-export async function gatherCandidates(host: ClusterHost, leader: NodeHost): Promise<Candidates> {
+export async function gatherCandidates(host: LeadershipHost, leader: NodeHost): Promise<Candidates> {
   const statuses = await Promise.all(Array.from(host.nodes.values(), (node) => node.status(STATUS_TIMEOUT_MS)));
   const nodes = Array.from(host.nodes.values(), (node) => ({
     id: node.id,
@@ -25,27 +25,27 @@ export async function gatherCandidates(host: ClusterHost, leader: NodeHost): Pro
 }
 
 /** Whether a preferred node is fit, or only has to catch up. */
-export function hasWorkingPreferred(host: ClusterHost, leader: NodeHost): boolean {
+export function hasWorkingPreferred(host: LeadershipHost, leader: NodeHost): boolean {
   const preferred = host.options.preferredLeaders.flatMap((id) => host.nodes.get(id) ?? []);
   return preferred.some((node) => isWorking(host, node) && isConnected(host, node, leader));
 }
 
 /** The links that pass messages both ways within the election timeout. */
-export function usableLinks({ links, options }: ClusterHost): LinkHost[] {
+export function usableLinks({ links, options }: LeadershipHost): LinkHost[] {
   return links.all().filter(({ isBlocked, roundTripMs }) => !isBlocked && roundTripMs < options.electionTimeoutMs);
 }
 
-function isWorking(host: ClusterHost, node: NodeHost): boolean {
+function isWorking(host: LeadershipHost, node: NodeHost): boolean {
   return canVote(host, node) && !node.isBlocked && !node.isEnding && !host.leaving.has(node.id);
 }
 
 /** A node whose state machine is blocked still votes and stores entries. */
-function canVote({ membership }: ClusterHost, { instance, member, paused }: NodeHost): boolean {
+function canVote({ membership }: LeadershipHost, { instance, member, paused }: NodeHost): boolean {
   if (instance === null || paused || instance.disk.raft.isStalled) return false;
   return includesMember(membership.configuration.voters, member);
 }
 
-function isConnected(host: ClusterHost, node: NodeHost, leader: NodeHost): boolean {
+function isConnected(host: LeadershipHost, node: NodeHost, leader: NodeHost): boolean {
   const links = usableLinks(host).filter(({ ends }) => ends.includes(node.id));
   const reached = [...host.nodes.values()].filter(
     (other) => canVote(host, other) && (other === node || links.some(({ ends }) => ends.includes(other.id))),

@@ -3,18 +3,18 @@ import { ClusterError } from '../../base/errors/errors.js';
 import { warn } from '../../base/errors/warn.js';
 import { clearTimeout, isClockStopped, performance, setTimeout } from '../../base/time/real-time.js';
 import { deadlineIn, remainingMs, type Deadline } from '../../consensus/client/waiting.js';
-import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import { STATUS_TIMEOUT_MS } from '../metrics/gather.js';
 import { BLOCKED_AFTER_MS, describeBlocked } from '../status.js';
 import { gatherCandidates, hasWorkingPreferred, usableLinks } from './candidates.js';
+import type { LeadershipHost } from './leadership-host.js';
 import { TransferPolicy, type Transfer } from './transfer-policy.js';
 
 /** A round trip is added, so that a distant node can apply a commit before the next check. */
 const INTERVAL_MS = 250;
 
 export class LeaderKeeper {
-  readonly #host: ClusterHost;
+  readonly #host: LeadershipHost;
   readonly #policy: TransferPolicy;
   #timer: NodeJS.Timeout | undefined;
   /** The transfer that is running. */
@@ -22,7 +22,7 @@ export class LeaderKeeper {
   #userTransfers = 0;
   #breakpointAt = Number.NEGATIVE_INFINITY;
 
-  constructor(host: ClusterHost) {
+  constructor(host: LeadershipHost) {
     this.#host = host;
     this.#policy = new TransferPolicy(host.options.preferredLeaders);
   }

@@ -17,7 +17,7 @@ import { openEnvelope } from '../../../src/consensus/state-machine/envelope.js';
 import { HandlerTimes, type CallKind } from '../../../src/consensus/state-machine/handler-times.js';
 import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
 
-export class SimulatedClock implements Clock {
+class SimulatedClock implements Clock {
   /** The next one is last. */
   readonly #timers: { readonly atMs: number; work: (() => void) | null }[] = [];
   #nowMs = 0;

@@ -10,7 +10,7 @@ import type { Cluster, ClusterEvent } from '../../../src/index.js';
 import { whileWriting, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { isInFull } from '../../support/in-full.js';
-import uneven, { stateMachine } from './uneven-machine.js';
+import uneven, { stateMachine } from '../../support/machines/uneven-machine.js';
 
 const SEEDS = isInFull ? 20 : 1;
 /** The last one is the replacement of a removed node. */

@@ -17,7 +17,7 @@ import { asOneTest } from '../../support/fixtures.js';
 import { withDebugger } from '../../support/runtime/debugger.js';
 import { ask } from '../../support/service/service.js';
 import { warningsOf } from '../../support/warnings.js';
-import uneven, { stateMachine } from './uneven-machine.js';
+import uneven, { stateMachine } from '../../support/machines/uneven-machine.js';
 
 const test = suite('preferred leaders');
 const OPTIONS = { proposalTimeoutMs: 60_000, electionTimeoutMs: 10_000 };

@@ -1,0 +1,15 @@
+/** What the choice of a leader needs from the cluster's host. Types only. */
+import type { Changes } from '../../consensus/client/waiting.js';
+import type { MembershipView } from '../hosts/membership-view.js';
+import type { StatusSources } from '../metrics/gather.js';
+import type { ResolvedOptions } from '../options/options.js';
+
+export interface LeadershipHost extends Pick<StatusSources, 'router' | 'nodes' | 'links' | 'replicas'> {
+  readonly options: ResolvedOptions;
+  readonly membership: MembershipView;
+  readonly changes: Changes;
+  /** The ids of nodes that are being removed. */
+  readonly leaving: ReadonlySet<number>;
+  readonly stopped: boolean;
+  checkRuns(): void;
+}
