@@ -53,7 +53,8 @@ function start() {
       const calls = new MachineCalls({ definition: v2, runner } as never, parts as never);
       const req = { header: () => undefined, query: () => undefined };
       return async (name: string, body = {}) =>
-        (await calls.run({ req: { ...req, param: () => name }, var: { body } } as never)).result;
+        (await calls.run({ req: { ...req, param: () => name }, var: { body }, signal: () => parts.stopping } as never))
+          .result;
     },
   };
 }
