@@ -5,7 +5,7 @@
  * keeps the backlog in the client, where a call can end without having run. Outside an overload it has no effect: a
  * permanent limit would fail cheap calls behind slow ones, which all could have finished.
  */
-import type { CallKind, HandlerTimes, HandlerTotals } from '../state-machine/handler-times.js';
+import type { CallKind, CallTotals, HandlerTimes, HandlerTotals } from '../state-machine/handler-times.js';
 import type { PacerHost } from './batch-pacer.js';
 import type { Interruption, TimedCall } from './call.js';
 import type { LoadSample, Ticket, TicketedCall } from './ticket.js';
@@ -21,6 +21,8 @@ export interface Overload {
   /** The kind that takes most of the replica's time, and the time of one such call. */
   readonly kind: CallKind;
   readonly callMs: number;
+  /** The same without a single slow call. 0 if no other has returned. */
+  readonly meanMs: number;
   readonly times: HandlerTimes;
   /** The work in flight that suits this caller. */
   readonly windowMs: number;
@@ -54,10 +56,11 @@ export class LoadGate {
   readonly #kind: CallKind;
   readonly #host: LoadHost;
   #latest: LoadSample | null = null;
-  /** The beginnings of the last two periods. Null outside an overload. */
-  #periods: { older: LoadSample; newer: LoadSample } | null = null;
-  /** The time of one call, raised if others share the replica. */
+  /** The beginnings of the first period and of the last two. Null outside an overload. */
+  #periods: { first: LoadSample; older: LoadSample; newer: LoadSample } | null = null;
+  /** The times of one call, raised if others share the replica. The cost holds calls back, and the mean ends them. */
   #costMs = 0;
+  #meanMs = 0;
   #roundTripMs = 0;
 
   constructor(kind: CallKind, host: LoadHost) {
@@ -84,6 +87,7 @@ export class LoadGate {
   send(ticket: Ticket, times: HandlerTimes | undefined): void {
     ticket.recall();
     ticket.gate = this;
+    ticket.wasSent = true;
     this.inFlight += 1;
     if (ticket.since?.times !== times) ticket.since = this.sample(times, this.#host.clock.now());
   }
@@ -99,16 +103,19 @@ export class LoadGate {
     if (periods === null || times === undefined) return;
     const kind = this.#kind;
     const now = this.#sampleNow(times);
-    if (periods.older.times !== times) [periods.older, periods.newer] = [now, now];
+    if (periods.older.times !== times) Object.assign(periods, { first: now, older: now, newer: now });
     else if (now.atMs - periods.newer.atMs >= PERIOD_MS && now[kind].calls > periods.newer[kind].calls)
       [periods.older, periods.newer] = [periods.newer, now];
-    const { older } = periods;
-    const callMs = costOf(kind, older, now);
+    const { first, older } = periods;
+    const meanMs = meanOf(first[kind], older[kind], now[kind]);
+    const callMs = costOf(kind, meanMs, now);
     this.#roundTripMs = this.#host.roundTripMs?.() ?? 0;
     // The responses of the last round trip are still on their way.
     const ownMs = (now.answered - older.answered) * callMs + this.#roundTripMs;
     const share = ownMs >= now.ms - older.ms ? 1 : ownMs / (now.ms - older.ms);
-    this.#costMs = callMs / Math.max(MIN_SHARED_WINDOW, share ** SHARING_EXPONENT);
+    const sharedWindow = Math.max(MIN_SHARED_WINDOW, share ** SHARING_EXPONENT);
+    this.#costMs = callMs / sharedWindow;
+    this.#meanMs = (meanMs ?? 0) / sharedWindow;
   }
 
   /** Ends the unsent calls that cannot finish in time. `unsent` is in call order, and has `count` calls. */
@@ -118,9 +125,10 @@ export class LoadGate {
     let backlog = this.inFlight + count;
     for (const waiting of unsent) {
       if (waiting.ticket === null) continue;
-      const { call } = waiting.ticket;
-      const neededMs = Math.min(SAFETY_FACTOR * (ahead + 1), backlog) * this.#costMs + this.#roundTripMs;
-      if (nowMs - call.calledAtMs < PATIENCE_SHARE * timeoutOf(call) || nowMs + neededMs <= call.deadline) {
+      const { call, wasSent } = waiting.ticket;
+      const neededMs = Math.min(SAFETY_FACTOR * (ahead + 1), backlog) * this.#meanMs + this.#roundTripMs;
+      // A command that a former leader has received may already be committed.
+      if (wasSent || nowMs - call.calledAtMs < PATIENCE_SHARE * timeoutOf(call) || nowMs + neededMs <= call.deadline) {
         ahead += 1;
         continue;
       }
@@ -140,7 +148,7 @@ export class LoadGate {
     const busyMs = busyOf(now) - busyOf(since);
     if (busyMs <= BUSY_SHARE * waitedMs) return null;
     if (this.#periods === null) {
-      this.#periods = { older: since, newer: now };
+      this.#periods = { first: since, older: since, newer: now };
       this.measure(times);
       this.#host.scheduleFlush();
     }
@@ -149,7 +157,8 @@ export class LoadGate {
     // A watch has blocked the replica, which no limit of calls prevents.
     if (spentOn('command') + spentOn('query') < busyMs / 2) return null;
     const windowMs = this.#windowFor(cause === 'Timeout' ? timeoutOf(ticket.call) : waitedMs);
-    return { kind, callMs: costOf(kind, since, now), times, windowMs };
+    const meanMs = meanOf(since[kind], since[kind], now[kind]);
+    return { kind, callMs: costOf(kind, meanMs, now), meanMs: meanMs ?? 0, times, windowMs };
   }
 
   #windowFor(timeoutMs: number): number {
@@ -175,9 +184,18 @@ function runningMs(kind: CallKind, { running }: HandlerTotals): number {
   return running?.kind === kind ? running.ms : 0;
 }
 
-/** The mean time of the calls in between, or else of all so far. A running call costs at least its time so far. */
-function costOf(kind: CallKind, before: HandlerTotals, now: HandlerTotals): number {
+/**
+ * The mean time of the calls that have returned since `before`, or null if there are none. A single call that has taken
+ * most of the time since `first` says nothing about the next ones, so it is left out.
+ */
+function meanOf(first: CallTotals, before: CallTotals, now: CallTotals): number | null {
+  const isOutlier = now.slowestCall > before.calls && now.slowestMs > (now.ms - first.ms) / 2;
+  const calls = now.calls - before.calls - Number(isOutlier);
+  return calls > 0 ? (now.ms - before.ms - (isOutlier ? now.slowestMs : 0)) / calls : null;
+}
+
+/** What the next call may cost. A running call costs at least its time so far. */
+function costOf(kind: CallKind, meanMs: number | null, now: HandlerTotals): number {
   const { calls, ms } = now[kind];
-  const from = calls > before[kind].calls ? before[kind] : { calls: 0, ms: 0 };
-  return Math.max((ms - from.ms) / Math.max(1, calls - from.calls), runningMs(kind, now));
+  return Math.max(meanMs ?? ms / Math.max(1, calls), runningMs(kind, now));
 }

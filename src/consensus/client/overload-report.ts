@@ -4,11 +4,12 @@ import { printable } from '../../base/text/printable.js';
 import { counted } from '../../base/text/words.js';
 import type { Clock } from '../../base/time/clock.js';
 import type { CallKind } from '../state-machine/handler-times.js';
+import type { Interruption } from './call.js';
 import { clientLimits } from './limits.js';
 import type { Overload } from './load-gate.js';
 
 const WARNING_INTERVAL_MS = 60_000;
-/** An abort also begins an overload behind a few fast calls, which needs no warning. */
+/** Less work than this is no backlog: an abort also begins an overload behind a few fast calls, or one slow call. */
 const MIN_WARNED_BACKLOG_MS = 100;
 
 export interface OverloadReportOptions {
@@ -26,14 +27,14 @@ export class OverloadReport {
   }
 
   /** Returns the sentence for the call's error. */
-  add(overload: Overload): string {
+  add(overload: Overload, cause: Interruption): string {
     const { clock, backlogOf, warn } = this.#options;
-    const { kind, callMs } = overload;
+    const { kind, callMs, meanMs } = overload;
     const backlog = backlogOf(kind);
     const sentence = `The state machine is overloaded: a ${kind} takes about ${roughly(callMs)} ms, and this process has a backlog of ${counted(backlog, 'call')}.`;
-    // No limit would help a single slow call.
-    const hasBacklog = backlog > 1 && backlog * callMs >= MIN_WARNED_BACKLOG_MS;
-    if (hasBacklog && clock.now() >= this.#warnedAtMs + WARNING_INTERVAL_MS) {
+    // No limit would help a lone caller.
+    const isWorthWarning = backlog > 1 && backlog * (cause === 'Timeout' ? callMs : meanMs) >= MIN_WARNED_BACKLOG_MS;
+    if (isWorthWarning && clock.now() >= this.#warnedAtMs + WARNING_INTERVAL_MS) {
       this.#warnedAtMs = clock.now();
       warn(`${sentence} ${advise(overload)}`);
     }
@@ -41,12 +42,14 @@ export class OverloadReport {
   }
 }
 
-function advise({ callMs, times, windowMs }: Overload): string {
+function advise({ callMs, meanMs, times, windowMs }: Overload): string {
   const name = times.costliest();
   const costliest = name === '' ? '' : `The costliest call is ${printable(name)}(). `;
   const limit = Math.min(Math.max(1, Math.floor(windowMs / callMs)), clientLimits.maxPendingOperations);
+  const caveat =
+    meanMs < callMs / 2 ? 'One slow call has caused this, so set a limit only if such calls are common. ' : '';
   return (
-    `${costliest}To refuse surplus calls at once, ${ADVICE.maxPendingCalls} ${limit}. ` +
+    `${costliest}${caveat}To refuse surplus calls at once, ${ADVICE.maxPendingCalls} ${limit}. ` +
     `A call then takes up to about ${roughly(limit * callMs)} ms. If your callers give up sooner, choose a lower limit.`
   );
 }

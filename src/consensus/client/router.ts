@@ -271,7 +271,7 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   }
 
   #explain(error: ErrorValue, cause: Interruption, call: TimedCall | undefined, found: Overload | null): ErrorValue {
-    const overload = found && this.#overloads.add(found);
+    const overload = found && this.#overloads.add(found, cause);
     if (cause !== 'Timeout') return error;
     const { describeStall, describeLostMajority } = this.options;
     const lostMajority = describeLostMajority?.(call && call.deadline - call.calledAtMs);

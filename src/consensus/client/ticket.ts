@@ -16,6 +16,7 @@ export class Ticket {
   since: LoadSample | null;
   /** The gate at which the call is in flight. Null while it is not. */
   gate: { inFlight: number } | null = null;
+  wasSent = false;
   #backlog: { size: number } | null;
 
   constructor(backlog: { size: number }, call: TimedCall, since: LoadSample | null) {

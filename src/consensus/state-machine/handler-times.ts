@@ -9,6 +9,9 @@ export type CallKind = 'command' | 'query';
 export interface CallTotals {
   readonly calls: number;
   readonly ms: number;
+  /** A recent slow call: its time, and the value of `calls` after it. */
+  readonly slowestMs: number;
+  readonly slowestCall: number;
 }
 
 /** The totals of the calls that have returned. */
@@ -23,8 +26,10 @@ interface RecentWork {
   ms: number;
 }
 
-/** Positions in the memory. The time of a kind follows its number of calls. `running` holds a kind's position, or 0. */
-const Field = { running: 0, startedAt: 1, command: 2, query: 4, watch: 6, costliestMs: 8, length: 9 } as const;
+/** Positions in the memory. `running` holds the position of a kind, or 0. */
+const Field = { running: 0, startedAt: 1, costliestMs: 2, command: 3, query: 8, watch: 13, length: 18 } as const;
+/** Positions after that of a kind. */
+const Total = { calls: 0, ms: 1, slowestMs: 2, slowestCall: 3, slowestEndedAt: 4 } as const;
 const KINDS = ['command', 'query', 'watch'] as const;
 /** A longer name is cut. Each name is stored after its length. */
 const MAX_NAME_LENGTH = 127;
@@ -72,10 +77,10 @@ export class HandlerTimes {
   end(): void {
     const current = this.#current;
     if (current === null || this.#get(Field.running) === 0) return;
-    const tookMs = this.#now() - this.#get(Field.startedAt);
+    const endedAt = this.#now();
+    const tookMs = endedAt - this.#get(Field.startedAt);
     this.#fields[Field.running] = 0;
-    this.#fields[this.#kind] = this.#get(this.#kind) + 1;
-    this.#fields[this.#kind + 1] = this.#get(this.#kind + 1) + tookMs;
+    this.#addCall(tookMs, endedAt);
     current.ms += tookMs;
     if (current !== this.#costliest && current.ms >= (this.#costliest?.ms ?? 0)) {
       this.#costliest = current;
@@ -91,7 +96,7 @@ export class HandlerTimes {
   read(): HandlerTotals {
     const command = this.#totalsAt(Field.command);
     const query = this.#totalsAt(Field.query);
-    return { command, query, ms: command.ms + query.ms + this.#get(Field.watch + 1), running: this.#running() };
+    return { command, query, ms: command.ms + query.ms + this.#get(Field.watch + Total.ms), running: this.#running() };
   }
 
   /** The name of the call that has recently taken most of the time. Empty if the calls have no names. */
@@ -101,6 +106,19 @@ export class HandlerTimes {
     return String.fromCharCode(...stored.subarray(1, 1 + (stored[0] ?? 0)));
   }
 
+  /** The slowest call is remembered for as long as it took. */
+  #addCall(tookMs: number, endedAt: number): void {
+    const kind = this.#kind;
+    const calls = this.#get(kind + Total.calls) + 1;
+    if (tookMs + endedAt >= this.#get(kind + Total.slowestMs) + this.#get(kind + Total.slowestEndedAt)) {
+      this.#fields[kind + Total.slowestMs] = tookMs;
+      this.#fields[kind + Total.slowestCall] = calls;
+      this.#fields[kind + Total.slowestEndedAt] = endedAt;
+    }
+    this.#fields[kind + Total.calls] = calls;
+    this.#fields[kind + Total.ms] = this.#get(kind + Total.ms) + tookMs;
+  }
+
   #running(): HandlerTotals['running'] {
     const position = this.#get(Field.running);
     const kind = KINDS.find((each) => Field[each] === position);
@@ -108,7 +126,12 @@ export class HandlerTimes {
   }
 
   #totalsAt(position: number): CallTotals {
-    return { calls: this.#get(position), ms: this.#get(position + 1) };
+    return {
+      calls: this.#get(position + Total.calls),
+      ms: this.#get(position + Total.ms),
+      slowestMs: this.#get(position + Total.slowestMs),
+      slowestCall: this.#get(position + Total.slowestCall),
+    };
   }
 
   #get(position: number): number {

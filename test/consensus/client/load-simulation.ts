@@ -135,9 +135,9 @@ export class SimulatedClient {
       roundTripMs: () => options.roundTripMs ?? 0,
       leaderId: () => 1,
       neverSent: (cause) => neverSent(cause, 1, null),
-      explain: (error, _cause, _call, overload) => ({
+      explain: (error, cause, _call, overload) => ({
         ...error,
-        message: overload === null ? '' : report.add(overload),
+        message: overload === null ? '' : report.add(overload, cause),
       }),
       collectResult: () => must<never>(null, 'no result in pieces'),
       route: () => this.#link,

@@ -139,6 +139,30 @@ for (const kind of KINDS) {
     assert.ok(calls.filter(({ sentAtMs }) => sentAtMs !== undefined).length <= 15);
   });
 
+  test(`${kind}: one slow call and one impatient caller fail no cheap call`, () => {
+    for (const impatient of [{ timeoutMs: 200 }, { timeoutMs: 5_000, abortAfterMs: 200 }])
+      for (const roundTripMs of [0, 100]) {
+        const { clock, client } = start({ roundTripMs });
+        const cheap = { kind, costMs: 0.1, timeoutMs: 5_000 };
+        client.call({ ...cheap, costMs: 3_500 });
+        client.call({ ...cheap, ...impatient });
+        clock.run(250);
+        const calls = repeat(500, () => client.call(cheap));
+        clock.run(5_000);
+        assert.equal(new Set(outcomesOf(calls)), new Set(['ok']));
+        const caveats = client.warnings.map((warning) => warning.includes('One slow call has caused this'));
+        assert.equal(caveats, 'abortAfterMs' in impatient ? [] : [true]);
+      }
+  });
+
+  test(`${kind}: rare slow calls are an overload too`, () => {
+    const { clock, client } = start();
+    const costAt = (position: number): number => (position % 50 === 0 ? 500 : 1);
+    const calls = client.offer(250, 40_000, (position) => ({ kind, costMs: costAt(position), timeoutMs }));
+    clock.run(40_000);
+    assertAtLeast(goodput(calls, 20_000, 40_000), 0.8, 'goodput');
+  });
+
   test(`${kind}: timeouts and aborts behind a slow link begin no overload`, () => {
     const { clock, client } = start({ roundTripMs: 2_000 });
     const plan = (position: number): CallPlan =>
@@ -262,6 +286,16 @@ test('an overload of commands outlasts a change of leader', () => {
   client.changeLeader();
   clock.run(10_000);
   assertAtLeast(goodput(calls, 43_000, 50_000), 0.9, 'goodput');
+});
+
+test('a command that a former leader has received is never ended early', () => {
+  const { clock, client } = start();
+  const calls = client.offer(50, 3_100, () => ({ kind: 'command', costMs: 200, timeoutMs }));
+  clock.run(3_400);
+  client.changeLeader();
+  clock.run(5_000);
+  const unknown = calls.filter(({ outcome }) => outcome === 'OutcomeUnknown');
+  assert.ok(unknown.length > 100 && unknown.every((call) => (call.endedAtMs ?? 0) >= call.calledAtMs + timeoutMs));
 });
 
 test('a single slow call, and an abort behind fast calls, get no warning', () => {
