@@ -35,7 +35,8 @@ export function callNamesOf({ commands, queries }: AnyDefinition): string[] {
 
 /** The commands and queries of a client's definition. */
 export function handlersOf(definition: unknown): object {
-  if (isDefinition(definition)) return { ...definition.commands, ...definition.queries };
+  if (isDefinition(definition))
+    return Object.assign(Object.create(null) as object, definition.commands, definition.queries);
   throw invalid("client() takes the result of defineStateMachine(), which is your module's default export.");
 }
 
@@ -44,8 +45,11 @@ export function queriesOf(definition: unknown): object {
   throw invalid("watch() takes the result of defineStateMachine(), which is your module's default export.");
 }
 
+/** The service creates a client for each call. V8 fills an object without a prototype in linear time. */
 export function createMethods(handlers: object, call: (name: string, args: unknown[]) => unknown): object {
-  return Object.fromEntries(Object.keys(handlers).map((name) => [name, (...args: unknown[]) => call(name, args)]));
+  const methods = Object.create(null) as Record<string, unknown>;
+  for (const name of Object.keys(handlers)) methods[name] = (...args: unknown[]) => call(name, args);
+  return Object.setPrototypeOf(methods, Object.prototype) as object;
 }
 
 /** The refusal of a call that the version in force lacks. It is a logged result too, so it names nothing local. */

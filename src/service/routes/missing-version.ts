@@ -1,4 +1,5 @@
 /** Finds out whether this process on etcd lacks the version in force. Its refusals are then not the caller's fault. */
+import { uncounted } from '../../consensus/client/uncounted.js';
 import { formatOf } from '../../definitions/calls/methods.js';
 import type { Description } from '../../definitions/format.js';
 import type { Served } from '../served.js';
@@ -16,7 +17,7 @@ export function createMissingVersionCheck({ replica, machine }: Served): () => P
     const format = formatOf(definition);
     const request = format.encodeCall(format.BuiltInQuery.describe, []);
     const description = (await replica
-      .query(request, { consistency: 'local' })
+      .query(request, uncounted({ consistency: 'local' }))
       .catch(() => null)) as Description | null;
     if (description === null || description.limitedBy === 'missingPrevious') return description;
     mayLack = false;
