@@ -12,8 +12,12 @@ export interface Candidates {
   readonly commitIndex: number;
 }
 
-export async function gatherCandidates(host: LeadershipHost, leader: NodeHost): Promise<Candidates> {
-  const statuses = await Promise.all(Array.from(host.nodes.values(), (node) => node.status(STATUS_TIMEOUT_MS)));
+export async function gatherCandidates(
+  host: LeadershipHost,
+  leader: NodeHost,
+  timeoutMs = STATUS_TIMEOUT_MS,
+): Promise<Candidates> {
+  const statuses = await Promise.all(Array.from(host.nodes.values(), (node) => node.status(timeoutMs)));
   const nodes = Array.from(host.nodes.values(), (node) => ({
     id: node.id,
     isWorking: isWorking(host, node),

@@ -6,13 +6,17 @@ import type { NodeHost } from '../hosts/node-host.js';
 import { gatherCandidates } from './candidates.js';
 import { chooseSuccessor } from './fitness.js';
 
+/** A user's replica that is too busy to respond must not delay the stop. Its record shows what it has applied. */
+const BUSY_AFTER_MS = 100;
+
 /** Does nothing unless the node leads, and another one can take over. */
 export async function handOver(host: ClusterHost, node: NodeHost): Promise<void> {
   if (host.router.leader()?.id !== node.id || node.paused) return;
   const raft = node.running().raft.within(host.options.electionTimeoutMs * 2);
   const { committedBefore } = host.keeper;
   try {
-    const { nodes } = await gatherCandidates(host, node);
+    const needsResponses = host.replicas === null || host.options.preferredLeaders.length > 0;
+    const { nodes } = await gatherCandidates(host, node, needsResponses ? undefined : BUSY_AFTER_MS);
     const status = await raft.status();
     const followers = status.followers
       .filter(({ member, connected }) => connected && includesMember(status.configuration.voters, member))

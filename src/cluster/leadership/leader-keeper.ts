@@ -12,6 +12,7 @@ import { TransferPolicy, type Transfer } from './transfer-policy.js';
 
 /** A round trip is added, so that a distant node can apply a commit before the next check. */
 const INTERVAL_MS = 250;
+const WARNED_FAILURES = 3;
 
 export class LeaderKeeper {
   readonly #host: LeadershipHost;
@@ -141,7 +142,11 @@ export class LeaderKeeper {
     this.#transfer = null;
     const now = performance.now();
     if (router.leader()?.id === transfer.to) this.#policy.noteSuccess(transfer.to, now);
-    else this.#policy.noteFailure(transfer.to, now - startedAt, now);
+    else if (this.#policy.noteFailure(transfer.to, now - startedAt, now) === WARNED_FAILURES)
+      warn(
+        `The transfer of the leadership to node ${transfer.to} has failed ${WARNED_FAILURES} times, and is tried less often. ` +
+          'Check the disk and the links of that node, or raise the election timeout.',
+      );
   }
 }
 

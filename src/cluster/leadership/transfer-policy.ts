@@ -68,10 +68,11 @@ export class TransferPolicy {
     this.#probation = { id: to, endsAt: now + PROBATION_MS };
   }
 
-  noteFailure(to: number, tookMs: number, now: number): void {
+  /** Returns the number of failures since that node has last led for long. */
+  noteFailure(to: number, tookMs: number, now: number): number {
     const pauseMs = Math.max(SHORTEST_BACKOFF_MS, PAUSE_FACTOR * tookMs);
     this.#pausedUntil = now + pauseMs;
-    this.#backOff(to, pauseMs, now);
+    return this.#backOff(to, pauseMs, now);
   }
 
   /** Call it when the leader changes. `isIntended`: a user has moved the leadership, which is no fault of the node. */
@@ -93,8 +94,9 @@ export class TransferPolicy {
     return this.#lagging !== null && now - this.#lagging.since >= BLOCKED_AFTER_MS ? 'lagging' : null;
   }
 
-  #backOff(id: number, leastMs: number, now: number): void {
+  #backOff(id: number, leastMs: number, now: number): number {
     const failures = this.#backoffs.get(id)?.failures ?? 0;
     this.#backoffs.set(id, { failures: failures + 1, endsAt: now + leastMs * 2 ** Math.min(failures, MAX_DOUBLINGS) });
+    return failures + 1;
   }
 }

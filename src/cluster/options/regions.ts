@@ -47,7 +47,7 @@ export function describeDoubtfulRegions(
   if (missing.length > 0)
     return [
       `The regions list ${missing.join(', ')}, but the cluster has only the nodes ${nodeIds.join(', ')}. ` +
-        'Start it with more nodes, since a node that is added later is its own region unless it gets regionOf.',
+        'Correct the list, or start it with more nodes. A node that is added later is its own region unless it gets regionOf.',
     ];
   if (regions.some((ids) => ids.length === nodeIds.length))
     return ['All nodes are in one region, so no link is delayed. List two regions or more.'];

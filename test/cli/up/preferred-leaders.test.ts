@@ -71,6 +71,21 @@ test("a user's transfer is undone with a warning and a reason, and a node that i
   assert.match(warnings.join(), 'The transfer to node 1 will be undone');
 });
 
+test('a paused former leader does not return in the events when its successor ends', () =>
+  withCluster('a paused leader', { ...OPTIONS, electionTimeoutMs: 1_000, nodes: 5 }, async (cluster) => {
+    const former = await leaderOf(cluster);
+    await cluster.node(former).pause();
+    await eventually(async () => (await leaderOf(cluster)) !== former, 'another leader');
+    const killed = await cluster.waitForLeader();
+    await killed.kill();
+    await eventually(async () => ![former, killed.id].includes(await leaderOf(cluster)), 'a third leader');
+    const terms = cluster.recentEvents().flatMap(({ kind, term }) => (kind === 'leader' && term ? [Number(term)] : []));
+    assert.equal(
+      terms,
+      terms.toSorted((one, other) => one - other),
+    );
+  }));
+
 test('a clean stop hands over to a preferred node, and a node behind a one-way cut gets no transfer', () =>
   withCluster('hand-over', { ...OPTIONS, nodes: 4, preferredLeaders: [1, 4] }, async (cluster) => {
     await cluster.transferLeadership(1);

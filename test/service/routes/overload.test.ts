@@ -9,7 +9,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, connectStore, startCluster, type ClusterError } from '../../../src/index.js';
+import {
+  connectStateMachine,
+  connectStore,
+  startCluster,
+  type Cluster,
+  type ClusterError,
+  type LogEntry,
+} from '../../../src/index.js';
 import type { Service } from '../../../src/service/service.js';
 import type { ServedMachine } from '../../../src/service/served.js';
 import { codeOf, whileWriting, withCluster } from '../../support/clusters.js';
@@ -59,23 +66,59 @@ onBoth('a result leaves before the rest of its batch has run', {}, async (runner
   await blocked;
 });
 
+/** Blocks the replica, and puts twelve batches behind that. `ended` settles after all of them. */
+async function queueBatches(cluster: Cluster): Promise<{ ended: Promise<unknown> }> {
+  const client = cluster.client(slow);
+  const calls = [codeOf(client.block(file))];
+  await isBlocked();
+  for (let batch = 0; batch < 12; batch += 1) {
+    const before = (await lastEntry(cluster))?.index;
+    calls.push(codeOf(client.work(25)));
+    await eventually(async () => {
+      const last = await lastEntry(cluster);
+      return last?.index !== before && last?.committed;
+    }, 'the commit of the command');
+  }
+  return { ended: Promise.all(calls) };
+}
+
+async function lastEntry(cluster: Cluster): Promise<LogEntry | undefined> {
+  return (await cluster.node(1).entries({ limit: 1 }))[0];
+}
+
 test('a local query passes a backlog of commands', () =>
   withCluster('a backlog', { nodes: 1, stateMachine, proposalTimeoutMs }, async (cluster) => {
-    const client = cluster.client(slow);
-    const calls: Promise<unknown>[] = [client.block(file)];
-    await isBlocked();
-    const lastIndex = async (): Promise<unknown> => (await cluster.node(1).entries({ limit: 1 }))[0]?.index;
-    for (let batch = 0; batch < 12; batch += 1) {
-      const before = await lastIndex();
-      calls.push(client.work(25));
-      await eventually(async () => (await lastIndex()) !== before, 'the command in the log');
-    }
+    const { ended } = await queueBatches(cluster);
     const counted = cluster.client(slow, { consistency: 'local' }).count();
-    await lastIndex();
+    await lastEntry(cluster);
     rmSync(file);
     assert.ok((await counted) < 6);
-    await Promise.all(calls);
+    await ended;
   }));
+
+test('a clean stop leaves no command of a backlog to the next start', async () => {
+  const options = { nodes: 1, stateMachine, proposalTimeoutMs, dataDir: join(folder, 'data') };
+  await withCluster('a stop with a backlog', options, async (cluster) => {
+    await queueBatches(cluster);
+    rmSync(file);
+  });
+  await withCluster('the next start', options, async (cluster) => {
+    assert.equal([await cluster.client(slow).count(), await cluster.client(slow).runs()], [12, 0]);
+  });
+});
+
+test("behind slow links, the warning's limit includes a round trip", () =>
+  withCluster(
+    'slow links',
+    { stateMachine, proposalTimeoutMs, linkDelayMs: 200, electionTimeoutMs: 20_000 },
+    async (cluster) => {
+      await cluster.client(slow).work(0);
+      const hasty = cluster.client(slow, { timeoutMs: 2_000 });
+      const warnings = await warningsOf(() => Promise.allSettled(Array.from({ length: 45 }, () => hasty.work(50))));
+      const [, ms] = /up to about (\d+) ms/.exec(warnings.join()) ?? [];
+      assert.ok(Number(ms) > 2_000 / 4, warnings.join());
+    },
+  ));
 
 onBoth('errors and one warning name an overload, and unsent calls have no effect', {}, async (runner) => {
   let errors: ClusterError[] = [];
@@ -152,7 +195,7 @@ withEtcd('on etcd, a process starts while another keeps every replica busy', asy
     () => writer.client(slow).work(25),
     async () => {
       await eventually(async () => (await writer.client(slow).count()) > 32, 'a backlog');
-      await (await connectStateMachine(options)).close();
+      await (await connectStateMachine({ ...options, startTimeoutMs: 60_000 })).close();
     },
   );
 });

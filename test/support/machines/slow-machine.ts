@@ -4,6 +4,7 @@ import { defineStateMachine } from '../../../src/definitions/state-machine.js';
 
 const sleep = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 let lookups = 0;
+let runs = 0;
 
 /** Creates the file, so that a test sees that the handler runs. */
 function block(file: string): void {
@@ -17,6 +18,7 @@ export default defineStateMachine({
   commands: {
     work(state, ms: number) {
       sleep(ms);
+      runs += 1;
       return (state.count += 1);
     },
     block: (_state, file: string) => block(file),
@@ -28,6 +30,8 @@ export default defineStateMachine({
     count: ({ count }) => count,
     /** How often this replica has run it. */
     lookup: () => (lookups += 1),
+    /** How often this replica has run `work`. */
+    runs: () => runs,
     blockingQuery: (_state, file: string) => block(file),
   },
 });

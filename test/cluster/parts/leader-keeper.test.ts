@@ -1,0 +1,48 @@
+/** The keeper of a preferred leader, on a host whose transfers all fail. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { LeaderKeeper } from '../../../src/cluster/leadership/leader-keeper.js';
+import { Changes, deadlineIn } from '../../../src/consensus/client/waiting.js';
+import { eventually } from '../../support/deadline.js';
+import { warningsOf } from '../../support/warnings.js';
+
+test('it pauses after a failed transfer, longer after the next, and warns of the third', async () => {
+  const attempts: number[] = [];
+  const raft = { within: () => ({ transferLeadership: () => attempts.push(performance.now()) && 'timeout' }) };
+  const nodes = [1, 2].map((id) => ({
+    id,
+    member: { id, incarnation: String(id) },
+    instance: { disk: { raft: { isStalled: false } } },
+    paused: false,
+    hasResponded: true,
+    silentFollowers: [],
+    running: () => ({ raft }),
+    status: () => ({ id, appliedIndex: 1, commitIndex: 1 }),
+  }));
+  const host = {
+    options: { preferredLeaders: [2], proposalTimeoutMs: 1, electionTimeoutMs: 300 },
+    nodes: new Map(nodes.map((node) => [node.id, node])),
+    links: { all: () => [{ ends: [1, 2], isBlocked: false, roundTripMs: 0 }] },
+    membership: { configuration: { voters: nodes.map(({ member }) => member) } },
+    router: { leader: () => ({ id: 1, committedInTerm: true }) },
+    changes: new Changes(),
+    leaving: new Set(),
+    stopped: false,
+    checkRuns: () => undefined,
+  };
+  const keeper = new LeaderKeeper(host as never);
+  try {
+    const warnings = await warningsOf(async () => {
+      await keeper.start(deadlineIn(60_000, null, 'the start'));
+      await eventually(() => attempts.length >= 3, 'three attempts');
+    });
+    assert.match(warnings.join(), 'to node 2 has failed 3 times');
+  } finally {
+    host.stopped = true;
+    keeper.stop();
+  }
+  const [first = 0, second = 0, third = 0] = attempts;
+  assert.ok(second - first >= 990 && third - second >= 1_990, attempts.join());
+});
+
+test.run();
