@@ -6,7 +6,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { MessageChannel } from 'node:worker_threads';
 import { must } from '../../../src/base/errors/assert.js';
 import type { HostToEngine, ParkedResult, ParkedRead, ReadResults, ReadBatch } from '../../../src/consensus/engine.js';
-import { packPayloads, payloadAt } from '../../../src/consensus/raft/entries.js';
+import { packPayloads, payloadAt, type PackedPayloads } from '../../../src/consensus/raft/entries.js';
 import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
 import { openEnvelope, type Result, type OpenedEnvelope } from '../../../src/consensus/state-machine/envelope.js';
 import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
@@ -49,6 +49,7 @@ export class FakeNode {
   });
   /** Messages about subscriptions, in the order of arrival. */
   readonly subscribing: SubscriberToStore[] = [];
+  #lastProposal: PackedPayloads | null = null;
   readonly #router: Router;
   readonly #instanceId: number;
   readonly #nodePort: MessagePort;
@@ -63,7 +64,9 @@ export class FakeNode {
     this.#nodePort = node.port2;
     this.#storePort = store.port2;
     this.#nodePort.on('message', (posted: HostToEngine | FlatProposal) => {
-      this.#receive(unflattenProposal(posted));
+      const message = unflattenProposal(posted);
+      if (message.kind === 'propose') this.#lastProposal = message.payloads;
+      this.#receive(message);
     });
     this.#storePort.on('message', (message: Exclude<HostToStore, SubscriberMessage> | SubscriberToStore) => {
       if (message.kind === 'forget') {
@@ -113,6 +116,12 @@ export class FakeNode {
 
   refuse(refusal: NonNullable<Result['refusal']>, ...writes: readonly OpenedEnvelope[]): void {
     this.postResults(writes.map(({ session, sequence }) => ({ session, sequence, index: 1, refusal })));
+  }
+
+  /** Appends nothing of the last `propose` message, like an etcd that is full. */
+  refuseProposal(error: ErrorValue): void {
+    const payloads = must(this.#lastProposal, 'a proposal has arrived');
+    this.#nodePort.postMessage({ kind: 'proposalsRefused', payloads, error } satisfies NodeToHost);
   }
 
   /** Answers all open reads. */
