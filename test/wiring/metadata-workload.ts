@@ -15,6 +15,8 @@ const READ_PATHS = ['metadata', 'balance', 'brokers', 'topics', 'topics/none', '
 /** None changes the state, since the broker 99 and the topic "none" never exist. */
 const HARMLESS_REQUESTS: readonly { call: string; body?: object }[] = [
   ...READ_PATHS.map((path) => ({ call: `GET /v1/${path}` })),
+  { call: 'GET /v1/brokers/99' },
+  { call: 'POST /v1/brokers/99/heartbeat', body: {} },
   { call: 'PATCH /v1/brokers/99', body: { rack: 'a' } },
   { call: 'POST /v1/brokers/99/drain', body: {} },
   { call: 'DELETE /v1/brokers/99' },

@@ -1,5 +1,5 @@
 /** The routes of brokers: their records, and the actions on those that run. */
-import { ClusterError, type BrokerInfo, type MetadataStore, type NewBroker } from '../../index.js';
+import { ClusterError, type BrokerInfo, type MetadataStore, type NewBroker, type Wait } from '../../index.js';
 import { readInteger, waitOf } from '../requests/body.js';
 import { describeBroker } from '../results/brokers.js';
 import type { Parts } from '../parts.js';
@@ -20,7 +20,7 @@ export function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }:
   });
   app.get('/v1/brokers/:id', async (context) => {
     const id = readInteger(context.req.param('id'), BROKER_ID);
-    return context.json(await describeBroker(cluster, await knownBroker(store, id)));
+    return context.json(await describeBroker(cluster, await knownBroker(store, id, waitOf(context))));
   });
   app.patch('/v1/brokers/:id', async (context) => {
     const id = readInteger(context.req.param('id'), BROKER_ID);
@@ -34,7 +34,7 @@ export function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }:
     const brokerId = readInteger(context.req.param('id'), BROKER_ID);
     if (cluster?.brokerIds.includes(brokerId) === true)
       throw new Refusal('BrokersRunning', `Broker ${brokerId} was started here, and sends its own heartbeats.`);
-    const { brokerEpoch } = await knownBroker(store, brokerId);
+    const { brokerEpoch } = await knownBroker(store, brokerId, waitOf(context));
     return context.json(await store.heartbeat({ brokerEpoch, ...context.var.body, brokerId }, waitOf(context)));
   });
   app.post('/v1/brokers/:id/drain', async (context) => {
@@ -43,8 +43,8 @@ export function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }:
   });
 }
 
-async function knownBroker(store: MetadataStore, id: number): Promise<BrokerInfo> {
-  const broker = await store.getBroker(id);
+async function knownBroker(store: MetadataStore, id: number, wait?: Wait): Promise<BrokerInfo> {
+  const broker = await store.getBroker(id, wait);
   if (broker === undefined) throw new ClusterError('BrokerNotFound', `Broker ${id} does not exist.`);
   return broker;
 }
