@@ -1,6 +1,7 @@
 /** Callers of a definition who share a few keys. The model is the list of the states that each account has had. */
 import assert from 'node:assert/strict';
 import { must } from '../../src/base/errors/assert.js';
+import { PULL_WINDOW_BYTES } from '../../src/consensus/node/node-store.js';
 import type { CallOptions, ReadOptions } from '../../src/index.js';
 import type { Draw } from '../../src/simulation/workloads/user-options.js';
 import type { Account } from '../support/machines/accounts-machine.js';
@@ -11,7 +12,8 @@ import type { Consistency, Deployment, Endpoint, Workload } from './roles.js';
 const KEYS = ['a', 'A', 'a,1', 'ü/ b'];
 const QUERIES = ['read', 'audit'] as const;
 const CALLS_PER_CALLER = 8;
-const BALLAST = { entries: 12, text: 'x'.repeat(256 * 1024) };
+/** Three times as much as a store pulls at once. */
+const BALLAST = { entries: 24, text: 'x'.repeat(PULL_WINDOW_BYTES / 8) };
 
 interface Command {
   readonly name: 'add' | 'fail';

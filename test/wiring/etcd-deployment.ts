@@ -12,6 +12,9 @@ import { PATIENT, read, send } from './calls.js';
 import type { Deployment, Endpoint, Steps, Workload } from './roles.js';
 import { serve } from './serve.js';
 
+/** With this, a replay outlasts the second for which a status waits. */
+const SLOW_BALLAST_MS = 120;
+
 interface Process extends Endpoint {
   readonly handle: ConnectedStore | ConnectedStateMachine;
   readonly service: Service;
@@ -71,14 +74,16 @@ export class EtcdDeployment implements Deployment {
     await Promise.all([...this.#processes].map((process) => this.#disconnect(process)));
   }
 
-  async #connect(): Promise<Process> {
+  async #connect(ballastMs = 0): Promise<Process> {
     const options = optionsAt(this.#etcd, this.#draw.integer(0, 3), {
       prefix: this.#prefix,
       startTimeoutMs: PATIENT.timeoutMs,
       snapshotEntries: 200,
       trailingEntries: 100,
     });
-    const process = await (this.#version === null ? connectMetadata(options) : connectAccounts(options, this.#version));
+    const process = await (this.#version === null
+      ? connectMetadata(options)
+      : connectAccounts(options, this.#version, ballastMs));
     this.#processes.push(process);
     return process;
   }
@@ -92,8 +97,15 @@ export class EtcdDeployment implements Deployment {
 
   async #addAfterLongLog(workload: Workload): Promise<void> {
     if (this.#processes.length === 3) await this.#disconnect(this.#draw.pick(this.#processes));
+    const { handle } = this.#draw.pick(this.#processes);
+    // Otherwise a snapshot might become due, and replace the long log.
+    if ('takeSnapshot' in handle) await read((wait) => handle.takeSnapshot(wait));
     await workload.lengthenLog();
-    await workload.checkState(await this.#connect(), 'local');
+    const { appliedIndex } = await read(() => handle.status());
+    const added = await this.#connect(SLOW_BALLAST_MS);
+    // A local read may queue behind an unfinished replay and so hide it. The status does not wait that long.
+    const [status] = await Promise.all([read(() => added.handle.status()), workload.checkState(added, 'local')]);
+    assert.ok(status.appliedIndex >= appliedIndex, 'a new process has applied the existing log');
   }
 
   async #replace(process: Process, workload: Workload): Promise<void> {
@@ -140,9 +152,13 @@ async function connectMetadata(options: Options): Promise<Process> {
 }
 
 /** The default timeout is shorter than a migration, so an upgrade succeeds only with a longer one of its own. */
-async function connectAccounts(options: Options, version: number): Promise<Process> {
+async function connectAccounts(options: Options, version: number, ballastMs: number): Promise<Process> {
   const proposalTimeoutMs = MIGRATION_MS / 2;
-  const handle = await connectStateMachine({ ...options, proposalTimeoutMs, stateMachine: moduleOf(version) });
+  const handle = await connectStateMachine({
+    ...options,
+    proposalTimeoutMs,
+    stateMachine: moduleOf(version, ballastMs),
+  });
   const definition = accountsOf(version);
   const service = await serve({ name: 'accounts', definition, runner: handle });
   return {

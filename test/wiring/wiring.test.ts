@@ -54,7 +54,6 @@ async function run(
   const rounds = shuffled(draw, changes.flatMap(() => Object.entries(workload.rounds)).slice(0, changes.length));
   try {
     await step('start', () => deployment.start());
-    await step('first calls', () => workload.lengthenLog());
     for (const [position, [name, change]] of changes.entries()) {
       const [calls, round] = rounds[position] as (typeof rounds)[number];
       if (name in deployment.faults) await step(`${name} during ${calls}`, change, round);

@@ -1,4 +1,4 @@
-/** A definition with any number of versions, whose results repeat their arguments. `?3` in its URL selects one. */
+/** A definition with any number of versions, whose results repeat their arguments. Its URL selects the version. */
 import { defineStateMachine } from '../../../src/definitions/state-machine.js';
 
 export interface Account {
@@ -10,10 +10,13 @@ export interface Account {
 
 interface State {
   accounts: Record<string, Account>;
+  /** On etcd, a small state gets a snapshot a second after each write, which would leave no log to replay. */
+  padding: string;
 }
 
 export const MIGRATION_MS = 700;
-const BALLAST_MS = 10;
+const parameters = new URL(import.meta.url).searchParams;
+const ballastMs = Number(parameters.get('ballastMs'));
 
 const sleep = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 const find = ({ accounts }: State, key: string): Account => ({ key, changes: 0, total: 0, ...accounts[key] });
@@ -33,7 +36,7 @@ function double(state: State): State {
 
 const firstVersion = defineStateMachine({
   name: 'accounts',
-  state: (): State => ({ accounts: {} }),
+  state: (): State => ({ accounts: {}, padding: 'x'.repeat(512 * 1024) }),
   commands: {
     add(state, key: string, amount: number) {
       return { account: add(state, key, amount), now: this.now };
@@ -42,9 +45,9 @@ const firstVersion = defineStateMachine({
       add(state, key, amount);
       throw new Error(`refused ${amount} for ${key}`);
     },
-    /** Makes the log long and its replay slow. */
+    /** Makes the log long, and its replay slow on the replicas whose URL says so. */
     ballast(_state, text: string) {
-      sleep(BALLAST_MS);
+      sleep(ballastMs);
       return text.length;
     },
   },
@@ -64,6 +67,7 @@ export function accountsOf(version: number): Accounts {
   return defineStateMachine({ name, state, commands, queries, version, previous: accountsOf(version - 1), migrate });
 }
 
-export const moduleOf = (version: number): URL => new URL(`?${version}`, import.meta.url);
+export const moduleOf = (version: number, delayMs = 0): URL =>
+  new URL(`?version=${version}&ballastMs=${delayMs}`, import.meta.url);
 
-export default accountsOf(Number(new URL(import.meta.url).search.slice(1)));
+export default accountsOf(Number(parameters.get('version')));
