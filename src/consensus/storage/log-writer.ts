@@ -74,7 +74,9 @@ export class LogWriter implements LogStorage {
   }
 
   persist({ term, vote, snapshot, truncateFrom, entries }: Persist): void {
-    if (snapshot !== null && this.#terms.at(snapshot.index)?.term !== snapshot.term) {
+    // Entries that arrived during the restore may reach back into the snapshot. They continue the log as it is.
+    const bringsLastEntry = (entries[0]?.firstIndex ?? Number.POSITIVE_INFINITY) <= (snapshot?.index ?? 0);
+    if (snapshot !== null && !bringsLastEntry && this.#terms.at(snapshot.index)?.term !== snapshot.term) {
       this.append({ term, vote, after: snapshot, reset: true, entries });
       return;
     }

@@ -153,6 +153,20 @@ test('a received snapshot replaces the log, unless the log contains its last ent
   ]);
 });
 
+test('entries keep their indexes if one write brings a received snapshot and its last entry', ({ options }) => {
+  write(
+    options,
+    { entries: [run(1, 2, 1)] },
+    { term: 2, snapshot: snapshotAt(4, 1), entries: [run(3, 2, 1), run(5, 1, 2)] },
+    { term: 2, entries: [run(6, 1, 2)] },
+  );
+  assert.equal(entriesOf(reopen(options, snapshotAt(4, 1))).slice(-3), [
+    [4, 1, '4@1'],
+    [5, 2, '5@2'],
+    [6, 2, '6@2'],
+  ]);
+});
+
 test('after a crash, the log begins at a snapshot that became durable just before', ({ options }) => {
   write(options, { term: 6, vote, entries: [run(1, 5, 1)] });
   const stored = reopen(options, snapshotAt(9, 4));
