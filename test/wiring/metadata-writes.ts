@@ -43,7 +43,7 @@ export function registration(draw: Draw, id: number): MetadataWrite {
   };
 }
 
-export function brokerUpdate(draw: Draw, id: number): MetadataWrite {
+function brokerUpdate(draw: Draw, id: number): MetadataWrite {
   const change = {
     resources: { cpuCores: draw.integer(1, 1_000) },
     status: draw.pick(['alive', 'alive', 'alive', 'dead', 'draining'] as const),
