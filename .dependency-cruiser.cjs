@@ -90,13 +90,14 @@ const parts = {
   },
   service: {
     may: [
-      'cluster/faults/faults-in-force',
+      'cluster/kafka/faults/faults-in-force',
       'cluster/kafka/broker-health',
       'cluster/kafka/faults/move-leader',
       'etcd/replica-internals',
       'cluster/kafka/isolation/baseline',
       'cluster/metrics/prometheus',
       'cluster/internals',
+      'cluster/kafka/internals',
       'cluster/status',
       'consensus/state-machine/request-id',
       'consensus/state-machine/result-difference',
@@ -126,11 +127,11 @@ const parts = {
   },
   console: {
     may: ['cluster/faults/link-fault-text', 'cluster/leadership/transfer-reason'],
-    types: ['cluster/faults/faults-in-force', 'index', 'service', 'drill/trace', 'definitions/state-pages'],
+    types: ['cluster/kafka/faults/faults-in-force', 'index', 'service', 'drill/trace', 'definitions/state-pages'],
   },
   cli: {
     may: [
-      'cluster/faults/faults-in-force',
+      'cluster/kafka/faults/faults-in-force',
       'cluster/faults/link-fault-text',
       'cluster/leadership/transfer-reason',
       'cluster/options/regions',
@@ -155,6 +156,8 @@ const parts = {
       'runtime/load-library',
       'consensus/client/limits',
       'consensus/client/waiting',
+      'consensus/raft/limits',
+      'kafka/broker/settings/catalog',
       'definitions/calls/call-text',
       'definitions/calls/methods',
       'index',
@@ -280,10 +283,16 @@ const folders = [
     comment: 'Every folder would depend on what a leaf imports.',
   }),
   {
+    name: 'raft-cluster-knows-no-broker',
+    comment: 'The brokers plug in as a HostExtension. Only the start, and one file of public types, name both halves.',
+    from: { path: '^src/cluster/', pathNot: '^src/cluster/(kafka/|(start-cluster|kafka-types)\\.ts$)' },
+    to: { path: '^src/(cluster/)?kafka/' },
+  },
+  {
     name: 'only-a-node-runs-raft',
     comment: 'Others take the types of Raft and its entry format. A call of the core would make them a second shell.',
     from: { path: ['^src/(consensus/(?!raft/|node/)|etcd/)', ...clients.map(pathOf), '^actors/(?!raft-node)'] },
-    to: { path: '^src/consensus/raft/(?!entries|well-formed)', dependencyTypesNot: ['type-only'] },
+    to: { path: '^src/consensus/raft/(?!entries|limits|well-formed)', dependencyTypesNot: ['type-only'] },
   },
   {
     name: 'cluster-is-loaded-late',
@@ -311,6 +320,7 @@ const folders = [
       'kafka/protocol',
       'kafka/registry',
       'cluster/hosts/cluster-actors',
+      'cluster/kafka/hosts/kafka-actors',
       'definitions/node-id',
       'definitions/upgrade-entry',
       'definitions/nondeterminism',

@@ -158,6 +158,7 @@ export default defineConfig({
       files: ['src/**/*.{ts,tsx}', 'bench/**/*.ts'],
       excludeFiles: [
         'src/index.ts',
+        'src/cluster/kafka-types.ts',
         'src/definitions/state-machine.ts',
         'src/kafka/broker/apis/list.ts',
         'src/runtime/thread.ts',

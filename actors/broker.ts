@@ -15,7 +15,6 @@ import type {
   BrokerCounts,
   BrokerQueries,
   Listener,
-  NodePorts,
 } from '../src/kafka/broker/control/host-messages.js';
 import type { FaultReply } from '../src/kafka/broker/faults/fault-messages.js';
 import { ExceptionGuard } from '../src/kafka/broker/connection/exception-guard.js';
@@ -36,6 +35,7 @@ import { agedSince } from '../src/metadata/ages.js';
 import { ThreadMeter } from '../src/consensus/metrics/thread-meter.js';
 import { createRandom } from '../src/base/random/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
+import type { NodePorts } from '../src/consensus/ports/messages.js';
 import { serveExchanges } from '../src/runtime/exchange-ports.js';
 import { freeMemory } from '../src/runtime/free-memory.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
@@ -44,7 +44,7 @@ import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { StoreResult } from '../src/metadata/store/broker-calls.js';
 import { BrokerStore } from '../src/metadata/store/broker-store.js';
 import { OffsetVersions } from '../src/metadata/groups/offset-versions.js';
-import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
+import type { KafkaActors } from '../src/cluster/kafka/hosts/kafka-actors.js';
 
 const SALT_BYTES = 16;
 /** The pause after a turn that threw. */
@@ -58,7 +58,7 @@ interface PeerPort {
 
 export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
 
-export default function broker(task: ActorTask<ClusterActors['broker']>): Promise<ActorOutcome> {
+export default function broker(task: ActorTask<KafkaActors['broker']>): Promise<ActorOutcome> {
   return serveActor(task, async (context) => {
     const actor = new BrokerActor(context);
     await actor.listen();
@@ -67,7 +67,7 @@ export default function broker(task: ActorTask<ClusterActors['broker']>): Promis
 }
 
 class BrokerActor implements BrokerControl {
-  readonly #context: ActorContext<ClusterActors['broker']>;
+  readonly #context: ActorContext<KafkaActors['broker']>;
   readonly #store: BrokerStore;
   readonly #guard = new ExceptionGuard((error) => this.#report(error));
   /** Null: there is no data folder. */
@@ -89,7 +89,7 @@ class BrokerActor implements BrokerControl {
   #isFlushing = false;
   #nextFlushAt = 0;
 
-  constructor(context: ActorContext<ClusterActors['broker']>) {
+  constructor(context: ActorContext<KafkaActors['broker']>) {
     this.#context = context;
     const { options, memory, lock, proposalTimeoutMs, seed } = context.config;
     this.#keepLock = lock === null ? null : lockKeeper(lock);

@@ -22,12 +22,12 @@ import { Registry } from '../src/kafka/registry/registry.js';
 import { ExchangePorts } from '../src/runtime/exchange-ports.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
+import type { KafkaActors } from '../src/cluster/kafka/hosts/kafka-actors.js';
 
 /** Longer than clients keep an idle connection, so that none sends a request into one that is closing. */
 const KEEP_ALIVE_MS = 600_000;
 
-export default function schemaRegistry(task: ActorTask<ClusterActors['schema-registry']>): Promise<ActorOutcome> {
+export default function schemaRegistry(task: ActorTask<KafkaActors['schema-registry']>): Promise<ActorOutcome> {
   return serveActor(task, (context) => new RegistryActor(context));
 }
 
@@ -41,7 +41,7 @@ class RegistryActor implements RegistryControl {
   #faults: readonly RegistryDisturbance[] = [];
   #delays = createDelays();
 
-  constructor(context: ActorContext<ClusterActors['schema-registry']>) {
+  constructor(context: ActorContext<KafkaActors['schema-registry']>) {
     const { config, log } = context;
     this.#config = config;
     const findings = context.port('findings');

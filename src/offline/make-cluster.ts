@@ -25,8 +25,6 @@ import { invalid } from '../base/errors/errors.js';
 import { warn } from '../base/errors/warn.js';
 import { absolutePath } from './absolute-path.js';
 
-export const DEFAULT_NODES = 3;
-
 /** What each node begins with: a state, and its index and term in the log. */
 export interface FirstState {
   readonly index: number;

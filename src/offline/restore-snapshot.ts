@@ -10,7 +10,8 @@ import type { StateMachineDefinition } from '../definitions/definition.js';
 import { isDefinition, storedNameOf } from '../definitions/calls/methods.js';
 import { copySnapshot } from './copy-snapshot.js';
 import { inspectSnapshot, type SnapshotInspection } from './inspect-snapshot.js';
-import { checkNodes, DEFAULT_NODES, makeCluster } from './make-cluster.js';
+import { DEFAULT_NODES } from '../consensus/raft/limits.js';
+import { checkNodes, makeCluster } from './make-cluster.js';
 import { describeRepeatedIndexes } from './repeated-indexes.js';
 
 export interface RestoreOptions<Machine = string> {

@@ -1,6 +1,6 @@
 /** Tells whether a reset and a restart of the service would only bring back the state that the cluster has now. */
 
-import { listFaults } from '../../cluster/faults/faults-in-force.js';
+import { listFaults } from '../../cluster/kafka/faults/faults-in-force.js';
 import { contentOf } from '../../cluster/kafka/isolation/baseline.js';
 import type { Freshness } from '../../drill/service/service.js';
 import type { Baseline, Cluster } from '../../index.js';

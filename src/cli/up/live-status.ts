@@ -5,7 +5,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster, MetadataStore } from '../../index.js';
-import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
+import { faultsBesideHealth } from '../../cluster/kafka/faults/faults-in-force.js';
 import { withPartitionAsOne } from '../../service/results/network-partition.js';
 import { clusterLine, eventLine } from '../output/event-lines.js';
 import { followEvents, writeEvents, type ShownEvent } from './live-events.js';

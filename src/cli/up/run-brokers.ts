@@ -1,11 +1,10 @@
 /** Runs the brokers that `up` offers to Kafka clients. */
 import { ClusterError, type BrokerInfo, type Cluster } from '../../index.js';
 import { isPortTaken } from '../../base/platform/listen.js';
+import { MAX_RUNNING_BROKERS } from '../../kafka/broker/settings/catalog.js';
 import { usageError } from '../errors.js';
 import { FIRST_PORT, isOwn, MAX_ID_WITH_PORT } from './provision.js';
 
-/** Each broker is a thread. If more than this many are requested, none runs. */
-export const MAX_RUNNING = 9;
 /** The most partitions with which brokers run. Each keeps all metadata in memory, and up to 4 kB more per replica. */
 const MAX_PARTITIONS = 50_000;
 const MAX_PORT = 65_535;
@@ -27,10 +26,10 @@ export function brokersToRun(
       'no Kafka client can connect: all brokers have the addresses of another cluster; --brokers adds some with higher ids',
     );
   }
-  if (own.length <= MAX_RUNNING && partitions <= MAX_PARTITIONS) return own;
+  if (own.length <= MAX_RUNNING_BROKERS && partitions <= MAX_PARTITIONS) return own;
   const reason =
-    own.length > MAX_RUNNING
-      ? `at most ${MAX_RUNNING} brokers can run, and there are ${own.length}`
+    own.length > MAX_RUNNING_BROKERS
+      ? `at most ${MAX_RUNNING_BROKERS} brokers can run, and there are ${own.length}`
       : `brokers run with at most ${counted(MAX_PARTITIONS)} partitions, and there are ${counted(partitions)}`;
   warn(`no Kafka client can connect: ${reason}`);
   return [];

@@ -2,14 +2,13 @@
 import type { Cluster, ClusterOptions, ClusterStatus, LogSink, Wait } from '../../index.js';
 import { DEFAULT_TIMEOUT_MS, ELECTION_TIMEOUTS_PER_CALL, fitTimeoutMs } from '../../base/time/default-timeouts.js';
 import { asSentence, counted } from '../../base/text/words.js';
+import { DEFAULT_NODES } from '../../consensus/raft/limits.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { Progress } from '../output/progress.js';
 import type { Terminal } from '../output/terminal.js';
 import type { TimeLimit } from '../time-limit.js';
 import { pause } from './check.js';
 import type { NodesRequest } from './up-command.js';
-
-const DEFAULT_NODES = 3;
 
 export interface NodesRun {
   options: NodesRequest;

@@ -6,7 +6,7 @@ import type { NamedTopic } from './broker-config-options.js';
 import { usageError } from '../errors.js';
 import { readImportFile, type ProvisioningPlan, type WantedTopic } from '../input/import-file.js';
 import { addressOf, localBrokers } from './provision.js';
-import { MAX_RUNNING } from './run-brokers.js';
+import { MAX_RUNNING_BROKERS } from '../../kafka/broker/settings/catalog.js';
 import type { ClusterDefaults, UpWork } from './up-command.js';
 import type { UpConfig } from './up-config.js';
 
@@ -34,7 +34,7 @@ export async function fillingOf(
   const present = file.brokers.filter(({ id }) => !file.fenced.includes(id));
   // The addresses in the topic file belong to another cluster.
   const runsHere = (broker: NewBroker): boolean =>
-    runsBrokers && present.length <= MAX_RUNNING && present.includes(broker);
+    runsBrokers && present.length <= MAX_RUNNING_BROKERS && present.includes(broker);
   const listed = file.brokers.map((broker) => (runsHere(broker) ? { ...broker, addr: addressOf(broker.id) } : broker));
   const wanted = count ?? (listed.length > 0 ? 0 : config.ids.length || defaults.brokers);
   const requested = requestedBrokers(wanted, config, defaults, kafka.ofImage === undefined).map((broker, at) => {

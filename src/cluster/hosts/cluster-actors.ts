@@ -2,7 +2,6 @@
  * The table of a cluster's actors, by their file names in `actors/`. The compiler checks both `spawn` and each actor's
  * own module against it. Types only.
  */
-import type { BrokerConfig, BrokerControl } from '../../kafka/broker/control/host-messages.js';
 import type { LinkConfig } from '../../consensus/transport/link-state.js';
 import type {
   RaftNodeConfig,
@@ -11,7 +10,6 @@ import type {
   StateStoreControl,
   TransportLinkControl,
 } from '../../consensus/ports/messages.js';
-import type { RegistryConfig, RegistryControl } from '../../kafka/registry/host-messages.js';
 
 /** What the metadata state machine needs, besides what every store does. */
 export interface MetadataStoreConfig extends StateStoreConfig {
@@ -26,6 +24,4 @@ export interface ClusterActors {
   'raft-node': { config: RaftNodeConfig; ports: 'host' | 'store'; control: RaftNodeControl };
   'metadata-store': { config: MetadataStoreConfig; ports: 'host' | 'node'; control: StateStoreControl };
   'transport-link': { config: LinkConfig; ports: never; control: TransportLinkControl };
-  broker: { config: BrokerConfig; ports: 'host'; control: BrokerControl };
-  'schema-registry': { config: RegistryConfig; ports: 'findings'; control: RegistryControl };
 }

@@ -1,5 +1,6 @@
 /** The part of a cluster's public interface that concerns Kafka: brokers, test helpers and isolation. Types only. */
 import type { ClientInfo } from '../../kafka/broker/clients/client-info.js';
+import type { BrokerCounts } from '../../kafka/broker/control/host-messages.js';
 import type { BrokerListener } from '../../kafka/broker/endpoints.js';
 import type { Finding } from '../../kafka/broker/findings/findings.js';
 import type { AccessControl } from '../../kafka/broker/security/access-rules.js';
@@ -9,7 +10,6 @@ import type { ConsumerGroup, GroupOptions } from '../../metadata/store/consumer-
 import type { ReadOptions, Wait } from '../../consensus/client/options.js';
 import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
-import type { BrokerMetrics } from '../metrics/metrics.js';
 import type { SchemaRegistryOptions } from './options/registry-options.js';
 import type { TopicDefaults } from './helpers/effective-settings.js';
 import type {
@@ -365,4 +365,14 @@ export interface BrokerLinkStatus {
 /** An opaque state to which resets can return. Its only use is to be passed to `setBaseline`. */
 export interface Baseline {
   readonly [Symbol.toStringTag]: 'Baseline';
+}
+
+/** A broker that runs in this process, or that ran here and can be restarted. */
+export interface BrokerMetrics {
+  readonly broker: number;
+  readonly address: string;
+  /** `failed`: its thread ended by itself. */
+  readonly state: 'running' | 'paused' | 'stopped' | 'killed' | 'failed';
+  /** Null if the broker is dead or paused, or did not respond. Each restart resets the counters. */
+  readonly counts: BrokerCounts | null;
 }

@@ -15,7 +15,7 @@ import { readOptions, type ReadOptions, type Wait } from '../../consensus/client
 import { integer, MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import { callerDeadline, checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import { RunningRaftCluster } from '../running-cluster.js';
-import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { KafkaExtension, KafkaHost } from './hosts/kafka-extension.js';
 import type { Cluster } from '../cluster.js';
 import type {
   AddedBroker,
@@ -34,6 +34,7 @@ import type {
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
 import { CallLog, type HelperCall } from './report/call-log.js';
+import { kafkaInternals } from './internals.js';
 import { contentOf, takeBaseline } from './isolation/baseline.js';
 import type { TopicDefaults } from './helpers/effective-settings.js';
 import type { HelperContext } from './helpers/helper-client.js';
@@ -59,7 +60,8 @@ const BUSY_CHANNEL = channel('conclave:busy');
 const ERROR_GRACE_MS = 100;
 
 export class RunningCluster extends RunningRaftCluster implements Cluster {
-  readonly #host: ClusterHost;
+  readonly #host: KafkaHost;
+  readonly #kafka: KafkaExtension;
   readonly #reached: HelperContext;
   /** Resets and changes of the baseline run one after the other. Never rejects. */
   #lastTurn: Promise<unknown> = Promise.resolve();
@@ -68,61 +70,64 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   readonly #calls = new CallLog();
   readonly #reports = new TestReports(() => ({ ...this.#watched(), cluster: this }), this.#calls);
 
-  constructor(host: ClusterHost) {
+  constructor(host: KafkaHost) {
     super(host);
     this.#host = host;
+    this.#kafka = host.extension;
+    const { registry, isolation } = host.extension;
+    kafkaInternals.set(this, { registry, baseline: () => isolation.baseline?.handle ?? null });
     this.#reached = {
-      ...connectOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),
+      ...connectOwnCluster(host, () => this.#sharedStore().groups),
       note: this.#calls.note,
       explain: (awaited, waiting) => this.#reports.explain(awaited, waiting),
     };
   }
 
   get brokerIds(): readonly number[] {
-    return this.#host.brokers.ids;
+    return this.#kafka.brokers.ids;
   }
 
   get bootstrapServers(): string[] {
-    return this.#host.brokers.addresses;
+    return this.#kafka.brokers.addresses;
   }
 
   get caCertificate(): string | undefined {
-    return this.#host.brokers.caCertificate;
+    return this.#kafka.brokers.caCertificate;
   }
 
   get topicDefaults(): TopicDefaults {
-    const { givenCounts } = this.#host.options.brokers;
+    const { givenCounts } = this.#kafka.options.brokers;
     const { replicationFactor: factor } = givenCounts;
     return {
       ...givenCounts,
       ...(factor !== undefined && {
-        replicationFactor: Math.min(factor, this.#host.brokers.servingIds.length || factor),
+        replicationFactor: Math.min(factor, this.#kafka.brokers.servingIds.length || factor),
       }),
-      ...this.#host.brokers.topicDefaults,
+      ...this.#kafka.brokers.topicDefaults,
     };
   }
 
   get schemaRegistryUrl(): string | undefined {
-    return this.#host.registry.url;
+    return this.#kafka.registry.url;
   }
 
   async startSchemaRegistry(options: SchemaRegistryOptions = {}): Promise<string> {
     this.#host.checkRuns();
-    return this.#host.registry.spawn(registryOptions(options, this.brokerIds.length))();
+    return this.#kafka.registry.spawn(registryOptions(options, this.brokerIds.length))();
   }
 
   broker(id: number): BrokerHandle {
-    return this.#host.brokers.handle(id);
+    return this.#kafka.brokers.handle(id);
   }
 
   brokerLink(a: number, b: number): BrokerLinkHandle {
-    return this.#host.brokers.link(a, b);
+    return this.#kafka.brokers.link(a, b);
   }
 
   addBroker(options?: AddedBroker): Promise<BrokerHandle> {
     this.#host.checkRuns();
     this.#host.checkMetadata();
-    return this.#host.brokers.add(options);
+    return this.#kafka.brokers.add(options);
   }
 
   /** Declares no parameter: Jest would wait for a `done` callback if this method were passed to it as a hook. */
@@ -131,7 +136,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     const rejoinTimeoutMs = integer(options['rejoinTimeoutMs'], 'rejoinTimeoutMs', 0, [0, MAX_DELAY_MS]);
     const reset = async (): Promise<void> => {
       await resetCluster(this, this.#host);
-      this.#host.isolation.noteEmptied(this.#host.brokers.clientUses());
+      this.#kafka.isolation.noteEmptied(this.#kafka.brokers.clientUses());
       this.#reports.restart();
     };
     const done = this.#inTurn(async () => {
@@ -140,7 +145,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
         const { resetAndRejoin } = await import('./isolation/rejoin.js');
         await resetAndRejoin(this.#watched(), reset, rejoinTimeoutMs);
       }
-      this.#host.brokers.clientUses().stopExpecting();
+      this.#kafka.brokers.clientUses().stopExpecting();
     });
     await this.#calls.note({ name: 'reset', subject: '' }, done);
   }
@@ -155,7 +160,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     const retryMs = fitTimeoutMs(RETRY_TIMEOUT_MS, this.#host.options.linkDelayMs);
     const timeoutMs = Math.min(retryMs + 2 * idleTimeoutMs, MAX_DELAY_MS);
     const deadline = callerDeadline(given, timeoutMs, 'the cluster to be cleared', names);
-    const { registry, brokers, isolation } = this.#host;
+    const { registry, brokers, isolation } = this.#kafka;
     const cleared = this.#inTurn(async () => {
       const { clearCluster } = await import('./isolation/clear.js');
       checkDeadline(deadline);
@@ -189,13 +194,13 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   /** For a wait that depends on what clients do. */
   #noteWait(call: Pick<HelperCall, 'name' | 'subject'>, waiting: Promise<void>): Promise<void> {
     const explain = async (error: unknown): Promise<never> =>
-      (await import('./report/stuck-clients.js')).nameStuckClients(this.#host.brokers, this.#host.isolation, error);
+      (await import('./report/stuck-clients.js')).nameStuckClients(this.#kafka.brokers, this.#kafka.isolation, error);
     return this.#calls.note(call, waiting.catch(explain));
   }
 
   setTestOptions(options: TestOptions): void {
     this.#testOptions = readTestDefaults(readOptions(options, TEST_OPTION_NAMES));
-    this.#host.isolation.checkedPatterns.clear();
+    this.#kafka.isolation.checkedPatterns.clear();
   }
 
   watchTest(): TestWatch {
@@ -203,16 +208,15 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   }
 
   #watched({ keptTopics = [], waitForCommits = [] }: TestOptions = this.#testOptions): ClusterParts {
-    const { brokers, changes, isolation: state } = this.#host;
+    const { brokers, isolation: state } = this.#kafka;
     const sleep = async (ms: number, deadline: Deadline): Promise<void> => {
       this.#host.checkRuns();
-      await changes.next(deadline, ms);
+      await this.#host.changes.next(deadline, ms);
     };
     this.#host.checkRuns();
     const isKept = (topic: string): boolean => keptTopics.some((pattern) => fits(pattern, topic));
-    const store = (this.#helperStore ??= this.store());
     return {
-      store,
+      store: this.#sharedStore(),
       brokers,
       state,
       clock: REAL_CLOCK,
@@ -230,7 +234,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     return this.#inTurn(async () => {
       this.#host.checkRuns();
       const baseline = earlier === undefined ? await takeBaseline(this.#host, this.store()) : earlier;
-      this.#host.isolation.baseline = baseline === null ? null : { handle: baseline, ...contentOf(baseline) };
+      this.#kafka.isolation.baseline = baseline === null ? null : { handle: baseline, ...contentOf(baseline) };
       return baseline;
     });
   }
@@ -239,7 +243,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     if (!Number.isInteger(ms) || ms < 1 || ms > MAX_AGE_MS)
       throw invalid(`age() takes an integer number of milliseconds from 1 to ${MAX_AGE_MS}.`);
     const aged = this.#aged(options, 'the cleanup after age() to finish');
-    this.#host.brokers.advisor.noteFault();
+    this.#kafka.brokers.advisor.noteFault();
     await this.#inTurn(async () => (await import('./helpers/ageing.js')).age(aged, ms));
   }
 
@@ -247,11 +251,16 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     const deadline = callerDeadline(options, this.#reached.timeoutMs, what);
     return {
       store: this.store(),
-      brokers: this.#host.brokers,
+      brokers: this.#kafka.brokers,
       clock: REAL_CLOCK,
       deadline,
       until: (poll) => this.#host.until(poll, deadline),
     };
+  }
+
+  /** Created late, since a cluster with another state machine has no store. */
+  #sharedStore(): MetadataStore {
+    return (this.#helperStore ??= this.store());
   }
 
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -263,7 +272,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
 
   topic(name: string, ...more: unknown[]): TopicHandle {
     return {
-      ...withTrace(createTopic(this.#reached, name, more), this.#reached, this.#host.brokers),
+      ...withTrace(createTopic(this.#reached, name, more), this.#reached, this.#kafka.brokers),
       compact: async (options) => {
         const aged = this.#aged(options, `topic "${name}" to be compacted`);
         await (await import('./helpers/ageing.js')).compact(aged, name, this.topicDefaults);
@@ -273,7 +282,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
 
   async countMessages(topics: readonly string[]): Promise<(number | null)[]> {
     const { countMessages } = await import('./helpers/count-messages.js');
-    return countMessages(this.store(), (partitions) => this.#host.brokers.endOffsets(partitions), topics);
+    return countMessages(this.store(), (partitions) => this.#kafka.brokers.endOffsets(partitions), topics);
   }
 
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
@@ -294,22 +303,22 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   }
 
   findings(): Finding[] {
-    this.#host.registry.drainNotices();
-    return this.#host.brokers.findings();
+    this.#kafka.registry.drainNotices();
+    return this.#kafka.brokers.findings();
   }
 
   async clients(options?: unknown): Promise<ClientInfo[]> {
     readOptions(options);
-    return (await this.#host.brokers.clients()).map(toPublicClient);
+    return (await this.#kafka.brokers.clients()).map(toPublicClient);
   }
 
   hasHadClients(): boolean {
-    return this.#host.brokers.hasHadClients();
+    return this.#kafka.brokers.hasHadClients();
   }
 
   async moveCoordinator(target: unknown, brokerId?: number): Promise<number> {
     if (brokerId !== undefined) this.broker(brokerId);
-    this.#host.brokers.advisor.noteFault();
+    this.#kafka.brokers.advisor.noteFault();
     const { moveCoordinator } = await import('./faults/move-coordinator.js');
     return moveCoordinator(this.#reached, this.store(), { target, brokerId, brokerIds: this.brokerIds });
   }
@@ -318,7 +327,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     const hasBrokers = this.brokerIds.length > 0;
     if (hasBrokers && brokerId !== undefined) this.broker(brokerId);
     return (await import('./faults/move-leader.js')).moveLeader(
-      hasBrokers ? this.#host.brokers : null,
+      hasBrokers ? this.#kafka.brokers : null,
       this.store(),
       topicPartition,
       brokerId,
@@ -326,12 +335,12 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   }
 
   async evictMember(groupId: string, member?: string): Promise<string> {
-    this.#host.brokers.advisor.noteFault();
+    this.#kafka.brokers.advisor.noteFault();
     return (await import('./faults/group-faults.js')).evictMember(this.store(), groupId, member);
   }
 
   async rebalanceGroup(groupId: string, options?: Wait): Promise<void> {
-    this.#host.brokers.advisor.noteFault();
+    this.#kafka.brokers.advisor.noteFault();
     return (await import('./faults/group-faults.js')).rebalanceGroup(this.#reached, this.store(), groupId, options);
   }
 
@@ -345,35 +354,34 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
 
   async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
     this.#host.checkRuns();
-    const { disturbances, advisor } = this.#host.brokers;
-    const store = (): MetadataStore => (this.#helperStore ??= this.store());
-    const disturbed = await disturbances.disturb(fault, this.#host.until, store);
+    const { disturbances, advisor } = this.#kafka.brokers;
+    const disturbed = await disturbances.disturb(fault, this.#host.until, () => this.#sharedStore());
     advisor.noteFault(disturbed);
     return disturbed;
   }
 
   disturbances(): DisturbedRequests[] {
-    return this.#host.brokers.disturbances.inForce(this.#host.until);
+    return this.#kafka.brokers.disturbances.inForce(this.#host.until);
   }
 
   async disturbRegistry(fault: RegistryFault): Promise<DisturbedRegistry> {
     this.#host.checkRuns();
-    return this.#host.registry.disturb(fault, this.#host.until);
+    return this.#kafka.registry.disturb(fault, this.#host.until);
   }
 
   registryDisturbances(): DisturbedRegistry[] {
-    return this.#host.registry.disturbances(this.#host.until);
+    return this.#kafka.registry.disturbances(this.#host.until);
   }
 
   async acls(options?: unknown): Promise<AccessControl> {
     readOptions(options);
-    return this.#host.brokers.acls();
+    return this.#kafka.brokers.acls();
   }
 
   async recordRequests(options?: unknown): Promise<RequestRecord> {
     readOptions(options);
     this.#host.checkRuns();
-    const record = await this.#host.brokers.disturbances.record();
+    const record = await this.#kafka.brokers.disturbances.record();
     const calls: HelperCall[] = [];
     this.#calls.lists.add(calls);
     return {
@@ -390,12 +398,12 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   }
 
   async consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]> {
-    const { brokers } = this.#host;
+    const { brokers } = this.#kafka;
     return consumerGroups(this.store().groups, (partitions) => brokers.endOffsets(partitions), options);
   }
 
   async rebalances(groupId: string, options?: ReadOptions): Promise<Rebalance[]> {
-    return (await import('./report/rebalances.js')).listRebalances(this.store(), this.#host.brokers, groupId, options);
+    return (await import('./report/rebalances.js')).listRebalances(this.store(), this.#kafka.brokers, groupId, options);
   }
 }
 

@@ -1,5 +1,5 @@
 /** The metrics of a cluster as plain data. Types only. `gather.ts` collects them, and `prometheus.ts` prints them. */
-import type { BrokerCounts } from '../../kafka/broker/control/host-messages.js';
+import type { BrokerMetrics } from '../kafka-types.js';
 import type { DirectionReport } from '../../consensus/transport/messages.js';
 import type { MetadataHealth } from '../../metadata/queries/health.js';
 import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-store-meters.js';
@@ -16,16 +16,6 @@ export interface NodeMetrics {
   /** Null if the node is dead or paused, or did not respond. Each restart resets the counters. */
   readonly raft: RaftNodeMetrics | null;
   readonly store: MetadataStoreMetrics | null;
-}
-
-/** A broker that runs in this process, or that ran here and can be restarted. */
-export interface BrokerMetrics {
-  readonly broker: number;
-  readonly address: string;
-  /** `failed`: its thread ended by itself. */
-  readonly state: 'running' | 'paused' | 'stopped' | 'killed' | 'failed';
-  /** Null if the broker is dead or paused, or did not respond. Each restart resets the counters. */
-  readonly counts: BrokerCounts | null;
 }
 
 export interface LinkMetrics {

@@ -13,6 +13,7 @@ import {
   buffersToMove,
   type ClientToNode,
   type HostToStore,
+  type NodePorts,
   type NodeToHost,
   type StoreToHost,
 } from '../ports/messages.js';
@@ -27,12 +28,7 @@ export interface Target {
   post(message: HostToEngine): void;
 }
 
-/** One incarnation of a node. */
-export interface NodeAttachment {
-  readonly id: number;
-  readonly instanceId: number;
-  readonly nodePort: MessagePort;
-  readonly storePort: MessagePort;
+export interface NodeAttachment extends NodePorts {
   /** Absent for the metadata. */
   readonly record?: MachineRecord | undefined;
 }

@@ -59,6 +59,14 @@ export type HostToNode =
   /** Reads of this client that are still unanswered are dropped, before any later message of the host has an effect. */
   | { readonly kind: 'detachClient'; readonly client: number };
 
+/** A client's ports to one incarnation of a node. */
+export interface NodePorts {
+  readonly id: number;
+  readonly instanceId: number;
+  readonly nodePort: MessagePort;
+  readonly storePort: MessagePort;
+}
+
 export type NodeToHost =
   | EngineToHost
   | { readonly kind: 'status'; readonly status: RaftStatus }

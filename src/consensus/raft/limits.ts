@@ -2,6 +2,7 @@
 
 /** The most nodes in one cluster. Each pair of them has a thread for its link. */
 export const MAX_NODES = 9;
+export const DEFAULT_NODES = 3;
 
 export interface RaftLimits {
   /** Payload bytes in one AppendEntries. A single larger entry is still sent, alone. */

@@ -1,6 +1,6 @@
 /** Decodes the recorded keys that have a schema in the registry. The record has them in hexadecimal. */
 import type { Cluster } from '../../cluster/cluster.js';
-import { internalsOf } from '../../cluster/internals.js';
+import { kafkaInternals } from '../../cluster/kafka/internals.js';
 import { decodedJson } from '../../base/text/exact-json.js';
 import { writesOf, type Recording } from '../recording.js';
 
@@ -41,7 +41,7 @@ export async function withDecodedKeys(cluster: Cluster, { requests, calls }: Key
 
 async function decodeAll(cluster: Cluster, keys: readonly string[]): Promise<Map<string, string>> {
   const texts = new Map<string, string>();
-  const ask = internalsOf(cluster)?.registry.reach();
+  const ask = kafkaInternals.get(cluster)?.registry.reach();
   if (ask === undefined) return texts;
   const { SchemaCodec } = await import('../../kafka/registry/codec.js');
   const codec = new SchemaCodec(ask);

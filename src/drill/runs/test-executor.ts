@@ -2,7 +2,7 @@
 import type { Finding } from '../../kafka/broker/findings/findings.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Baseline } from '../../cluster/kafka/cluster.js';
-import { internalsOf } from '../../cluster/internals.js';
+import { kafkaInternals } from '../../cluster/kafka/internals.js';
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { Date } from '../../base/time/real-time.js';
@@ -252,5 +252,5 @@ async function untilOverdue(
 }
 
 function lookupsOf(cluster: Cluster, since: number): number[] {
-  return internalsOf(cluster)?.registry.lookupsSince(since) ?? [];
+  return kafkaInternals.get(cluster)?.registry.lookupsSince(since) ?? [];
 }

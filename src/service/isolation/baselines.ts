@@ -2,9 +2,10 @@
  * How launchers change the baseline of a served cluster. A set-up adds its changes, and a scope around a class, a
  * module or a fixture reverts them when it ends.
  */
-import type { FaultInForce } from '../../cluster/faults/faults-in-force.js';
+import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
 import { contentOf, makeBaseline } from '../../cluster/kafka/isolation/baseline.js';
-import { internalsOf } from '../../cluster/internals.js';
+import { clusterInternals } from '../../cluster/internals.js';
+import { kafkaInternals } from '../../cluster/kafka/internals.js';
 import type { Baseline, Cluster, MetadataStore } from '../../index.js';
 import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
 import { invalid, Refusal } from '../requests/error-response.js';
@@ -65,7 +66,7 @@ class Baselines {
   }
 
   get baseline(): Baseline | null {
-    return internalsOf(this.#cluster)?.baseline() ?? null;
+    return kafkaInternals.get(this.#cluster)?.baseline() ?? null;
   }
 
   /** Makes the present state of the cluster its baseline. */
@@ -76,7 +77,7 @@ class Baselines {
 
   /** Undoes the membership changes of a test, in a cluster that has only Raft nodes. */
   async restoreMembers(): Promise<void> {
-    if (this.#cluster.brokerIds.length === 0) await internalsOf(this.#cluster)?.restoreMembers(this.#nodeIds);
+    if (this.#cluster.brokerIds.length === 0) await clusterInternals.get(this.#cluster)?.restoreMembers(this.#nodeIds);
   }
 
   /** Replaces the baseline for the cluster's next user, who inherits no scope and no set-up. */

@@ -1,5 +1,5 @@
 /** Faults never become part of a baseline. This records those of set-ups, so that they do not end in silence. */
-import { listFaults, type FaultInForce } from '../../cluster/faults/faults-in-force.js';
+import { listFaults, type FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
 import type { Cluster } from '../../index.js';
 import { printable } from '../../base/text/printable.js';
 import { withPartitionAsOne } from '../results/network-partition.js';

@@ -1,5 +1,5 @@
 /** Recognizes a network partition in the cuts of the links, however they were made. */
-import type { FaultInForce } from '../../cluster/faults/faults-in-force.js';
+import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
 import type { ClusterMetrics } from '../../index.js';
 
 /** The groups of nodes between which every link is cut in both directions. Null if there is only one. */

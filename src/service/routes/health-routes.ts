@@ -3,7 +3,7 @@ import { findBrokerProblems, whyNoBrokerServes } from '../../cluster/kafka/broke
 import { longWaitOf } from '../requests/body.js';
 import { ownCluster } from '../results/brokers.js';
 import { invalid } from '../requests/error-response.js';
-import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
+import { faultsBesideHealth } from '../../cluster/kafka/faults/faults-in-force.js';
 import type { CommonParts } from '../parts.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
 import type { ServedStatus } from '../served.js';

@@ -1,7 +1,7 @@
 /** The routes of the test helpers, besides those for messages. Each calls the library with the same options. */
 import type { BrokerLinkHandle } from '../../index.js';
 import { longWaitOf, readOf, readInteger, waitOf } from '../requests/body.js';
-import { linksOf } from '../../cluster/faults/faults-in-force.js';
+import { linksOf } from '../../cluster/kafka/faults/faults-in-force.js';
 import { ownCluster, withBrokers } from '../results/brokers.js';
 import { invalid } from '../requests/error-response.js';
 import { addFaultRoutes } from './fault-routes.js';

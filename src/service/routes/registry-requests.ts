@@ -1,12 +1,12 @@
 /** Sends requests to the schema registry of the served cluster. */
 import { ClusterError, type Cluster } from '../../index.js';
-import { internalsOf } from '../../cluster/internals.js';
+import { kafkaInternals } from '../../cluster/kafka/internals.js';
 import type { SendToRegistry } from '../../kafka/registry/host-messages.js';
 import { Refusal } from '../requests/error-response.js';
 
 export function registryOf(cluster: Cluster | null): SendToRegistry {
   return async (method, path, body) => {
-    const registry = cluster?.schemaRegistryUrl === undefined ? undefined : internalsOf(cluster)?.registry;
+    const registry = cluster?.schemaRegistryUrl === undefined ? undefined : kafkaInternals.get(cluster)?.registry;
     if (registry === undefined)
       throw new Refusal('NotFound', 'This cluster has no schema registry. Start it with --schema-registry.');
     return registry.send(method, path, body).catch(() => {

@@ -4,7 +4,8 @@ import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { clusterOptions } from '../../../src/cli/up/start-nodes.js';
 import type { NodesRequest } from '../../../src/cli/up/up-command.js';
-import { resolveOptions, type ResolvedOptions } from '../../../src/cluster/options/options.js';
+import { resolveOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
+import type { ResolvedOptions } from '../../../src/cluster/options/options.js';
 
 const test = suite('up --election-timeout');
 

@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { clusterText } from '../../../src/cli/output/event-lines.js';
-import { resolveOptions } from '../../../src/cluster/options/options.js';
+import { resolveOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
 import { resolveConnectOptions } from '../../../src/etcd/connect-options.js';
 import type { Cluster, ClusterEvent } from '../../../src/index.js';
 import { withUp } from '../../support/cli/up.js';

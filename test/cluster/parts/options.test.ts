@@ -2,7 +2,7 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { resolveOptions } from '../../../src/cluster/options/options.js';
+import { resolveOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
 
 const test = suite('options');
 

@@ -2,9 +2,9 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listFaults } from '../../../src/cluster/faults/faults-in-force.js';
+import { listFaults } from '../../../src/cluster/kafka/faults/faults-in-force.js';
 import { LinkHost } from '../../../src/cluster/hosts/link-host.js';
-import { resolveOptions } from '../../../src/cluster/options/options.js';
+import { resolveOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
 import { describeDoubtfulRegions } from '../../../src/cluster/options/regions.js';
 import type { Cluster, ClusterOptions } from '../../../src/index.js';
 import { registerBrokers, withCluster } from '../../support/clusters.js';

@@ -18,7 +18,7 @@ async function callsFor(state: object): Promise<string[]> {
   const cluster = { heal: () => undefined, node: () => handle };
   const host = {
     nodes: new Map([[1, node]]),
-    registry: { endFaults: () => undefined },
+    extension: { endFaults: () => undefined },
     checkMajority: () => undefined,
   };
   const work = async () => calls.push('work');

@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { inCommandTerms } from '../../../src/cli/rewording.js';
 import { TimeLimit } from '../../../src/cli/time-limit.js';
-import { internalsOf } from '../../../src/cluster/internals.js';
+import { clusterInternals } from '../../../src/cluster/internals.js';
 import { startCluster, type Cluster, type ClusterError, type ClusterStatus } from '../../../src/index.js';
 import { whyNotReady } from '../../../src/service/readiness.js';
 import { codeOf, registerBrokers, withCluster } from '../../support/clusters.js';
@@ -51,7 +51,7 @@ test('a stalled leader is named and replaced, and its removal does not hold up o
         await cluster.addNode();
         waiting.abort();
         await removal;
-        const restoring = internalsOf(cluster)?.restoreMembers([1, 2, 3]);
+        const restoring = clusterInternals.get(cluster)?.restoreMembers([1, 2, 3]);
         await eventually(() => !cluster.nodeIds.includes(4), 'the restore to begin');
         await cluster.waitForHealthy();
         assert.equal(cluster.nodeIds, [2, 3], 'the id is not reused yet');

@@ -16,7 +16,7 @@ import type { BrokerInfo } from '../../../metadata/model.js';
 import { createNodeDisk } from '../../../consensus/storage/node-disk.js';
 import { createSharedDisk } from '../../../consensus/storage/shared-disk.js';
 import type { BrokerLinkFaults } from './broker-links.js';
-import type { BrokerMetrics } from '../../metrics/metrics.js';
+import type { BrokerMetrics } from '../cluster.js';
 import type { NodeHost } from '../../hosts/node-host.js';
 import { createRemote, type Remote } from '../../../runtime/remote.js';
 import { askIfServing, RESPONSE_TIMEOUT_MS } from './broker-calls.js';

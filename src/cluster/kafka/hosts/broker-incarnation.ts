@@ -16,10 +16,10 @@ import type { Actor, ActorSystem } from '../../../runtime/actor-system.js';
 import { endError } from '../../../runtime/end-error.js';
 import type { ActorEnd } from '../../../runtime/task.js';
 import type { ClientDisturbances } from '../faults/client-disturbances.js';
-import type { BrokerMetrics } from '../../metrics/metrics.js';
+import type { BrokerMetrics } from '../cluster.js';
 import type { NodeHost } from '../../hosts/node-host.js';
 import { randomUuid } from '../../../base/random/random-uuid.js';
-import type { ClusterActors } from '../../hosts/cluster-actors.js';
+import type { KafkaActors } from './kafka-actors.js';
 
 /** The timeout of the host's Kafka requests. It is longer than any of them waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;
@@ -28,7 +28,7 @@ const EXCHANGE_TIMEOUT_MS = 35_000;
 type Phase = 'starting' | 'listening' | 'registering' | 'joined' | 'closed';
 
 export interface IncarnationOptions {
-  readonly system: ActorSystem<ClusterActors>;
+  readonly system: ActorSystem<KafkaActors>;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly store: MetadataStore;
   readonly config: Omit<BrokerConfig, 'options'> & { readonly options: Omit<BrokerConfig['options'], 'incarnationId'> };
@@ -42,7 +42,7 @@ export interface IncarnationOptions {
 }
 
 export class BrokerIncarnation {
-  readonly actor: Actor<ClusterActors['broker']>;
+  readonly actor: Actor<KafkaActors['broker']>;
   /** Settles once the cluster knows that this incarnation has ended. */
   readonly fenced: Promise<void>;
   state: BrokerMetrics['state'] = 'running';

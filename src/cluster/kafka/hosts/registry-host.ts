@@ -14,10 +14,10 @@ import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
 import { retryAfterStall, type Until } from '../../../consensus/client/waiting.js';
 import type { DisturbedRegistry, RegistryDisturbances, RegistryFault } from '../faults/registry-disturbances.js';
 import { isLoopback } from '../options/listener-options.js';
-import type { ResolvedOptions } from '../../options/options.js';
+import type { ResolvedKafkaOptions } from '../options/kafka-options.js';
 import type { SchemaRegistryOptions } from '../options/registry-options.js';
 import { asSentence } from '../../../base/text/words.js';
-import type { ClusterActors } from '../../hosts/cluster-actors.js';
+import type { KafkaActors } from './kafka-actors.js';
 
 /** The timeout for opening the registry, which allows for the election of a leader for its topic. */
 const OPEN_TIMEOUT_MS = 30_000;
@@ -39,11 +39,11 @@ export class RegistryHost {
   url: string | undefined;
   /** Lines for the status. */
   problems: readonly string[] = [];
-  readonly #system: ActorSystem<ClusterActors>;
-  readonly #options: ResolvedOptions;
+  readonly #system: ActorSystem<KafkaActors>;
+  readonly #options: ResolvedKafkaOptions;
   readonly #brokers: Brokers;
   #findings: MessagePort | null = null;
-  #actor: Actor<ClusterActors['schema-registry']> | null = null;
+  #actor: Actor<KafkaActors['schema-registry']> | null = null;
   /** The registry's listening address, reused when it restarts after a crash. */
   #address: Required<SchemaRegistryOptions> | null = null;
   /** The records of the schemas from the option `schemas`. */
@@ -53,7 +53,7 @@ export class RegistryHost {
   #faults: RegistryDisturbances | null = null;
   #lookups: number[] = [];
 
-  constructor(system: ActorSystem<ClusterActors>, options: ResolvedOptions, brokers: Brokers) {
+  constructor(system: ActorSystem<KafkaActors>, options: ResolvedKafkaOptions, brokers: Brokers) {
     this.#system = system;
     this.#options = options;
     this.#brokers = brokers;
@@ -99,7 +99,7 @@ export class RegistryHost {
   }
 
   async #listen(
-    actor: Actor<ClusterActors['schema-registry']>,
+    actor: Actor<KafkaActors['schema-registry']>,
     config: RegistryConfig,
     folder: string | undefined,
     onProgress: () => void,
@@ -236,7 +236,7 @@ export class RegistryHost {
     return this.#running().get;
   }
 
-  #running(): Actor<ClusterActors['schema-registry']> {
+  #running(): Actor<KafkaActors['schema-registry']> {
     if (this.#actor !== null) return this.#actor;
     throw invalid(
       this.problems[0] ??
@@ -247,7 +247,7 @@ export class RegistryHost {
 
 /** Registers the files, and returns the records of their versions. A data folder may hold other schemas too. */
 async function load(
-  actor: Actor<ClusterActors['schema-registry']>,
+  actor: Actor<KafkaActors['schema-registry']>,
   folder: string,
   observer: LoadObserver,
 ): Promise<Change[]> {
@@ -258,7 +258,7 @@ async function load(
   return all.filter((change) => change.keytype === 'SCHEMA' && keys.has(`${change.version} ${change.subject}`));
 }
 
-async function open(actor: Actor<ClusterActors['schema-registry']>, timeoutMs = OPEN_TIMEOUT_MS): Promise<void> {
+async function open(actor: Actor<KafkaActors['schema-registry']>, timeoutMs = OPEN_TIMEOUT_MS): Promise<void> {
   const problem = await actor.open(timeoutMs).catch(async () => {
     await actor.kill();
     throw endError(NAME, await actor.ended);

@@ -22,25 +22,24 @@ import { MAX_RUNNING_BROKERS } from '../../../kafka/broker/settings/catalog.js';
 import { HEARTBEATS_PER_SESSION } from '../../../kafka/broker/shell.js';
 import type { BrokerPlan } from '../options/broker-plans.js';
 import { stepMs } from '../../hosts/cluster-folder.js';
-import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from '../cluster.js';
+import type { AddedBroker, BrokerHandle, BrokerLinkHandle, BrokerMetrics } from '../cluster.js';
 import { MAX_PORT } from '../options/listener-options.js';
-import type { BrokerMetrics } from '../../metrics/metrics.js';
 import type { NodeHost } from '../../hosts/node-host.js';
-import type { ResolvedOptions } from '../../options/options.js';
+import type { ResolvedKafkaOptions } from '../options/kafka-options.js';
 import type { BrokerSetting } from '../../../kafka/broker/apis/shared/broker-configs.js';
 import { BrokerSet } from './broker-set.js';
 import { addInitialId } from '../options/initial-ids.js';
-import type { ClusterActors } from '../../hosts/cluster-actors.js';
+import type { KafkaActors } from './kafka-actors.js';
 import { ADVICE } from '../../../base/errors/advice.js';
 
 /** The limit for the messages that one broker keeps in memory. */
 const MAX_BYTES_IN_MEMORY = 1024 ** 3;
 
 export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectRegistry'> {
-  readonly system: ActorSystem<ClusterActors>;
+  readonly system: ActorSystem<KafkaActors>;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly clusterId: string;
-  readonly options: ResolvedOptions;
+  readonly options: ResolvedKafkaOptions;
   readonly store: MetadataStore;
   readonly lock: HeldLock | null;
   /** The memory of the cluster's `OffsetVersions`. */

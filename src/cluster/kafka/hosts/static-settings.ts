@@ -3,7 +3,8 @@ import type { ResourceSettings } from '../../../metadata/model.js';
 import { STATIC_SETTINGS } from '../../../metadata/settings/resource-settings.js';
 import { createHostStore } from '../../../metadata/store/routed-store.js';
 import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
-import type { ClusterHost } from '../../hosts/cluster-host.js';
+import type { MetadataRouter } from '../../../metadata/store/metadata-router.js';
+import type { ResolvedKafkaOptions } from '../options/kafka-options.js';
 
 /** No timeout, since the cluster's start has its own deadline. */
 const WAIT = { timeoutMs: MAX_DELAY_MS };
@@ -12,7 +13,11 @@ const WAIT = { timeoutMs: MAX_DELAY_MS };
  * Writes only if the settings differ from the stored ones. Call it before a broker registers, since registration can
  * cause elections.
  */
-export async function storeStaticSettings({ options, router }: ClusterHost, isNew: boolean): Promise<void> {
+export async function storeStaticSettings(
+  options: ResolvedKafkaOptions,
+  router: MetadataRouter,
+  isNew: boolean,
+): Promise<void> {
   const wanted = options.brokers.forMetadata;
   if (options.stateMachine !== null || (isNew && Object.keys(wanted).length === 0)) return;
   const store = createHostStore(router);

@@ -6,17 +6,17 @@ import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import { retryAfterStall } from '../../../consensus/client/waiting.js';
 import type { Baseline } from '../cluster.js';
 import type { BaselineContent } from './isolation-state.js';
-import type { ClusterHost } from '../../hosts/cluster-host.js';
+import type { KafkaHost } from '../hosts/kafka-extension.js';
 
 /** The size limit of a baseline, which leaves room in the operation for the list of brokers. */
 const MAX_BYTES = clientLimits.maxOperationBytes - 8 * 1024;
 
 const contents = new WeakMap<Baseline, BaselineContent>();
 
-export async function takeBaseline(host: ClusterHost, store: MetadataStore): Promise<Baseline> {
+export async function takeBaseline(host: KafkaHost, store: MetadataStore): Promise<Baseline> {
   const ask = (timeoutMs: number): Promise<{ value: unknown }> => store.query({ type: 'baseline' }, { timeoutMs });
   const { value } = await retryAfterStall(host.options.proposalTimeoutMs, ask).finally(() => store.close());
-  return makeBaseline({ metadata: value as MetadataBaseline, schemas: await host.registry.describe() });
+  return makeBaseline({ metadata: value as MetadataBaseline, schemas: await host.extension.registry.describe() });
 }
 
 export function makeBaseline({ metadata, schemas }: BaselineContent): Baseline {

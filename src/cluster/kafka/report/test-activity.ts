@@ -12,7 +12,7 @@ import type { ConsumerGroup } from '../../../metadata/store/consumer-groups.js';
 import { deadlineIn, endsBy } from '../../../consensus/client/waiting.js';
 import { Date } from '../../../base/time/real-time.js';
 import type { Cluster } from '../../cluster.js';
-import { listFaults } from '../../faults/faults-in-force.js';
+import { listFaults } from '../faults/faults-in-force.js';
 import { isOpen } from '../waits/idle.js';
 import type { ClusterParts } from '../waits/cluster-snapshot.js';
 import type { KnownMetadata } from '../waits/known-metadata.js';

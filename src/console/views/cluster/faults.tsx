@@ -1,6 +1,6 @@
 /** All faults that are in force, each with the button that ends it. */
 import type { JSX } from 'preact';
-import type { FaultInForce } from '../../../cluster/faults/faults-in-force.js';
+import type { FaultInForce } from '../../../cluster/kafka/faults/faults-in-force.js';
 import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { post, remove } from '../../api.js';
 import { ActionButton } from '../../components/action-button.js';

@@ -24,14 +24,6 @@ import type { GivenReason } from '../findings/given-reasons.js';
 import type { Observation } from '../findings/observations.js';
 import type { BrokerSnapshot } from './broker-snapshot.js';
 
-/** The broker's ports to a new incarnation of a Raft node. */
-export interface NodePorts {
-  readonly id: number;
-  readonly instanceId: number;
-  readonly nodePort: MessagePort;
-  readonly storePort: MessagePort;
-}
-
 /** Options of Node's TLS server. Certificates and keys are PEM strings. */
 export interface BrokerTls {
   readonly cert?: string;

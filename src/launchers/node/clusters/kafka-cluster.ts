@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Acquired } from '../../../cli/launch/acquire.js';
-import { internalsOf } from '../../../cluster/internals.js';
+import { clusterInternals } from '../../../cluster/internals.js';
 import { must } from '../../../base/errors/assert.js';
 import { alreadyRegistered, invalid, messageOf } from '../../../base/errors/errors.js';
 import type { MetadataStore } from '../../../index.js';
@@ -81,9 +81,11 @@ export class KafkaCluster implements ManagedCluster {
     if (cluster === null) return;
     this.#store ??= cluster.store();
     const kept = (await this.#store.listBrokers()).filter(({ id }) => !cluster.brokerIds.includes(id));
-    internalsOf(cluster)?.advice.set('BrokerExists', ({ message }) =>
-      kept.some(({ id }) => message === alreadyRegistered(id)) ? BROKER_EXISTS_ADVICE : undefined,
-    );
+    clusterInternals
+      .get(cluster)
+      ?.advice.set('BrokerExists', ({ message }) =>
+        kept.some(({ id }) => message === alreadyRegistered(id)) ? BROKER_EXISTS_ADVICE : undefined,
+      );
   }
 
   async #removeLeftovers(): Promise<void> {

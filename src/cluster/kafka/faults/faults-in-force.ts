@@ -1,11 +1,11 @@
 /** Lists the active faults, for the live page, the CLI and test reports. */
-import { faultPhrase } from './link-fault-text.js';
-import type { Cluster } from '../cluster.js';
-import type { BrokerLinkHandle, BrokerLinkStatus } from '../kafka/cluster.js';
-import type { BrokerMetrics, ClusterMetrics, LinkMetrics } from '../metrics/metrics.js';
-import type { ClusterStatus, NodeStatus } from '../status.js';
-import type { DisturbedRequests, RequestFault } from '../kafka/faults/disturbed-requests.js';
-import type { DisturbedRegistry } from '../kafka/faults/registry-disturbances.js';
+import { faultPhrase } from '../../faults/link-fault-text.js';
+import type { Cluster } from '../../cluster.js';
+import type { BrokerLinkHandle, BrokerLinkStatus, BrokerMetrics } from '../cluster.js';
+import type { ClusterMetrics, LinkMetrics } from '../../metrics/metrics.js';
+import type { ClusterStatus, NodeStatus } from '../../status.js';
+import type { DisturbedRequests, RequestFault } from './disturbed-requests.js';
+import type { DisturbedRegistry } from './registry-disturbances.js';
 
 export interface FaultInForce {
   /** A one-line description for display. */

@@ -1,0 +1,138 @@
+/** Plugs the brokers, the schema registry and the isolation of tests into the host of a Raft cluster. */
+import type { StartDeadline } from '../../../consensus/client/waiting.js';
+import type { HeldLock } from '../../../consensus/storage/lock-file.js';
+import { OffsetVersions } from '../../../metadata/groups/offset-versions.js';
+import { MetadataCalls } from '../../../metadata/store/metadata-calls.js';
+import { createHostStore } from '../../../metadata/store/routed-store.js';
+import type { ActorSystem } from '../../../runtime/actor-system.js';
+import type { ClusterActors } from '../../hosts/cluster-actors.js';
+import type { ClusterHost } from '../../hosts/cluster-host.js';
+import type { ExtensionStatus, HostExtension } from '../../hosts/host-extension.js';
+import type { NodeHost } from '../../hosts/node-host.js';
+import { readLocally } from '../../metrics/gather.js';
+import type { BrokerMetrics } from '../cluster.js';
+import type { ClusterStatus } from '../../status.js';
+import { findBrokerProblems } from '../broker-health.js';
+import { IsolationState } from '../isolation/isolation-state.js';
+import type { ResolvedKafkaOptions } from '../options/kafka-options.js';
+import type { KafkaActors } from './kafka-actors.js';
+import { RegistryHost } from './registry-host.js';
+import { RunningBrokers } from './running-brokers.js';
+import { storeStaticSettings } from './static-settings.js';
+
+export type KafkaHost = ClusterHost<KafkaExtension>;
+
+export class KafkaExtension implements HostExtension {
+  readonly options: ResolvedKafkaOptions;
+  readonly brokers: RunningBrokers;
+  readonly registry: RegistryHost;
+  readonly isolation: IsolationState;
+  readonly storeConfig: HostExtension['storeConfig'];
+  readonly #host: ClusterHost;
+  /** The ended brokers that had no registration at this log index. Each status updates it. */
+  readonly #unregistered: { index: number; ids: readonly number[] } = { index: 0, ids: [] };
+
+  constructor(host: ClusterHost, options: ResolvedKafkaOptions, lock: HeldLock | null) {
+    const system = host.system as ActorSystem<ClusterActors & KafkaActors>;
+    const store = createHostStore(host.router);
+    const offsetVersions = new OffsetVersions().memory;
+    this.#host = host;
+    this.options = options;
+    this.storeConfig = { initialBrokerIds: options.brokers.initialIds, offsetVersions };
+    this.registry = new RegistryHost(system, options, {
+      attachRegistry: () => this.brokers.attachRegistry(),
+      addFinding: (finding) => this.brokers.addFinding(finding),
+      announce: () => host.changes.announce(),
+      getPartition: (topic, partition) => store.getPartition(topic, partition),
+    });
+    this.isolation = new IsolationState(store);
+    this.brokers = new RunningBrokers({
+      system,
+      nodes: host.nodes,
+      clusterId: host.clusterId,
+      options,
+      store,
+      offsetVersions,
+      lock,
+      connectRegistry: (id) => this.registry.connect(id),
+      found: (finding) => host.events.emit('finding', { ...finding }),
+    });
+  }
+
+  /** Spawns the threads, which load while the nodes start. Call the result once the leader has applied the log. */
+  start(isNew: boolean, deadline: StartDeadline): () => Promise<void> {
+    const listening = this.brokers.start();
+    listening.catch(() => undefined); // awaited below, if the start gets that far
+    const { schemaRegistry } = this.options;
+    const openRegistry = schemaRegistry === null ? null : this.registry.spawn(schemaRegistry);
+    return async () => {
+      await storeStaticSettings(this.options, this.#host.router, isNew);
+      await listening;
+      deadline.advance('the brokers to read their messages');
+      await this.brokers.register();
+      deadline.advance('the schema registry to read its topic');
+      await openRegistry?.(() => deadline.advance('the schema registry to load its folder'));
+    };
+  }
+
+  defaultMinIsr(): number {
+    return Number(this.brokers.topicDefaults.settings['min.insync.replicas'] ?? 1);
+  }
+
+  nodeStarted(node: NodeHost): void {
+    this.brokers.attachNode(node);
+  }
+
+  async endFaults(): Promise<void> {
+    await this.registry.endFaults();
+  }
+
+  async healLinks(): Promise<void> {
+    await this.brokers.healLinks();
+  }
+
+  async status(nodes: Promise<ClusterStatus['nodes']>, withMetadata: boolean): Promise<ExtensionStatus> {
+    const [brokers, ofBrokers] = await Promise.all([
+      nodes.then((statuses) => this.#listBrokers(statuses, withMetadata)),
+      withMetadata ? this.brokers.problems() : [],
+    ]);
+    const brokerProblems = [...ofBrokers, ...this.registry.problems];
+    return { ...(brokerProblems.length > 0 && { brokerProblems }), ...(brokers.started.length > 0 && { brokers }) };
+  }
+
+  findProblems(status: ClusterStatus): string[] {
+    return findBrokerProblems(status).map(({ detail }) => detail);
+  }
+
+  metrics(): Promise<readonly BrokerMetrics[]> {
+    return this.brokers.metrics();
+  }
+
+  /**
+   * A broker that has ended and was unregistered has left the cluster, so it is not missed. The most advanced node
+   * knows that even without a leader, and the last response counts while no such node runs.
+   */
+  async #listBrokers(
+    nodes: ClusterStatus['nodes'],
+    withMetadata: boolean,
+  ): Promise<NonNullable<ClusterStatus['brokers']>> {
+    const unregistered = this.#unregistered;
+    const { ids, servingIds: serving } = this.brokers;
+    const ended = ids.filter((id) => !serving.includes(id));
+    const [node] = nodes
+      .filter(({ role, paused, appliedIndex }) => role !== 'stopped' && !paused && appliedIndex >= unregistered.index)
+      .sort((one, other) => other.appliedIndex - one.appliedIndex);
+    unregistered.ids = unregistered.ids.filter((id) => ended.includes(id));
+    if (withMetadata && node !== undefined && ended.length > 0) {
+      const records = await readLocally<{ id: number }[]>(
+        new MetadataCalls(this.#host.router, node.id),
+        'list_brokers',
+      );
+      if (records !== null) {
+        unregistered.index = node.appliedIndex;
+        unregistered.ids = ended.filter((id) => !records.some((record) => record.id === id));
+      }
+    }
+    return { started: ids.filter((id) => !unregistered.ids.includes(id)), serving };
+  }
+}
