@@ -1,9 +1,9 @@
 /** The option `expect` of a write: its type, and its form in the operation. The state machine checks its names. */
 import { invalid } from '../../base/errors/errors.js';
 import { isPlainObject } from '../../base/input/objects.js';
-import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
 import type { PlainOperation } from '../operation-codec.js';
 import type { ExpectedField, OperationType } from '../operations.js';
+import { BROKER_FIELDS, fieldsWith, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.js';
 import { plainCopy } from './arguments.js';
 import type { CallOptions } from '../../consensus/client/options.js';
 
@@ -24,12 +24,8 @@ export interface ConditionalOptions<Info> extends CallOptions {
 /** Reads compute these fields, or show a later value than the log has. */
 const COMPUTED_FIELDS = ['lastHeartbeat', 'state', 'counts', 'problems', 'settings'];
 
-/** An object with all fields of one list is a whole record. A partition's row from `browse` counts too. */
-const WHOLE_RECORDS = [
-  ['id', 'addr', 'status', 'resources', 'rack', 'registeredAt', 'brokerEpoch'] satisfies (keyof BrokerInfo)[],
-  ['name', 'numPartitions', 'replicationFactor', 'config', 'createdAt', 'modifiedAt'] satisfies (keyof TopicInfo)[],
-  ['topic', 'partition', 'leader', 'leaderEpoch', 'replicas', 'isr'] satisfies (keyof PartitionInfo)[],
-];
+/** An object with all fields of one list is a whole record. */
+const WHOLE_RECORDS = [BROKER_FIELDS, TOPIC_FIELDS, PARTITION_FIELDS].map((fields) => fieldsWith(fields, 'defining'));
 
 /** Throws like `plainCopy`. */
 export function withCondition(operation: PlainOperation, expect: unknown): PlainOperation {

@@ -3,8 +3,8 @@
  * it has no use for. In any other object the same fields also get a warning, since the caller expects an effect.
  */
 import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../groups/queries.js';
-import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
 import type { BrowsedBroker } from '../queries/browse.js';
+import { BROKER_FIELDS, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.js';
 
 export interface ReturnedRecord {
   /** An argument counts as this record if it has all of these fields. */
@@ -22,47 +22,23 @@ export function isReturnedField(name: string, argument: object, records: readonl
 }
 
 export const BROKER_RECORDS = [
-  record<keyof BrokerInfo | 'state' | 'counts'>(
-    ['registeredAt', 'lastHeartbeat'],
-    [
-      'id',
-      'addr',
-      'status',
-      'resources',
-      'rack',
-      'incarnationId',
-      'brokerEpoch',
-      'supervised',
-      'logs',
-      'state',
-      'counts',
-    ],
-  ),
+  record(['registeredAt', 'lastHeartbeat'], [...Object.keys(BROKER_FIELDS), 'state', 'counts']),
   record<keyof BrowsedBroker>(['id', 'addr', 'rack', 'status'], []),
 ];
 
 export const TOPIC_RECORDS = [
-  record<keyof TopicInfo>(['createdAt', 'modifiedAt'], ['name', 'id', 'numPartitions', 'replicationFactor', 'config']),
+  record(['createdAt', 'modifiedAt'], Object.keys(TOPIC_FIELDS)),
   // A topic that was read from a file.
   record(['line', 'config'], ['name', 'replicationFactor']),
 ];
 
-const PARTITION_FIELDS: readonly (keyof PartitionInfo)[] = [
-  'topic',
-  'partition',
-  'leader',
-  'replicas',
-  'isr',
-  'offlineReplicas',
-  'leaderEpoch',
-  'partitionEpoch',
-  'addingReplicas',
-  'removingReplicas',
-];
 export const PARTITION_RECORDS = [
-  record<keyof PartitionInfo>(['createdAt', 'modifiedAt'], PARTITION_FIELDS),
+  record(['createdAt', 'modifiedAt'], Object.keys(PARTITION_FIELDS)),
   // A row of `browse`.
-  record<keyof PartitionInfo | 'problems'>(['problems', 'leaderEpoch'], PARTITION_FIELDS),
+  record(
+    ['problems', 'leaderEpoch'],
+    Object.keys(PARTITION_FIELDS).filter((name) => !name.endsWith('At')),
+  ),
   // A reassignment that was read from a file.
   record(['topic', 'partition', 'replicas'], []),
 ];
