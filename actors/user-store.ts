@@ -39,16 +39,20 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
     const record = new MachineRecord(context.config.record);
     const { times, abandonedReads } = record.share(processNow);
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
-    return new StateStore(context, {
-      // On a shared log, the store compares the results itself.
-      machine: withRecord(withTimes(nondeterminism.watch(machine), times), record, files !== null, isUpgradeEntry),
-      controller: null,
-      pendingRules: () => null,
-      publish: () => null,
-      // A cheap `apply` would lose more through the additional messages than it gains.
-      maxUnsplitEntries: Number.POSITIVE_INFINITY,
-      sliceMs: SLICE_MS,
-      abandonedReads,
-    });
+    return new StateStore(
+      context,
+      {
+        // On a shared log, the store compares the results itself.
+        machine: withRecord(withTimes(nondeterminism.watch(machine), times), record, files !== null, isUpgradeEntry),
+        controller: null,
+        pendingRules: () => null,
+        publish: () => null,
+        // A cheap `apply` would lose more through the additional messages than it gains.
+        maxUnsplitEntries: Number.POSITIVE_INFINITY,
+        beginSlice: () => times.beginSlice(SLICE_MS),
+        abandonedReads,
+      },
+      SLICE_MS,
+    );
   });
 }

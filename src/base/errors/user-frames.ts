@@ -15,29 +15,35 @@ const withoutStack = new WeakSet<ClusterError>();
 
 /** The current stack. Conclave's own frames could fill V8's default limit. */
 export function captureSite(): Error {
-  return withStackLimit(SITE_FRAMES, () => new Error());
+  const limit = setStackLimit(SITE_FRAMES);
+  const site = new Error();
+  setStackLimit(limit);
+  return site;
 }
 
 /** An error that gets its stack later, from `withAwaitingFrames` or a site. The stack is most of an error's cost. */
 export function errorWithoutStack(value: ErrorValue): ClusterError {
-  const error = withStackLimit(0, () => toClusterError(value));
+  const limit = setStackLimit(0);
+  const error = toClusterError(value);
+  setStackLimit(limit);
   withoutStack.add(error);
   return error;
 }
 
 /** Gives an error the user's frames of the current stack, to which V8 adds the functions that await the call. */
 export function withAwaitingFrames(error: ClusterError): ClusterError {
-  if (!withoutStack.delete(error)) return withUserFrames(error, captureSite());
-  withStackLimit(SITE_FRAMES, () => Error.captureStackTrace(error));
-  return withUserFrames(error, error);
+  const site = withoutStack.delete(error) ? error : {};
+  const limit = setStackLimit(SITE_FRAMES);
+  Error.captureStackTrace(site, withAwaitingFrames);
+  setStackLimit(limit);
+  return withFrames(error, [...new Set(framesOf(site))].filter(isUserFrame));
 }
 
-function withStackLimit<Result>(frames: number, work: () => Result): Result {
+/** Returns the former limit. It takes no callback, whose frames would make every stack longer. */
+function setStackLimit(frames: number): number {
   const limit = Error.stackTraceLimit;
   Reflect.set(Error, 'stackTraceLimit', frames);
-  const result = work();
-  Reflect.set(Error, 'stackTraceLimit', limit);
-  return result;
+  return limit;
 }
 
 /** The frames of an error and of its causes, innermost first, without those of Conclave and Node. */
@@ -54,7 +60,7 @@ export function firstUserFrame(error: unknown): string | undefined {
     ?.replace(/^\s+at /, '');
 }
 
-function framesOf({ stack }: Error): string[] {
+function framesOf({ stack }: { readonly stack?: string | undefined }): string[] {
   const [first = '', ...lines] = String(stack).split('\n');
   // Node writes the location of a syntax error above its message.
   const location = /^(file:|\/|\w:\\).*:\d+$/.test(first) ? [`    at ${first}:1`] : [];

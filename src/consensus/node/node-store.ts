@@ -60,8 +60,8 @@ export interface Hosted {
   readonly publish: (appliedIndex: number, post: Post) => Publisher | null;
   /** A larger batch is applied and answered in two halves. At least 1. */
   readonly maxUnsplitEntries: number;
-  /** Results leave after this much work, or after one call. If absent, they leave at the end of their batch. */
-  readonly sliceMs?: number;
+  /** Results leave at the end of each slice of work. If absent, they leave at the end of their batch. */
+  readonly beginSlice?: ReadQueueOptions['beginSlice'];
   /** The host's reads that need no result. */
   readonly abandonedReads?: ReadQueueOptions['abandoned'];
 }
@@ -152,7 +152,7 @@ export class NodeStore {
     this.#snapshotsOnlyOnRequest = options.snapshotsOnlyOnRequest === true;
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
     this.#maxUnsplitEntries = options.maxUnsplitEntries;
-    this.#beginSlice = slicesOf(shell, options.sliceMs);
+    this.#beginSlice = options.beginSlice;
     this.snapshots = new SnapshotKeeping({
       shell,
       store: options.snapshotStore,
@@ -467,14 +467,6 @@ export class NodeStore {
 /** The leader would send the same snapshot again and again, and the user's `restore` would never take it. */
 function endNode(error: Error): never {
   throw error;
-}
-
-function slicesOf(shell: StoreShell, sliceMs: number | undefined): ReadQueueOptions['beginSlice'] {
-  if (sliceMs === undefined) return undefined;
-  return () => {
-    const endsAt = shell.now() + sliceMs;
-    return () => shell.now() >= endsAt;
-  };
 }
 
 function bytesOf(runs: readonly EntryRun[]): number {

@@ -59,10 +59,20 @@ export class HandlerTimes {
     this.#now = now;
   }
 
-  /** The call counts only if `name` follows, so that Conclave's own calls do not. */
+  /**
+   * Call it before a query, or a batch of commands. Each command then begins where the previous one has ended, since a
+   * reading of the clock is a noticeable part of a cheap one. A call counts only if `name` precedes its `end`, so that
+   * Conclave's own calls do not.
+   */
   begin(kind: CallKind | 'watch'): void {
     this.#kind = Field[kind];
     this.#fields[Field.startedAt] = this.#now();
+  }
+
+  /** Returns a function that tells whether a call has ended `sliceMs` from now, or later. */
+  beginSlice(sliceMs: number): () => boolean {
+    const endsAt = this.#now() + sliceMs;
+    return () => this.#get(Field.startedAt) >= endsAt;
   }
 
   /** The name is empty for a state machine with bytes. */
@@ -75,11 +85,12 @@ export class HandlerTimes {
   }
 
   end(): void {
-    const current = this.#current;
-    if (current === null || this.#get(Field.running) === 0) return;
+    const current = this.#get(Field.running) === 0 ? null : this.#current;
     const endedAt = this.#now();
     const tookMs = endedAt - this.#get(Field.startedAt);
     this.#fields[Field.running] = 0;
+    this.#fields[Field.startedAt] = endedAt;
+    if (current === null) return;
     this.#addCall(tookMs, endedAt);
     current.ms += tookMs;
     if (current !== this.#costliest && current.ms >= (this.#costliest?.ms ?? 0)) {
@@ -142,22 +153,23 @@ export class HandlerTimes {
 /** Wraps a user's machine, so that its commands and queries are timed. */
 export function withTimes(machine: HostedStateMachine, times: HandlerTimes): HostedStateMachine {
   const namesCalls = machine.definition?.onCall !== undefined;
-  function begin(kind: CallKind | 'watch'): void {
-    times.begin(kind);
-    if (!namesCalls) times.name('');
-  }
   machine.definition?.onCall?.((name) => times.name(name));
   return {
     ...machine,
+    begin() {
+      machine.begin();
+      times.begin('command');
+    },
     apply(command, context) {
-      begin('command');
+      if (!namesCalls) times.name('');
       // A throw ends the node, so it needs no `finally`.
       const result = machine.apply(command, context);
       times.end();
       return result;
     },
     query(request, isWatched) {
-      begin(isWatched === true ? 'watch' : 'query');
+      times.begin(isWatched === true ? 'watch' : 'query');
+      if (!namesCalls) times.name('');
       try {
         return machine.query(request, isWatched);
       } finally {

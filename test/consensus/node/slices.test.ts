@@ -11,11 +11,18 @@ import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.js';
 
 const test = suite('slices of work');
 
-/** Each entry or query takes 8 ms, since the store reads the clock after each one. */
+/** Each entry or query takes 8 ms, since the clock is read after each one. */
 function slowStore(options: ConstructorParameters<typeof DrivenStore>[0] = {}): DrivenStore {
-  const driven = new DrivenStore({ sliceMs: 20, ...options });
-  driven.shell.now = () => (driven.shell.nowMs += 8);
-  return driven;
+  let nowMs = 0;
+  const times = new HandlerTimes(() => (nowMs += 8));
+  const beginSlice = (): (() => boolean) => {
+    const isOver = times.beginSlice(20);
+    return () => {
+      times.end();
+      return isOver();
+    };
+  };
+  return new DrivenStore({ beginSlice, ...options });
 }
 
 test('results leave in slices, and a snapshot begins only after the batch', () => {
@@ -37,8 +44,8 @@ test('a slow batch of reads sends each result once, and keeps those of watches f
   assert.equal(
     [early.map(({ position }) => position), late],
     [
-      [0, 2, 3, 4],
-      [1, 5],
+      [0, 2],
+      [1, 3, 4, 5],
     ],
   );
 });
@@ -65,6 +72,7 @@ test("the user's calls are timed, but neither watches nor Conclave's own count a
   machine.query(READ_TEXT, true);
   assert.equal([times.read().query.calls, times.costliest()], [0, 'text']);
   machine.query(READ_TEXT);
+  machine.begin();
   machine.apply(encodeCall('add', ['a']), { index: 1, term: 1 });
   const { command, query, ms, running } = times.read();
   assert.equal([command.calls, query.calls, running], [1, 1, null]);
