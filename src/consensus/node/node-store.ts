@@ -3,13 +3,13 @@
  * the attached clients, runs the controller, and takes and restores snapshots. Its effects are calls of a
  * `StoreShell`, so that a result leaves before the work that follows it, such as a snapshot.
  */
-import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../engine.js';
+import type { AnsweredReads, EngineToStore, ReadBatch } from '../engine.js';
 import type { HostToStore, StoreInput, StoreToHost, SubscriberMessage } from '../ports/messages.js';
 import { unreachable } from '../../base/errors/assert.js';
 import { toClusterError } from '../../base/errors/errors.js';
 import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
 import { halveRuns, payloadBytes, splitRuns, type EntryRun } from '../raft/entries.js';
-import type { SnapshotRead, SnapshotWrite } from '../raft/messages.js';
+import type { SnapshotWrite } from '../raft/messages.js';
 import type { ResultDifference } from '../state-machine/result-difference.js';
 import { toResultRuns, type ResultRun } from '../state-machine/result-runs.js';
 import { ControllerHolder } from '../state-machine/controller-holder.js';
@@ -18,16 +18,15 @@ import type { ReplicatedState } from '../state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../state-machine/read-queue.js';
 import type { HostedStateMachine } from '../state-machine/state-machine.js';
-import { adviseOnDifference, DIVERGED_SNAPSHOT, refuseSnapshot } from '../state-machine/snapshot-not-saved.js';
+import { DIVERGED_SNAPSHOT } from '../state-machine/snapshot-not-saved.js';
 import { WatchedQueries } from '../state-machine/watched-queries.js';
 import type { SnapshotStore } from '../storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
-import { ResultCheck } from './result-check.js';
 import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from './store-shell.js';
 import { WriteTracer } from './write-tracer.js';
 import type { ResultFile } from '../storage/result-file.js';
-import { ReplayCheck } from './replay-check.js';
+import { StoreChecks } from './store-checks.js';
 import { StateCaptures } from './state-captures.js';
 
 export const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
@@ -36,8 +35,6 @@ export const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
  * the node a turn.
  */
 const PULL_AGAIN_SHARE = 1 / 4;
-/** How long after an entry of another process a snapshot waits for the hash of its result. */
-const LATE_HASHES_MS = 1_000;
 
 /** Sends a message to one client. */
 export type Post = (message: StoreToHost) => void;
@@ -111,8 +108,7 @@ export class NodeStore {
   readonly #state: NodeStoreOptions['state'];
   readonly #meters: MetadataStoreMeters | undefined;
   readonly #tracer: WriteTracer | null;
-  readonly #resultCheck: ResultCheck | null;
-  readonly #replayCheck: ReplayCheck | null;
+  readonly #checks: StoreChecks;
   readonly #snapshotsOnlyOnRequest: boolean;
   readonly #pullAgainBytes: number;
   readonly #maxUnsplitEntries: number;
@@ -129,9 +125,6 @@ export class NodeStore {
   readonly #forwarded: ReadQueue;
   /** The size of applied entries that were not requested again yet. */
   #consumedBytes = 0;
-  /** The first chunk of a snapshot whose results are not all compared yet, and until when hashes may still come. */
-  #heldChunk: Extract<StoreToEngine, { kind: 'snapshotChunk' }> | null = null;
-  #hashesDueAt = 0;
 
   constructor(shell: StoreShell, options: NodeStoreOptions) {
     const { state, controller, meters } = options;
@@ -141,14 +134,18 @@ export class NodeStore {
     this.#state = state;
     this.captures = new StateCaptures(state, options.machine, {
       indexes: options.markedIndexes ?? [],
-      isEqual: () => this.#replayCheck?.hasDiffered === false,
+      isEqual: () => this.#checks.isReplayEqual,
     });
     const watching = { machine: options.machine, appliedIndex: () => state.appliedIndex, now: () => shell.now() };
     this.#watchedQueries = options.machine.definition === undefined ? null : new WatchedQueries(watching);
     this.#meters = meters;
     this.#tracer = options.isTracing ? new WriteTracer(shell.log) : null;
-    this.#resultCheck = options.checksResults === true ? this.#openResultCheck() : null;
-    this.#replayCheck = this.#openReplayCheck(options.resultFile);
+    this.#checks = new StoreChecks(shell, {
+      definition: options.machine.definition,
+      checksResults: options.checksResults === true,
+      resultFile: options.resultFile,
+      setDivergence: (refusal) => this.snapshots.setDivergence(refusal),
+    });
     this.#snapshotsOnlyOnRequest = options.snapshotsOnlyOnRequest === true;
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
     this.#maxUnsplitEntries = options.maxUnsplitEntries;
@@ -174,7 +171,7 @@ export class NodeStore {
   }
 
   get resultDifference(): ResultDifference | null {
-    return this.#resultCheck?.difference ?? null;
+    return this.#checks.difference;
   }
 
   areRulesInForce(): boolean {
@@ -188,7 +185,7 @@ export class NodeStore {
 
   timerFired(timer: StoreTimer): void {
     if (timer === 'controller') this.#control();
-    else if (timer === 'lateHashes') this.#sendHeldChunk(true);
+    else if (timer === 'lateHashes') this.#checks.stopWaitingForHashes();
     else this.snapshots.timerFired(timer);
   }
 
@@ -198,12 +195,10 @@ export class NodeStore {
         this.#applyCommitted(message);
         return;
       case 'resultHashes':
-        this.#resultCheck?.acknowledged(message.hashes, this.#state.appliedIndex);
-        this.#sendHeldChunk(false);
+        this.#checks.acknowledged(message.hashes, this.#state.appliedIndex);
         return;
       case 'stateAccepted':
-        this.#resultCheck?.accept(message.index);
-        this.snapshots.setDivergence(null);
+        this.#checks.accept(message.index);
         return;
       case 'snapshotSaved':
         this.snapshots.savedInSharedLog(message.index, message.bytes);
@@ -234,7 +229,11 @@ export class NodeStore {
         this.#control();
         return;
       case 'snapshotRead':
-        this.#readChunk(message.read);
+        this.#checks.sendOnceCompared({
+          kind: 'snapshotChunk',
+          to: message.read.to,
+          ...this.snapshots.read(message.read),
+        });
         return;
       case 'snapshotWrite':
         this.#receiveChunk(message.write);
@@ -252,21 +251,8 @@ export class NodeStore {
         for (let rest = runs; rest.length > 0;) rest = this.#apply(rest, committed);
       }
     }
-    if (this.#resultCheck !== null && !committed.answer) this.#hashesDueAt = this.#shell.now() + LATE_HASHES_MS;
+    if (!committed.answer) this.#checks.expectHashes();
     this.snapshots.applied(bytesOf(committed.runs));
-  }
-
-  /**
-   * A snapshot would keep a start with the right code from replaying these entries. The replay must end first, since
-   * only a late result may show what an early command has changed.
-   */
-  #isReplayInDoubt(replayEnd: number): boolean {
-    const isCompared = this.#machine.definition !== undefined && (this.#replayCheck ?? this.#resultCheck) !== null;
-    return (isCompared && this.#state.appliedIndex < replayEnd) || this.#replayCheck?.hasDiffered === true;
-  }
-
-  #mustSuspendSnapshots(replayEnd: number): boolean {
-    return this.#snapshotsOnlyOnRequest || this.#isReplayInDoubt(replayEnd);
   }
 
   /**
@@ -293,8 +279,7 @@ export class NodeStore {
     const { answer, replayEnd } = committed;
     this.#tracer?.entries('entry applied', runs);
     // Before responding, so that the hashes are kept even if the caller closes at once.
-    this.#resultCheck?.applied(runs, results, answer);
-    this.#replayCheck?.applied(runs, results, answer, replayEnd);
+    this.#checks.applied(runs, results, answer, replayEnd);
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
     if (answer && results.length > 0) {
@@ -302,7 +287,9 @@ export class NodeStore {
       this.#postResults(toResultRuns(results));
     }
     this.#pullAgain(bytesOf(runs));
-    this.snapshots.suspend(this.#mustSuspendSnapshots(replayEnd));
+    this.snapshots.suspend(
+      this.#snapshotsOnlyOnRequest || this.#checks.isReplayInDoubt(this.#state.appliedIndex, replayEnd),
+    );
     // A replay is no write, so that a start with the wrong code does not make its state permanent.
     const writeIndex = this.#machine.definition?.lastWriteIndex() ?? 0;
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
@@ -315,27 +302,6 @@ export class NodeStore {
     if (this.#consumedBytes < this.#pullAgainBytes) return;
     this.#shell.postNode({ kind: 'pull', bytes: this.#consumedBytes, appliedIndex: this.#state.appliedIndex });
     this.#consumedBytes = 0;
-  }
-
-  #openReplayCheck(file: ResultFile | undefined): ReplayCheck | null {
-    const { definition } = this.#machine;
-    if (file === undefined || definition === undefined) return null;
-    return new ReplayCheck({
-      file,
-      definition,
-      warn: (...warning) => this.#shell.warn(...warning),
-    });
-  }
-
-  #openResultCheck(): ResultCheck {
-    return new ResultCheck({
-      definition: this.#machine.definition,
-      publish: (hashes) => this.#shell.postNode({ kind: 'resultHashes', hashes }),
-      found: (difference) => {
-        this.snapshots.setDivergence(refuseSnapshot(difference));
-        this.#shell.warn('result difference', adviseOnDifference(difference));
-      },
-    });
   }
 
   // ------------------------------------------------------------ clients
@@ -408,24 +374,6 @@ export class NodeStore {
 
   // ------------------------------------------------------------ snapshots
 
-  /** Hashes follow their entries, so without a wait a state could be saved just before it is known to have diverged. */
-  #readChunk(read: SnapshotRead): void {
-    this.#heldChunk = { kind: 'snapshotChunk', to: read.to, ...this.snapshots.read(read) };
-    if (!this.#sendHeldChunk(false))
-      this.#shell.startTimer('lateHashes', Math.max(0, this.#hashesDueAt - this.#shell.now()));
-  }
-
-  /** Returns false if it must still wait. */
-  #sendHeldChunk(isOverdue: boolean): boolean {
-    const chunk = this.#heldChunk;
-    if (chunk === null) return true;
-    if (isOverdue) this.#resultCheck?.stopAwaiting(chunk.index);
-    if (this.#resultCheck?.awaitsHashes(chunk.index) === true) return false;
-    this.#heldChunk = null;
-    this.#shell.postNode(chunk);
-    return true;
-  }
-
   /** Changes nothing before the last chunk, so that an interrupted transfer leaves the old state. */
   #receiveChunk({ snapshot, offset, bytes, done }: SnapshotWrite): void {
     if (offset === 0) this.#received = [];
@@ -438,7 +386,7 @@ export class NodeStore {
     const ok = !isNew || this.#state.restore(Buffer.concat(chunks), snapshot, endNode);
     if (isNew && ok) {
       this.#meters?.received();
-      this.#resultCheck?.restored(snapshot.index);
+      this.#checks.restored(snapshot.index);
       this.#shell.log('info', 'snapshot received', { index: snapshot.index, term: snapshot.term });
       this.#publisher?.restored(snapshot.index);
       this.snapshots.keepReceived({ description: snapshot, received: true, serialize: () => chunks });
