@@ -32,8 +32,8 @@ const MISTAKES: readonly (readonly [source: string, error: RegExp])[] = [
   [host.replace('{ totals }', '{ total: totals }'), /'total' does not exist/],
   [host.replace('add(2)', "add('2')"), /'string' is not assignable/],
   [
-    `export const asNode = (broker: ${actorOf('broker')}): ${actorOf('raft-node')} => broker;`,
-    /BrokerControl.* is not assignable/,
+    `export const asNode = (link: ${actorOf('transport-link')}): ${actorOf('raft-node')} => link;`,
+    /TransportLinkControl.* is not assignable/,
   ],
   [actor.replace('config.start', 'config.strat'), /'strat' does not exist/],
   [actor.replace("'totals'", "'total'"), /"total".* is not assignable/],
