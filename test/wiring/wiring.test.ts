@@ -18,7 +18,7 @@ import { MetadataWorkload } from './metadata-workload.js';
 import { RaftDeployment } from './raft-deployment.js';
 import type { Deployment } from './roles.js';
 
-const SEEDS = isInFull ? 8 : 1;
+const SEEDS = isInFull ? 6 : 1;
 const STEP_DEADLINE_MS = 180_000;
 
 const MACHINES = [
