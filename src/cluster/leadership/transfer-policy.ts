@@ -75,7 +75,7 @@ export class TransferPolicy {
     return this.#backOff(to, pauseMs, now);
   }
 
-  /** Call it when the leader changes. `isIntended`: a user has moved the leadership, which is no fault of the node. */
+  /** Call it when the leader changes. `isIntended`: a user has moved the leadership, so the node has not failed. */
   noteLeader(id: number | null, now: number, isIntended: boolean): void {
     const probation = this.#probation;
     if (probation === null || probation.id === id) return;

@@ -58,7 +58,7 @@ for (const [engine, statusIn] of Object.entries(ENGINES)) {
   });
 }
 
-test('an upgrade is told from a command by its first bytes', () => {
+test("an upgrade's first bytes distinguish it from a command", () => {
   assert.ok(isUpgradeEntry(encodeCall(BuiltInCommand.upgrade, [{ from: 1, to: 2, through: [], commands: ['a'] }])));
   assert.not.ok(isUpgradeEntry(encodeCall('0', [0])));
 });

@@ -1,4 +1,4 @@
-/** The position automaton (Glushkov) of a regular expression. It has a path for each way in which a text can match. */
+/** The position automaton (Glushkov) of a regular expression. It has one path for each way to match a string. */
 import type { AST } from '@eslint-community/regexpp';
 
 /** One character of the expression. `next` has a position twice if two repeats lead to it, as in `(a+)+`. */
