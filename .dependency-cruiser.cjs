@@ -317,6 +317,7 @@ const folders = [
       'runtime',
       'etcd',
       'kafka/broker',
+      'kafka/client/exchange-ports',
       'kafka/protocol',
       'kafka/registry',
       'cluster/hosts/cluster-actors',
@@ -342,7 +343,11 @@ const folders = [
   only({
     name: 'cluster-tests-use-the-public-api',
     from: '^test/(cluster/(?!parts/|kafka/parts/).*|(etcd|linearizability)/[^/]+)$',
-    may: ['^src/index\\.ts$', '^test/support/', '^test/metadata/(groups/naive-groups|naive-model)\\.ts$'],
+    may: [
+      '^src/(index|kafka/broker/wait-durations)\\.ts$',
+      '^test/support/',
+      '^test/metadata/(groups/naive-groups|naive-model)\\.ts$',
+    ],
     comment: 'They are the proof that the public API is enough.',
   }),
 ];

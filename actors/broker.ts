@@ -36,7 +36,7 @@ import { ThreadMeter } from '../src/consensus/metrics/thread-meter.js';
 import { createRandom } from '../src/base/random/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import type { NodePorts } from '../src/consensus/ports/messages.js';
-import { serveExchanges } from '../src/runtime/exchange-ports.js';
+import { serveExchanges } from '../src/kafka/client/exchange-ports.js';
 import { freeMemory } from '../src/runtime/free-memory.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';

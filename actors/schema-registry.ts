@@ -19,7 +19,7 @@ import type { RegistryConfig, RegistryControl, RegistryNotice } from '../src/kaf
 import { serveRequest, type HttpOptions } from '../src/kafka/registry/http.js';
 import type { Change, Fields } from '../src/kafka/registry/records.js';
 import { Registry } from '../src/kafka/registry/registry.js';
-import { ExchangePorts } from '../src/runtime/exchange-ports.js';
+import { ExchangePorts } from '../src/kafka/client/exchange-ports.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { KafkaActors } from '../src/cluster/kafka/hosts/kafka-actors.js';

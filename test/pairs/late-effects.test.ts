@@ -1,7 +1,7 @@
 /** What a test has set off, and what happens only while the next clear runs. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BACK_OFF_MS, SILENCE_MS } from '../../src/base/time/wait-durations.js';
+import { BACK_OFF_MS, SILENCE_MS } from '../../src/kafka/broker/wait-durations.js';
 import { leaveGroup } from '../support/kafka/kafka-client.js';
 import { drawPlan } from './plan.js';
 import { RealStages } from './real/stage.js';

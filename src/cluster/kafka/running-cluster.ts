@@ -52,7 +52,7 @@ import { REAL_CLOCK } from '../../base/time/clock.js';
 import { CLIENT_WAIT_TIMEOUT_MS, fitTimeoutMs } from '../../base/time/default-timeouts.js';
 import { fits } from '../../base/text/wildcards.js';
 import { readTestDefaults, readTestOptions, TEST_OPTION_NAMES } from './isolation/test-options.js';
-import { COMMITS_TIMEOUT_MS, RETRY_TIMEOUT_MS } from '../../base/time/wait-durations.js';
+import { COMMITS_TIMEOUT_MS, RETRY_TIMEOUT_MS } from '../../kafka/broker/wait-durations.js';
 
 /** Tells Conclave's own tests what each poll of a wait or a clear has waited for. */
 const BUSY_CHANNEL = channel('conclave:busy');

@@ -1,6 +1,6 @@
 /** What the client of one state machine adds to a router, and what the router offers it. Types only. */
 import type { ClusterError } from '../../base/errors/errors.js';
-import type { ListedResults, PackedResults, PublisherMessage } from '../ports/messages.js';
+import type { ListedResults, PackedResults, SubscriptionMessage } from '../ports/messages.js';
 import type { AttachedNode } from './attached-node.js';
 import type { AbortWatch } from './call.js';
 import type { ResultCollector } from './reads.js';
@@ -9,7 +9,7 @@ export interface RouterExtension {
   isControllerRequest(request: unknown): boolean;
   collectResult(): ResultCollector;
   unpack(results: PackedResults): ListedResults;
-  received(message: PublisherMessage): void;
+  received(message: SubscriptionMessage): void;
   /** The leader has changed, or a node has ended. */
   reroute(): void;
   /** Ends its calls whose deadline has passed, and returns the earliest deadline of the others. */

@@ -4,7 +4,7 @@
  * `StoreShell`, so that a result leaves before the work that follows it, such as a snapshot.
  */
 import type { AnsweredReads, EngineToStore, ReadBatch } from '../engine.js';
-import type { HostToStore, StoreInput, StoreToHost, SubscriberMessage } from '../ports/messages.js';
+import type { HostToStore, StoreInput, StoreToHost, SubscriptionMessage } from '../ports/messages.js';
 import { unreachable } from '../../base/errors/assert.js';
 import { toClusterError } from '../../base/errors/errors.js';
 import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
@@ -44,7 +44,7 @@ export interface Publisher {
   applied(index: number): void;
   /** A snapshot was restored, so the individual changes are unknown. */
   restored(index: number): void;
-  receive(message: SubscriberMessage, post: Post): void;
+  receive(message: SubscriptionMessage, post: Post): void;
   unsubscribeAll(post: Post): void;
 }
 

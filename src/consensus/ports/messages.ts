@@ -97,28 +97,31 @@ export type HostToStore =
   | { readonly kind: 'forget'; readonly reads: readonly ParkedRead[] }
   /** Asks for the next piece of this read's answer. */
   | { readonly kind: 'more'; readonly read: ParkedRead }
-  | SubscriberMessage;
+  | SubscriptionMessage;
 
-export type StoreToHost = ListedResults | PackedResults | ParkedResults | PostedPiece | PublisherMessage;
+export type StoreToHost = ListedResults | PackedResults | ParkedResults | PostedPiece | SubscriptionMessage;
 
 export type ListedResults =
   | { readonly kind: 'answers'; readonly runs: readonly ResultRun[] }
   | Exclude<AnsweredReads, ParkedResults>;
 
-// A state machine extends these three with their content. Only its own client and its publisher read that.
+// A state machine extends these two with their content. Only its own client and its publisher read that.
 
-export interface SubscriberMessage {
-  readonly kind: 'subscribe' | 'want' | 'credit' | 'unsubscribe';
-}
-
-export interface PublisherMessage {
-  readonly kind: 'changes' | 'image' | 'unsubscribed';
+export interface SubscriptionMessage {
+  readonly kind: `subscription:${string}`;
+  readonly records?: NumberRecords | null;
 }
 
 /** Results in a form that is faster to clone. `frame`: the message with its arrays emptied. */
 export interface PackedResults {
   readonly kind: 'packedAnswers';
   readonly frame: ListedResults;
+  readonly records: NumberRecords;
+}
+
+/** The array is allocated for its message, so it can be transferred. */
+interface NumberRecords {
+  readonly numbers: Float64Array;
 }
 
 // ---------------------------------------------------------------- configurations of actors

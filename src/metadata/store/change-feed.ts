@@ -72,10 +72,10 @@ export class ChangeFeed implements SubscriptionOwner {
   }
 
   received(message: StoreToSubscriber): void {
-    if (message.kind !== 'changes') return;
+    if (message.kind !== 'subscription:changes') return;
     this.#throughIndex = message.throughIndex;
-    if (message.changes !== null) {
-      for (const change of readChanges(message.changes)) this.ring.push(change.index, change);
+    if (message.records !== null) {
+      for (const change of readChanges(message.records)) this.ring.push(change.index, change);
     }
     this.#unread += 1;
     for (const watch of this.#watches) watch.wake();

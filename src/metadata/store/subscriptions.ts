@@ -61,7 +61,7 @@ export class Subscription {
     const { link, owed, id } = this;
     if (link === null || owed * 2 < this.owner.window) return;
     this.owed = 0;
-    setImmediate(() => link.postToStore({ kind: 'credit', subscription: id, messages: owed }));
+    setImmediate(() => link.postToStore({ kind: 'subscription:credit', subscription: id, messages: owed }));
   }
 }
 
@@ -97,7 +97,7 @@ export class Subscriptions {
     const subscription = this.#byId.get(message.subscription);
     // The subscription has left that node in the meantime.
     if (subscription === undefined) return;
-    if (message.kind === 'unsubscribed') {
+    if (message.kind === 'subscription:unsubscribed') {
       this.#refused(subscription, message.error);
       return;
     }
@@ -130,7 +130,7 @@ export class Subscriptions {
     subscription.owed = 0;
     owner.moved();
     link.postToStore({
-      kind: 'subscribe',
+      kind: 'subscription:subscribe',
       subscription: subscription.id,
       to: owner.to,
       fromIndex: owner.position(),
@@ -154,6 +154,6 @@ export class Subscriptions {
     if (link === null) return;
     this.#byId.delete(id);
     subscription.link = null;
-    if (link.attached) link.postToStore({ kind: 'unsubscribe', subscription: id });
+    if (link.attached) link.postToStore({ kind: 'subscription:unsubscribe', subscription: id });
   }
 }

@@ -72,7 +72,7 @@ export class ViewFeed implements SubscriptionOwner {
     if (index <= this.#wantedIndex && this.#wantedIndex < Infinity) return;
     this.#wantedIndex = index;
     const { link, id } = this.#subscription;
-    link?.postToStore({ kind: 'want', subscription: id, index });
+    link?.postToStore({ kind: 'subscription:want', subscription: id, index });
   }
 
   close(): void {
@@ -88,9 +88,9 @@ export class ViewFeed implements SubscriptionOwner {
   }
 
   received(message: StoreToSubscriber): void {
-    if (message.kind !== 'image') return;
+    if (message.kind !== 'subscription:image') return;
     this.#draft ??= new ViewDraft(this.#image, message.whole);
-    for (const step of readSteps(message.steps)) this.#draft.take(step);
+    for (const step of readSteps(message.records)) this.#draft.take(step);
     if (message.last) {
       this.#image = this.#draft.finish();
       this.#index = message.index;

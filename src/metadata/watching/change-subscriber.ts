@@ -66,6 +66,6 @@ export class ChangeSubscriber implements Subscriber {
     if (throughIndex <= this.#throughIndex) return null;
     this.#throughIndex = throughIndex;
     const packed = changes.length === 0 ? null : packChanges(this.#packer, changes);
-    return { kind: 'changes', subscription: this.#subscription, throughIndex, changes: packed };
+    return { kind: 'subscription:changes', subscription: this.#subscription, throughIndex, records: packed };
   }
 }

@@ -70,7 +70,7 @@ export class ImageSubscriber implements Subscriber {
     const { index, whole, slices } = this.#sending;
     const { value: steps, done: last = false } = slices.next();
     if (last) this.#sending = null;
-    return { kind: 'image', subscription: this.#subscription, index, whole, last, steps };
+    return { kind: 'subscription:image', subscription: this.#subscription, index, whole, last, records: steps };
   }
 
   /** Null: the view already knows everything applied here that it wants to know. */

@@ -8,7 +8,7 @@ export type SubscriberToStore =
    * `credit`: the number of messages that may be posted. `subscription`: unique within the host.
    */
   | {
-      readonly kind: 'subscribe';
+      readonly kind: 'subscription:subscribe';
       readonly subscription: number;
       readonly to: 'changes' | 'image';
       readonly fromIndex: number | null;
@@ -17,33 +17,33 @@ export type SubscriberToStore =
       readonly wantedIndex?: number;
     }
   /** Raises `wantedIndex`. */
-  | { readonly kind: 'want'; readonly subscription: number; readonly index: number }
+  | { readonly kind: 'subscription:want'; readonly subscription: number; readonly index: number }
   /** This many more messages may be posted. */
-  | { readonly kind: 'credit'; readonly subscription: number; readonly messages: number }
-  | { readonly kind: 'unsubscribe'; readonly subscription: number };
+  | { readonly kind: 'subscription:credit'; readonly subscription: number; readonly messages: number }
+  | { readonly kind: 'subscription:unsubscribe'; readonly subscription: number };
 
 export type StoreToSubscriber =
   /**
-   * Each change once, in order. With this message, all changes up to `throughIndex` have been sent. `changes` null:
+   * Each change once, in order. With this message, all changes up to `throughIndex` have been sent. `records` null:
    * there were none.
    */
   | {
-      readonly kind: 'changes';
+      readonly kind: 'subscription:changes';
       readonly subscription: number;
       readonly throughIndex: number;
-      readonly changes: PackedRecords | null;
+      readonly records: PackedRecords | null;
     }
   /**
    * A slice of the steps to the image at `index`, which is complete after the last slice. `whole`: the image starts
    * empty.
    */
   | {
-      readonly kind: 'image';
+      readonly kind: 'subscription:image';
       readonly subscription: number;
       readonly index: number;
       readonly whole: boolean;
       readonly last: boolean;
-      readonly steps: PackedRecords;
+      readonly records: PackedRecords;
     }
   /** `Compacted`: the changes after `fromIndex` are not kept here. `SlowConsumer`: they were, but are no longer. */
-  | { readonly kind: 'unsubscribed'; readonly subscription: number; readonly error: ErrorValue };
+  | { readonly kind: 'subscription:unsubscribed'; readonly subscription: number; readonly error: ErrorValue };

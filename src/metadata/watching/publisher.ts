@@ -71,24 +71,24 @@ export class Publisher implements Published {
     this.#threads.set(post, subscribers);
     const { subscription } = message;
     switch (message.kind) {
-      case 'subscribe':
+      case 'subscription:subscribe':
         subscribers.set(
           subscription,
           message.to === 'image' ? new ImageSubscriber(this, message) : new ChangeSubscriber(this, message),
         );
         break;
-      case 'credit': {
+      case 'subscription:credit': {
         // Undefined: the subscription ended while the credit was in flight.
         const subscriber = subscribers.get(subscription);
         if (subscriber !== undefined) subscriber.credit += message.messages;
         break;
       }
-      case 'want': {
+      case 'subscription:want': {
         const subscriber = subscribers.get(subscription);
         if (subscriber instanceof ImageSubscriber) subscriber.wantedIndex = message.index;
         break;
       }
-      case 'unsubscribe':
+      case 'subscription:unsubscribe':
         subscribers.delete(subscription);
     }
     this.#postAll();
@@ -106,7 +106,7 @@ export class Publisher implements Published {
         if (error === null) this.#postTo(subscriber, post);
         else {
           subscribers.delete(subscription);
-          post({ kind: 'unsubscribed', subscription, error });
+          post({ kind: 'subscription:unsubscribed', subscription, error });
         }
       }
     }

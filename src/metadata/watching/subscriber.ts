@@ -6,7 +6,7 @@ import type { ChangeRing } from './change-ring.js';
 import type { KeptChange } from './kept-change.js';
 import type { StoreToSubscriber, SubscriberToStore } from './messages.js';
 
-export type Subscribe = Extract<SubscriberToStore, { readonly kind: 'subscribe' }>;
+export type Subscribe = Extract<SubscriberToStore, { readonly kind: 'subscription:subscribe' }>;
 
 /** The data that subscriptions read from. */
 export interface Published {

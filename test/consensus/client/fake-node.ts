@@ -13,7 +13,12 @@ import type { ReplicatedState } from '../../../src/consensus/state-machine/exact
 import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
 import { flattenAnswers, unflattenProposal, type FlatProposal } from '../../../src/consensus/ports/flat-messages.js';
 import type { ErrorValue } from '../../../src/base/errors/errors.js';
-import type { HostToStore, NodeToHost, StoreToHost, SubscriberMessage } from '../../../src/consensus/ports/messages.js';
+import type {
+  HostToStore,
+  NodeToHost,
+  StoreToHost,
+  SubscriptionMessage,
+} from '../../../src/consensus/ports/messages.js';
 import type { ResultPiece } from '../../../src/metadata/queries/result-pieces.js';
 import type { SubscriberToStore } from '../../../src/metadata/watching/messages.js';
 import type { Router } from '../../../src/consensus/client/router.js';
@@ -68,7 +73,7 @@ export class FakeNode {
       if (message.kind === 'propose') this.#lastProposal = message.payloads;
       this.#receive(message);
     });
-    this.#storePort.on('message', (message: Exclude<HostToStore, SubscriberMessage> | SubscriberToStore) => {
+    this.#storePort.on('message', (message: Exclude<HostToStore, SubscriptionMessage> | SubscriberToStore) => {
       if (message.kind === 'forget') {
         this.forgotten.push(...message.reads);
         return;
@@ -179,7 +184,7 @@ export class FakeNode {
   get subscriptions(): number {
     const of = (kind: SubscriberToStore['kind']): number =>
       this.subscribing.filter((each) => each.kind === kind).length;
-    return of('subscribe') - of('unsubscribe');
+    return of('subscription:subscribe') - of('subscription:unsubscribe');
   }
 
   async receivesSubscription(): Promise<void> {

@@ -4,15 +4,16 @@ import * as assert from 'uvu/assert';
 import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
 import { rejected, type OperationResult } from '../../../src/metadata/operation-result.js';
 import type { ListedResults } from '../../../src/consensus/ports/messages.js';
-import { packedIfMany, unpackResults } from '../../../src/metadata/store/packed-results.js';
+import { packedIfMany, unpackResults, type PackedRecordResults } from '../../../src/metadata/store/packed-results.js';
 import { createTester } from '../metadata-tester.js';
 
 /** Returns the number of answers that were cloned as objects. */
 function assertReceived(message: ListedResults): number {
   const posted = structuredClone(packedIfMany(message));
   if (!('records' in posted)) throw new Error('the answers were not packed');
-  assert.equal(unpackResults(posted), message);
-  return posted.records.objects.length;
+  const packed = posted as PackedRecordResults;
+  assert.equal(unpackResults(packed), message);
+  return packed.records.objects.length;
 }
 
 const toReads = (values: readonly unknown[]): ListedResults => {

@@ -56,7 +56,7 @@ test(
     await view.waitForIndex(4);
     assert.is(epochIn(view), 3);
     assert.is(view.getPartition('t', 1), other);
-    const subscribed = second.subscribing.filter(({ kind }) => kind === 'subscribe');
+    const subscribed = second.subscribing.filter(({ kind }) => kind === 'subscription:subscribe');
     assert.equal(
       subscribed.map((each) => 'fromIndex' in each && each.fromIndex),
       [3],

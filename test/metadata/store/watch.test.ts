@@ -105,7 +105,7 @@ test(
     const present = node.replica.index;
     const items = iteratorOf(bench.store().watch({ fromIndex: 1 }));
     await node.receivesSubscription();
-    const credits = (): number => node.subscribing.filter(({ kind }) => kind === 'credit').length;
+    const credits = (): number => node.subscribing.filter(({ kind }) => kind === 'subscription:credit').length;
     assert.equal(await read(items, watchLimits.maxChangesPerMessage), upTo(watchLimits.maxChangesPerMessage + 1, 2));
     assert.is(credits(), 0);
     assert.equal(await read(items, 1), [watchLimits.maxChangesPerMessage + 2]);

@@ -32,7 +32,7 @@ class Viewer {
     this.#draft = null;
   }
 
-  take({ index, whole, last, steps }: Posted<'image'>): void {
+  take({ index, whole, last, records: steps }: Posted<'subscription:image'>): void {
     assert.ok(index > this.index, 'each image is later than the one before');
     this.#draft ??= new ViewDraft(this.image, whole);
     for (const step of readSteps(steps)) this.#draft.take(step);
@@ -94,12 +94,13 @@ test('however the updates are split, the image at each index equals the replayed
       let at: Replica = asked;
       let subscription = 1;
       const take = (): void => {
-        for (const message of at.takenOf('image')) if (message.subscription === subscription) viewer.take(message);
+        for (const message of at.takenOf('subscription:image'))
+          if (message.subscription === subscription) viewer.take(message);
         const known = dumps.get(viewer.index);
         if (known !== undefined) assert.is(canonicalJson(recordsOf(viewer.image)), canonicalJson(known));
       };
       const subscribe = (replica: Replica, fromIndex: number | null): void => {
-        at.receive({ kind: 'unsubscribe', subscription });
+        at.receive({ kind: 'subscription:unsubscribe', subscription });
         at = replica;
         subscription += 1;
         viewer.moved();
@@ -112,7 +113,7 @@ test('however the updates are split, the image at each index equals the replayed
         asked.apply(...batch);
         dumps.set(asked.index, dumped(asked));
         done += length;
-        if (happens === 'credit') at.receive({ kind: 'credit', subscription, messages: 1 });
+        if (happens === 'credit') at.receive({ kind: 'subscription:credit', subscription, messages: 1 });
         if (happens === 'resume') subscribe(at === asked ? other : asked, viewer.index === -1 ? null : viewer.index);
         if (happens === 'anew' && viewer.index < at.index) subscribe(at, null);
         take();
@@ -120,7 +121,7 @@ test('however the updates are split, the image at each index equals the replayed
         else other.apply(...batch);
         take();
       }
-      at.receive({ kind: 'credit', subscription, messages: 10 });
+      at.receive({ kind: 'subscription:credit', subscription, messages: 10 });
       take();
       assert.is(viewer.index, asked.index);
     }),
@@ -128,8 +129,8 @@ test('however the updates are split, the image at each index equals the replayed
   );
 });
 
-function stepsIn(messages: readonly Posted<'image'>[]): string[] {
-  return messages.flatMap(({ steps }) =>
+function stepsIn(messages: readonly Posted<'subscription:image'>[]): string[] {
+  return messages.flatMap(({ records: steps }) =>
     Array.from(readSteps(steps), (step) => {
       if (step.kind === 'partition') return `partition ${step.info.topic}:${step.info.partition}`;
       return step.kind;
@@ -142,12 +143,12 @@ test('a record that changes often without credit is sent once, in its final form
   replica.apply(registration(1), topic('t', 2));
   replica.subscribe('image', 2, { credit: 1 });
   for (let epoch = 2; epoch < 50; epoch += 1) replica.apply(leaderChange('t', 0, epoch), leaderChange('t', 1, epoch));
-  assert.equal(stepsIn(replica.takenOf('image')), ['partition t:0', 'partition t:1']);
-  replica.receive({ kind: 'credit', subscription: 1, messages: 5 });
-  const [message, ...others] = replica.takenOf('image');
+  assert.equal(stepsIn(replica.takenOf('subscription:image')), ['partition t:0', 'partition t:1']);
+  replica.receive({ kind: 'subscription:credit', subscription: 1, messages: 5 });
+  const [message, ...others] = replica.takenOf('subscription:image');
   assert.equal(others, []);
   assert.equal([message?.index, message?.last], [replica.index, true]);
-  const told = message === undefined ? [] : [...readSteps(message.steps)];
+  const told = message === undefined ? [] : [...readSteps(message.records)];
   assert.equal(
     told.map((step) => step.kind === 'partition' && step.info.leaderEpoch),
     [49, 49],
@@ -159,10 +160,10 @@ test('an index without changes still advances, and removed records are sent as r
   replica.apply(registration(1), topic('t', 2));
   replica.subscribe('image', 2);
   replica.apply(topic('t'));
-  const [nothing] = replica.takenOf('image');
+  const [nothing] = replica.takenOf('subscription:image');
   assert.equal([nothing?.index, nothing?.last, stepsIn(nothing ? [nothing] : [])], [3, true, []]);
   replica.apply({ type: 'delete_topic', data: { name: 't' } }, { type: 'unregister_broker', data: { id: 1 } });
-  assert.equal(stepsIn(replica.takenOf('image')), ['brokerGone', 'topicGone']);
+  assert.equal(stepsIn(replica.takenOf('subscription:image')), ['brokerGone', 'topicGone']);
 });
 
 test('a large image is sent in slices within the credit, as it was at the start, followed by later changes', () => {
@@ -174,7 +175,7 @@ test('a large image is sent in slices within the credit, as it was at the start,
   const begun = dumped(replica);
   const indexes: number[] = [];
   for (let epoch = 2; viewer.index < 4; epoch += 1) {
-    const messages = replica.takenOf('image');
+    const messages = replica.takenOf('subscription:image');
     assert.is(messages.length, 1);
     const [message] = messages;
     if (message === undefined) break;
@@ -183,7 +184,7 @@ test('a large image is sent in slices within the credit, as it was at the start,
     viewer.take(message);
     if (viewer.index === 2) assert.equal(recordsOf(viewer.image), begun);
     replica.apply(leaderChange('t', 7, epoch));
-    replica.receive({ kind: 'credit', subscription: 1, messages: 1 });
+    replica.receive({ kind: 'subscription:credit', subscription: 1, messages: 1 });
   }
   assert.equal(indexes, [2, 2, 2, 5]);
   assert.is(viewer.image.findPartition('t', 7)?.leaderEpoch, 4);
@@ -194,14 +195,14 @@ test('a list is created again only if its elements changed', () => {
   const viewer = new Viewer();
   replica.apply(registration(1), topic('t', 2), topic('u', 2));
   replica.subscribe('image', null);
-  replica.takenOf('image').forEach((message) => viewer.take(message));
+  replica.takenOf('subscription:image').forEach((message) => viewer.take(message));
   const { image } = viewer;
   const brokers = image.listBrokers();
   const topics = image.listTopics();
   const t = image.listPartitions('t');
   const u = image.listPartitions('u');
   replica.apply(leaderChange('t', 0, 2));
-  replica.takenOf('image').forEach((message) => viewer.take(message));
+  replica.takenOf('subscription:image').forEach((message) => viewer.take(message));
   assert.is(viewer.image.listBrokers(), brokers);
   assert.is(viewer.image.listTopics(), topics);
   assert.is(viewer.image.listPartitions('u'), u);

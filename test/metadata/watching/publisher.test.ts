@@ -8,8 +8,8 @@ import type { Posted } from './replica.js';
 
 const test = suite('metadata: publisher of changes');
 
-function indexesIn(messages: readonly Posted<'changes'>[]): number[] {
-  return messages.flatMap(({ changes }) =>
+function indexesIn(messages: readonly Posted<'subscription:changes'>[]): number[] {
+  return messages.flatMap(({ records: changes }) =>
     changes === null ? [] : Array.from(readChanges(changes), ({ index }) => index),
   );
 }
@@ -34,11 +34,11 @@ function change(replica: Replica, count: number): void {
 test('kept changes are sent at once, and later ones when they are applied', () => {
   const replica = begun();
   replica.subscribe('changes', 1);
-  const first = replica.takenOf('changes');
+  const first = replica.takenOf('subscription:changes');
   assert.equal(indexesIn(first), [2]);
   assert.is(first.at(-1)?.throughIndex, 3, 'what changed nothing has been told of too');
   replica.apply(leaderChange('t', 0, 2), leaderChange('t', 0, 2), leaderChange('t', 0, 3));
-  const next = replica.takenOf('changes');
+  const next = replica.takenOf('subscription:changes');
   assert.equal([next.length, ...indexesIn(next)], [1, 4, 6]);
 });
 
@@ -48,16 +48,16 @@ test('a subscriber that is ahead of this store waits for new changes', () => {
   replica.apply(leaderChange('t', 0, 2), leaderChange('t', 0, 3));
   assert.equal(replica.taken(), []);
   replica.apply(leaderChange('t', 0, 4));
-  assert.equal(indexesIn(replica.takenOf('changes')), [6]);
+  assert.equal(indexesIn(replica.takenOf('subscription:changes')), [6]);
 });
 
 test('nothing is sent beyond the credit, and all waiting changes are sent with the next one', () => {
   const replica = begun();
   replica.subscribe('changes', 3, { credit: 2 });
   for (let epoch = 2; epoch < 10; epoch += 1) replica.apply(leaderChange('t', 0, epoch));
-  assert.equal(indexesIn(replica.takenOf('changes')), [4, 5]);
-  replica.receive({ kind: 'credit', subscription: 1, messages: 1 });
-  assert.equal(indexesIn(replica.takenOf('changes')), [6, 7, 8, 9, 10, 11]);
+  assert.equal(indexesIn(replica.takenOf('subscription:changes')), [4, 5]);
+  replica.receive({ kind: 'subscription:credit', subscription: 1, messages: 1 });
+  assert.equal(indexesIn(replica.takenOf('subscription:changes')), [6, 7, 8, 9, 10, 11]);
   replica.apply(leaderChange('t', 0, 10));
   assert.equal(replica.taken(), []);
 });
@@ -68,14 +68,14 @@ test('a message has a limited number of changes and of records', () => {
   replica.apply(topic('large', records - 1), topic('small', 1), topic('larger', 2 * records), topic('last', 1));
   replica.subscribe('changes', 3);
   assert.equal(
-    replica.takenOf('changes').map((message) => indexesIn([message])),
+    replica.takenOf('subscription:changes').map((message) => indexesIn([message])),
     [[4], [5], [6], [7]],
   );
   change(replica, watchLimits.maxChangesPerMessage + 1);
   replica.taken();
   replica.subscribe('changes', 7);
   assert.equal(
-    replica.takenOf('changes').map((message) => indexesIn([message]).length),
+    replica.takenOf('subscription:changes').map((message) => indexesIn([message]).length),
     [watchLimits.maxChangesPerMessage, 1],
   );
 });
@@ -86,24 +86,24 @@ test('a subscription from before the kept changes is Compacted, with the oldest 
   replica.subscribe('changes', 1);
   const [ended, ...others] = replica.taken();
   assert.equal(others, []);
-  assert.is(ended?.kind, 'unsubscribed');
-  const { error } = ended as Posted<'unsubscribed'>;
+  assert.is(ended?.kind, 'subscription:unsubscribed');
+  const { error } = ended as Posted<'subscription:unsubscribed'>;
   assert.equal([error.code, error.details], ['Compacted', { oldestIndex: 2 }]);
   replica.subscribe('changes', 2);
-  assert.is(indexesIn(replica.takenOf('changes'))[0], 4, 'and from there on all is told');
+  assert.is(indexesIn(replica.takenOf('subscription:changes'))[0], 4, 'and from there on all is told');
 });
 
 test('a subscriber that does not read ends as SlowConsumer, with its position', () => {
   const replica = begun();
   replica.subscribe('changes', 3, { credit: 1 });
   change(replica, 100);
-  assert.is(replica.takenOf('changes').at(-1)?.throughIndex, 103);
+  assert.is(replica.takenOf('subscription:changes').at(-1)?.throughIndex, 103);
   change(replica, watchLimits.maxKeptChanges);
   assert.equal(replica.taken(), [], 'all that it missed is kept');
   change(replica, 1);
-  const [ended] = replica.takenOf('unsubscribed');
+  const [ended] = replica.takenOf('subscription:unsubscribed');
   assert.equal([ended?.error.code, ended?.error.details], ['SlowConsumer', { resumeFrom: 103 }]);
-  replica.receive({ kind: 'credit', subscription: 1, messages: 5 });
+  replica.receive({ kind: 'subscription:credit', subscription: 1, messages: 5 });
   assert.equal(replica.taken(), [], 'it has ended');
 });
 
@@ -116,10 +116,10 @@ test('a snapshot leaves a gap: affected subscribers get Compacted, and others co
   replica.restoreFrom(ahead);
   const [ended, ...others] = replica.taken();
   assert.equal(others, []);
-  const { subscription, error } = ended as Posted<'unsubscribed'>;
+  const { subscription, error } = ended as Posted<'subscription:unsubscribed'>;
   assert.equal([subscription, error.code, error.details], [1, 'Compacted', { oldestIndex: 10 }]);
   change(replica, 1);
-  const [message] = replica.takenOf('changes');
+  const [message] = replica.takenOf('subscription:changes');
   assert.equal([message?.subscription, ...indexesIn(message ? [message] : [])], [2, 11]);
 });
 
@@ -127,7 +127,7 @@ test('a cancelled subscription receives nothing', () => {
   const replica = begun();
   replica.subscribe('changes', 3, { subscription: 1 });
   replica.subscribe('changes', 3, { subscription: 2 });
-  replica.receive({ kind: 'unsubscribe', subscription: 1 });
+  replica.receive({ kind: 'subscription:unsubscribe', subscription: 1 });
   change(replica, 1);
   assert.equal(
     replica.taken().map(({ subscription }) => subscription),
@@ -137,12 +137,19 @@ test('a cancelled subscription receives nothing', () => {
 
 test('an image that has not changed is sent only up to the wanted index, and now and then', () => {
   const replica = begun();
-  const indexes = (): number[] => replica.takenOf('image').map(({ index }) => index);
-  replica.receive({ kind: 'subscribe', subscription: 1, to: 'image', fromIndex: null, credit: 100, wantedIndex: 0 });
+  const indexes = (): number[] => replica.takenOf('subscription:image').map(({ index }) => index);
+  replica.receive({
+    kind: 'subscription:subscribe',
+    subscription: 1,
+    to: 'image',
+    fromIndex: null,
+    credit: 100,
+    wantedIndex: 0,
+  });
   assert.equal(indexes(), [3]);
   replica.apply(topic('t'));
   assert.equal(indexes(), []);
-  replica.receive({ kind: 'want', subscription: 1, index: 5 });
+  replica.receive({ kind: 'subscription:want', subscription: 1, index: 5 });
   replica.apply(topic('t'));
   replica.apply(topic('t'));
   assert.equal(indexes(), [4, 5]);

@@ -42,7 +42,7 @@ export class Replica {
   }
 
   subscribe(to: 'changes' | 'image', fromIndex: number | null, { subscription = 1, credit = 1_000 } = {}): void {
-    this.publisher.receive({ kind: 'subscribe', subscription, to, fromIndex, credit });
+    this.publisher.receive({ kind: 'subscription:subscribe', subscription, to, fromIndex, credit });
   }
 
   receive(message: SubscriberToStore): void {

@@ -14,7 +14,7 @@ import { createTopic, withTrace } from '../../../src/cluster/kafka/helpers/topic
 import { clearCluster } from '../../../src/cluster/kafka/isolation/clear.js';
 import { IsolationState, type BaselineContent } from '../../../src/cluster/kafka/isolation/isolation-state.js';
 import { resetAndRejoin } from '../../../src/cluster/kafka/isolation/rejoin.js';
-import { RETRY_TIMEOUT_MS } from '../../../src/base/time/wait-durations.js';
+import { RETRY_TIMEOUT_MS } from '../../../src/kafka/broker/wait-durations.js';
 import { waitForConsumers, waitForGroup } from '../../../src/cluster/kafka/waits/group-waits.js';
 import { waitForIdle } from '../../../src/cluster/kafka/waits/idle.js';
 import type { MetadataBaseline } from '../../../src/metadata/baseline.js';

@@ -15,7 +15,7 @@ import { planPlacement } from './placement.js';
 import { findCutOffGroups, findReadingGroups, waitForRejoin } from './rejoin.js';
 import { createMemberSweep } from './vanished-members.js';
 import { printableJson } from '../../../base/text/printable.js';
-import { ABSENCE_MS, REJOIN_MS, SILENCE_MS } from '../../../base/time/wait-durations.js';
+import { ABSENCE_MS, REJOIN_MS, SILENCE_MS } from '../../../kafka/broker/wait-durations.js';
 
 /**
  * The nodes must be running. Every step can be repeated, and the steps share one cluster snapshot until one of them

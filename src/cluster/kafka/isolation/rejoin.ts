@@ -12,7 +12,7 @@ import { watchFetches } from '../waits/consumer-positions.js';
 import type { Consumers } from '../waits/consumers.js';
 import { getConsumers, repeatUntil, watch, type ClusterParts, type WatchedCluster } from '../waits/cluster-snapshot.js';
 import { createMemberSweep } from './vanished-members.js';
-import { ABSENCE_MS, LOOKUP_TIMEOUT_MS, POLLED_MS } from '../../../base/time/wait-durations.js';
+import { ABSENCE_MS, LOOKUP_TIMEOUT_MS, POLLED_MS } from '../../../kafka/broker/wait-durations.js';
 
 export async function resetAndRejoin(
   parts: ClusterParts,

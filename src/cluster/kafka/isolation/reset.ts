@@ -4,7 +4,7 @@ import type { KafkaHost } from '../hosts/kafka-extension.js';
 import type { Cluster } from '../../cluster.js';
 import { onRevivedNodes } from '../../revive-nodes.js';
 import { fitTimeoutMs } from '../../../base/time/default-timeouts.js';
-import { RETRY_TIMEOUT_MS } from '../../../base/time/wait-durations.js';
+import { RETRY_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
 
 export async function resetCluster(cluster: Cluster, host: KafkaHost): Promise<void> {
   const { baseline } = host.extension.isolation;

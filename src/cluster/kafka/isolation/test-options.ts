@@ -2,7 +2,7 @@
 import { invalid } from '../../../base/errors/errors.js';
 import { integer, MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
 import type { TestOptions } from '../cluster.js';
-import { QUIET_MS } from '../../../base/time/wait-durations.js';
+import { QUIET_MS } from '../../../kafka/broker/wait-durations.js';
 
 export const TEST_OPTION_NAMES = ['quietMs', 'keptTopics', 'waitForCommits'];
 

@@ -2,7 +2,7 @@
 import { ClusterError } from '../../../base/errors/errors.js';
 import type { Consumers } from '../waits/consumers.js';
 import type { WatchedCluster } from '../waits/cluster-snapshot.js';
-import { SILENCE_MS } from '../../../base/time/wait-durations.js';
+import { SILENCE_MS } from '../../../kafka/broker/wait-durations.js';
 
 /**
  * Call the returned function with each snapshot of one wait. It removes a member at once if its client has closed the

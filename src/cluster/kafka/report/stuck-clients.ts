@@ -7,7 +7,7 @@ import { asSentence } from '../../../base/text/words.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 import type { IsolationState } from '../isolation/isolation-state.js';
 import { refusalTexts } from './words.js';
-import { LOOKUP_TIMEOUT_MS } from '../../../base/time/wait-durations.js';
+import { LOOKUP_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
 import { quotedRefusals } from './test-reports.js';
 
 const MAX_NAMED = 2;

@@ -8,7 +8,7 @@ import type { Activity, Commit, PartitionRecord, Span } from '../../../kafka/bro
 import { groupBy } from '../../../base/collections/group-by.js';
 import { partitionId } from '../../../metadata/model.js';
 import type { Consumers } from './consumers.js';
-import { NOTICEABLE_MS, PROMPT_MS } from '../../../base/time/wait-durations.js';
+import { NOTICEABLE_MS, PROMPT_MS } from '../../../kafka/broker/wait-durations.js';
 
 /** From this score on, a group counts as committing on a timer. */
 const TIMER_SCORE = 4;

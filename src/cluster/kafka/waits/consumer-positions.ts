@@ -10,7 +10,7 @@ import type { GroupApi } from '../../../metadata/store/group-calls.js';
 import type { Consumers } from './consumers.js';
 import { consumersOf, type ClusterParts } from './cluster-snapshot.js';
 import { Readers } from './readers.js';
-import { ASSIGNMENT_TIMEOUT_MS } from '../../../base/time/wait-durations.js';
+import { ASSIGNMENT_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
 
 /** The positions that are proven within one generation of a group. */
 interface Positions {

@@ -3,7 +3,7 @@ import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.js';
 import type { Activity, Membership } from '../../../kafka/broker/clients/activity.js';
 import type { GroupDescription, GroupMemberDescription } from '../../../metadata/groups/queries.js';
 import { isSettled } from '../../../metadata/groups/readers.js';
-import { BACK_OFF_MS, REJOIN_MS, SILENCE_MS } from '../../../base/time/wait-durations.js';
+import { BACK_OFF_MS, REJOIN_MS, SILENCE_MS } from '../../../kafka/broker/wait-durations.js';
 
 export interface ConsumerFacts {
   readonly unixMs: number;

@@ -15,7 +15,7 @@ import type { ConsumersWait } from '../cluster.js';
 import { waitWithClient, type GroupFacts, type PositionWatch, type HelperContext } from '../helpers/helper-client.js';
 import { topicNotFound } from '../helpers/topic-calls.js';
 import type { GroupWait } from '../helpers/topic-messages.js';
-import { SUBSCRIPTION_TIMEOUT_MS } from '../../../base/time/wait-durations.js';
+import { SUBSCRIPTION_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
 
 /** Resolves once the group has committed offsets past all messages of its topics. */
 export async function waitForGroup(

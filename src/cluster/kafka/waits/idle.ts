@@ -20,7 +20,12 @@ import { blameReplication, waitForReplication } from './replication.js';
 import { describeUncommitted, findUncommitted, type Uncommitted } from './uncommitted.js';
 import { printable, printableJson } from '../../../base/text/printable.js';
 import type { LookUp } from '../../../kafka/broker/clients/activity.js';
-import { BACK_OFF_MS, LONGEST_WORK_MS, NOTICEABLE_MS, STREAMS_LINGER_MS } from '../../../base/time/wait-durations.js';
+import {
+  BACK_OFF_MS,
+  LONGEST_WORK_MS,
+  NOTICEABLE_MS,
+  STREAMS_LINGER_MS,
+} from '../../../kafka/broker/wait-durations.js';
 import { descriptionOf, type BusyReason } from './busy-reason.js';
 
 const MAX_NAMED = 5;

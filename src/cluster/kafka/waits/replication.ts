@@ -1,7 +1,7 @@
 /** Waits until written messages are readable. With `acks=1`, a service commits its input before its output is. */
 import { remainingMs, type Deadline } from '../../../consensus/client/waiting.js';
 import { isClearable, repeatUntil, type ClusterSnapshot, type WatchedCluster } from './cluster-snapshot.js';
-import { NOTICEABLE_MS } from '../../../base/time/wait-durations.js';
+import { NOTICEABLE_MS } from '../../../kafka/broker/wait-durations.js';
 import type { KnownPartition } from './known-metadata.js';
 import type { BusyReason } from './busy-reason.js';
 import { partitionId } from '../../../metadata/model.js';

@@ -10,7 +10,7 @@ import { partitionId } from '../../../metadata/model.js';
 import type { Consumers } from './consumers.js';
 import { groupsReading, Readers, topicsOf, type Fetcher, type Reader } from './readers.js';
 import type { KnownMetadata } from './known-metadata.js';
-import { ABSENCE_MS, NAMESAKE_MS } from '../../../base/time/wait-durations.js';
+import { ABSENCE_MS, NAMESAKE_MS } from '../../../kafka/broker/wait-durations.js';
 import type { BusyReason } from './busy-reason.js';
 
 export interface ReadFacts {

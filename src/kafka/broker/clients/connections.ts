@@ -14,7 +14,7 @@ import { ConsumerStarts } from './consumer-starts.js';
 import { describeFetch } from './fetch-positions.js';
 import type { PartitionKey } from '../log/partition-state.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
-import { BACK_OFF_MS } from '../../../base/time/wait-durations.js';
+import { BACK_OFF_MS } from '../wait-durations.js';
 import type { RefusalCause } from '../connection/connection.js';
 
 /**

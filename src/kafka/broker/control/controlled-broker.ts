@@ -30,7 +30,7 @@ import { findLogTail, type LogPosition, type LogTail } from './log-tails.js';
 import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.js';
 import { takeBrokerSnapshot, type BrokerSnapshot } from './broker-snapshot.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
-import { POLLED_MS } from '../../../base/time/wait-durations.js';
+import { POLLED_MS } from '../wait-durations.js';
 
 export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettings'> {
   readonly guard: ExceptionGuard;

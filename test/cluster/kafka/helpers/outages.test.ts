@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { messageOf } from '../../../../src/base/errors/errors.js';
 import type { Cluster } from '../../../../src/index.js';
 import { recordWaits } from '../../../support/runtime/recorded-waits.js';
-import { NOTICEABLE_MS } from '../../../../src/base/time/wait-durations.js';
+import { NOTICEABLE_MS } from '../../../../src/kafka/broker/wait-durations.js';
 import { withCluster } from '../../../support/clusters.js';
 import { withDataDir } from '../../../support/storage/data-dirs.js';
 import { eventually } from '../../../support/deadline.js';

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BrokerSet } from '../../../../src/cluster/kafka/hosts/broker-set.js';
-import { LOOKUP_TIMEOUT_MS } from '../../../../src/base/time/wait-durations.js';
+import { LOOKUP_TIMEOUT_MS } from '../../../../src/kafka/broker/wait-durations.js';
 import { withCluster } from '../../../support/clusters.js';
 import { eventually } from '../../../support/deadline.js';
 import { PartitionClient } from '../../../support/kafka/partition-client.js';
