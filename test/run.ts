@@ -1,13 +1,13 @@
 /**
- * The test runner. uvu alone would run all files in one process, without time-outs. Here each long file has a process,
- * and the short files of a folder in `test` share a few: loading and optimising the code took half of their time.
+ * The test runner. uvu alone would run all files in one process, without time-outs. Here the short files of a folder in
+ * `test` share a few processes, and so do its long ones: loading the code and starting threads takes half of their time.
  * `options.ts` has its command line. A path that matches no file is a failure.
  * A test that lacks a program prints a line that begins with `skipped:`. The run ends with these lines, and each is a
  * failure where the variable `CI` is set.
  * The last line is always `N passed, N failed`. The exit code is 1 when a test failed or none ran.
  * The opening comment of a file says what it needs, with the reason. `@long` means more time than `npm test` has, and
  * `@proof` more than CI has: such a file runs only by its whole name, and in `npm run proof`. `@first` means
- * minutes, so the file starts before the others.
+ * minutes, so the file starts before the others. Those two, and a file with `@alone`, get a process of their own.
  */
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -33,20 +33,23 @@ const options = readOptions();
 const { filters } = options;
 
 const reports = new Map<string, TestReport>();
+const cpuMsOfFiles = new Map<string, number>();
 
 const hasBailed = (): boolean => options.bail && [...reports.values()].some(({ failed }) => failed > 0);
 
-async function runGroup(path: string, members: readonly string[]): Promise<void> {
+async function runGroup(path: string, members: readonly TestFile[]): Promise<void> {
   if (hasBailed()) return;
-  const compiled = members.map((member) => fileURLToPath(new URL(member.replace(/\.ts$/, '.js'), compiledTests)));
-  const silence = watchSilence(SILENCE_MS[path.endsWith('.ts') ? 'long' : 'short'], (line) =>
-    console.log(`wait  test/${path}  ${line}`),
+  const compiled = members.map((file) => fileURLToPath(new URL(file.path.replace(/\.ts$/, '.js'), compiledTests)));
+  const silence = watchSilence(
+    SILENCE_MS[members.some(({ isLong, isProof }) => isLong || isProof) ? 'long' : 'short'],
+    (line) => console.log(`wait  test/${path}  ${line}`),
   );
   const report = await runTestFiles(compiled, timeoutMs, undefined, silence.onOutput);
   silence.stop();
   // The processes that a bail has ended have no verdict.
   if (hasBailed()) return;
   reports.set(path, report);
+  for (const [place, file] of members.entries()) cpuMsOfFiles.set(file.path, report.cpuMsOfFiles[place] ?? 0);
   const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms, CPU ${report.cpuMs} ms`;
   const problem = report.problem === undefined ? '' : `: ${report.problem}`;
   if (report.failed === 0) console.log(`ok    ${summary}${options.verbose ? `\n${report.output.trimEnd()}` : ''}`);
@@ -79,8 +82,8 @@ const files = allFiles.filter((file) =>
   filters.length === 0 ? isUsual(file) : filters.some((filter) => matches(file, filter)),
 );
 // The slowest files and the largest groups begin first, so that the small ones keep all cores busy until the end.
-const slowest = new Set(files.filter(({ startsFirst }) => startsFirst).map(({ path }) => path));
-const sizeOf = ([name, members]: [string, string[]]): number => (slowest.has(name) ? files.length : members.length);
+const weightOf = ({ startsFirst, isLong }: TestFile): number => (startsFirst ? files.length : isLong ? 5 : 1);
+const sizeOf = ([, members]: [string, TestFile[]]): number => members.reduce((sum, file) => sum + weightOf(file), 0);
 const queue = [...groupByProcess(files)].sort((one, other) => sizeOf(other) - sizeOf(one));
 await runSideBySide(queue.map((group) => () => runGroup(...group)));
 
@@ -88,11 +91,9 @@ for (const [path, report] of reports) {
   if (report.failed > 0) console.log(`\nFAIL  test/${path}\n${summarizeFailure(report)}`);
 }
 if (options.all) {
-  console.log(`\nThe ${COSTLIEST} costliest processes, in seconds of CPU time and in all:`);
-  for (const [path, { cpuMs, elapsedMs }] of [...reports]
-    .sort(([, one], [, other]) => other.cpuMs - one.cpuMs)
-    .slice(0, COSTLIEST))
-    console.log(`${[cpuMs, elapsedMs].map((ms) => (ms / 1000).toFixed(0).padStart(5)).join('')}  test/${path}`);
+  console.log(`\nThe ${COSTLIEST} costliest files, in seconds of CPU time:`);
+  for (const [path, cpuMs] of [...cpuMsOfFiles].sort(([, one], [, other]) => other - one).slice(0, COSTLIEST))
+    console.log(`${(cpuMs / 1000).toFixed(0).padStart(5)}  test/${path}`);
 }
 if (reports.size < queue.length) console.log(`left out: ${queue.length - reports.size} processes, because of --bail`);
 const unmatched = filters.filter((filter) => !files.some((file) => matches(file, filter)));

@@ -1,6 +1,7 @@
 /** Finds the test files, and reads from their opening comments in which runs they belong. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { sep } from 'node:path';
+import { isInFull } from './support/in-full.js';
 
 export interface TestFile {
   /** The path of the source below `test`. `dist` may still hold the output of a deleted test. */
@@ -11,6 +12,8 @@ export interface TestFile {
   readonly isLong: boolean;
   /** It takes minutes, so it must not be the last to start. */
   readonly startsFirst: boolean;
+  /** It shares its process with no other file. */
+  readonly isAlone: boolean;
   /** It imports `support/in-full.ts`. */
   readonly hasFullForm: boolean;
 }
@@ -23,37 +26,39 @@ export function findTestFiles(sources = new URL('../../test/', import.meta.url))
     .map((path) => {
       const text = readFileSync(new URL(path, sources), 'utf8');
       const [opening = ''] = text.split('*/', 1);
+      const hasFullForm = text.includes("/support/in-full.js'");
       return {
         path,
         isProof: / @proof\b/.test(opening),
         isQuick: / @quick\b/.test(opening),
         isLong: / @long\b/.test(opening),
         startsFirst: / @first\b/.test(opening),
-        hasFullForm: text.includes("/support/in-full.js'"),
+        isAlone: / @(alone|first|proof)\b/.test(opening) || (isInFull && hasFullForm),
+        hasFullForm,
       };
     });
 }
 
 /** More files in one process would set the time of the whole run. Fewer would each load and optimise the same code. */
-const MAX_FILES_PER_PROCESS = 20;
+const MAX_FILES_PER_PROCESS = { short: 20, long: 8 };
 
-/** The paths of the files that share a process, by its name: a long file, `offline/`, or `cluster/ (2 of 5)`. */
-export function groupByProcess(files: readonly TestFile[]): Map<string, string[]> {
-  const byFolder = new Map<string, string[]>();
-  for (const { path, isLong, isProof } of files) {
-    const name = isLong || isProof ? path : path.replace(/\/.*/, '/');
-    byFolder.set(name, [...(byFolder.get(name) ?? []), path]);
+/** The files that share a process, by its name: one file, `offline/`, or `cli/ long (2 of 5)`. */
+export function groupByProcess(files: readonly TestFile[]): Map<string, TestFile[]> {
+  const byFolder = new Map<string, TestFile[]>();
+  for (const file of files) {
+    const name = file.isAlone ? file.path : file.path.replace(/\/.*/, file.isLong ? '/ long' : '/');
+    byFolder.set(name, [...(byFolder.get(name) ?? []), file]);
   }
-  return new Map([...byFolder].flatMap(([name, paths]) => split(name, paths)));
+  return new Map([...byFolder].flatMap(([name, members]) => split(name, members)));
 }
 
 /** Neighbours stay together, since they load the same code. */
-function split(name: string, paths: string[]): [name: string, paths: string[]][] {
-  const count = Math.ceil(paths.length / MAX_FILES_PER_PROCESS);
-  if (count === 1) return [[name, paths]];
-  const startOf = (part: number): number => Math.round((part * paths.length) / count);
+function split(name: string, files: TestFile[]): [name: string, files: TestFile[]][] {
+  const count = Math.ceil(files.length / MAX_FILES_PER_PROCESS[files[0]?.isLong ? 'long' : 'short']);
+  if (count === 1) return [[name, files]];
+  const startOf = (part: number): number => Math.round((part * files.length) / count);
   return Array.from({ length: count }, (_, part) => [
     `${name} (${part + 1} of ${count})`,
-    paths.slice(startOf(part), startOf(part + 1)),
+    files.slice(startOf(part), startOf(part + 1)),
   ]);
 }

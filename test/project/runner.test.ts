@@ -248,13 +248,15 @@ runner('--bail ends the other processes at the first failure, and starts no more
   assert.match(output, /left out: 40 processes, because of --bail\n[^]*\n0 passed, 1 failed\n$/);
 });
 
-runner("a large folder's short files are split evenly among processes, and each runs once", () => {
-  const paths = ['small/a', 'large/long', ...Array.from({ length: 53 }, (_, number) => `large/part/${number}`)];
-  const groups = groupByProcess(paths.map((path) => ({ path, isLong: path.endsWith('long') }) as TestFile));
-  assert.equal([...groups.values()].flat(), paths);
+runner("a folder's short files are split evenly among processes, and so are its long ones; each runs once", () => {
+  const many = (length: number, kind: string): string[] => Array.from({ length }, (_, n) => `large/${kind}/${n}`);
+  const paths = ['small/a', 'large/alone', ...many(10, 'long'), ...many(53, 'short')];
+  const files = paths.map((path) => ({ path, isLong: path.includes('long'), isAlone: path.endsWith('alone') }));
+  const groups = [...groupByProcess(files as TestFile[]).values()];
+  assert.equal(groups.flat(), files);
   assert.equal(
-    [...groups.values()].map(({ length }) => length),
-    [1, 1, 18, 17, 18],
+    groups.map(({ length }) => length),
+    [1, 1, 5, 5, 18, 17, 18],
   );
 });
 

@@ -1,6 +1,7 @@
 /**
  * Which threads `reuseThreads` keeps, and what they cost while they are idle.
  * @long It counts the threads of its process.
+ * @alone Threads that another file has left for reuse would change its counts.
  */
 import { createHook } from 'node:async_hooks';
 import { BroadcastChannel } from 'node:worker_threads';

@@ -2,6 +2,7 @@
  * Clusters with mixed options and faults follow each other on reused threads. Each starts empty and works, and memory,
  * threads and file handles stay level.
  * @long It starts 2,000 clusters in full, and 40 otherwise.
+ * @alone Threads that another file has left for reuse would change its counts.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,5 +1,5 @@
 /**
- * Runs the test files that its arguments name, one after the other, and prints its CPU time at the end. Source maps
+ * Runs the test files that its arguments name, one after the other, and prints the CPU time of each. Source maps
  * stay off: with them, no thread of a cluster uses the code cache. The runner translates the stack traces of a failure
  * instead.
  */
@@ -16,7 +16,15 @@ function usedCpuMs(): number {
   return Math.round((user + system) / 1000) + 10 * (childrenUser + childrenSystem);
 }
 
-process.on('exit', () => process.stdout.write(`\n  CPU ms: ${usedCpuMs()}\n`));
+let printedCpuMs = 0;
+
+function printCpuMs(): void {
+  const used = usedCpuMs();
+  process.stdout.write(`\n  CPU ms: ${used - printedCpuMs}\n`);
+  printedCpuMs = used;
+}
+
+process.on('exit', printCpuMs);
 // As in uvu's own command, `run()` only adds to the queue. Its first entry is the name that uvu prints.
 const queue: unknown[][] = [];
 Object.assign(globalThis, { UVU_DEFER: true, UVU_QUEUE: queue });
@@ -38,6 +46,7 @@ for (const file of process.argv.splice(2)) {
   await import(pathToFileURL(file).href);
   if (suites.length === 1) throw new Error(`${file} has no test: does it call run()?`);
   await exec();
+  printCpuMs();
   hasFailed ||= process.exitCode !== 0;
 }
 process.exitCode = hasFailed ? 1 : 0;

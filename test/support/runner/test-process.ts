@@ -14,8 +14,10 @@ export interface TestReport {
   failed: number;
   skipped: number;
   elapsedMs: number;
-  /** Of the process, its threads and its child processes. 0 if it was killed. */
+  /** Of the process, its threads and its child processes. A killed process lacks that of its last file. */
   cpuMs: number;
+  /** In the order of the files. The process's exit comes last. */
+  cpuMsOfFiles: number[];
   output: string;
   /** The reason why the process failed as a whole, if no single test shows it. */
   problem?: string;
@@ -28,7 +30,7 @@ export function summarizeFailure(report: TestReport): string {
   return [report.problem ?? [], ...openings].flat().join('\n');
 }
 
-type Totals = Pick<TestReport, 'passed' | 'failed' | 'skipped' | 'cpuMs'>;
+type Totals = Pick<TestReport, 'passed' | 'failed' | 'skipped' | 'cpuMs' | 'cpuMsOfFiles'>;
 
 interface Ending {
   exitCode: number | null;
@@ -136,12 +138,17 @@ function killGroup(group: number): void {
 
 /** Sums uvu's closing lines of each file. */
 function readTotals(output: string): Totals {
-  const sum = (label: string): number => {
-    const lines = output.matchAll(new RegExp(`^  ${label}: +(\\d+)$`, 'gm'));
-    return [...lines].reduce((total, line) => total + Number(line[1]), 0);
-  };
+  const numbers = (label: string): number[] =>
+    [...output.matchAll(new RegExp(`^  ${label}: +(\\d+)$`, 'gm'))].map((line) => Number(line[1]));
+  const sum = (label: string): number => numbers(label).reduce((total, number) => total + number, 0);
   const passed = sum('Passed');
-  return { passed, failed: sum('Total') - passed, skipped: sum('Skipped'), cpuMs: sum('CPU ms') };
+  return {
+    passed,
+    failed: sum('Total') - passed,
+    skipped: sum('Skipped'),
+    cpuMs: sum('CPU ms'),
+    cpuMsOfFiles: numbers('CPU ms'),
+  };
 }
 
 /**
