@@ -11,7 +11,7 @@ for (const release of Object.keys(OLDER_RELEASES)) {
   test(`the responses are those of Apache Kafka ${release}`, async () => {
     const scenarios = scenariosOf(all, release);
     await using conclave = await startConclave(scenarios, release);
-    for (const scenario of scenarios) await assertReplay(conclave, scenario, release);
+    for (const scenario of scenarios) await assertReplay(conclave, scenario, { kafkaVersion: release });
   });
 }
 

@@ -1,9 +1,10 @@
 /**
  * Conclave responds to the recorded sequences as Apache Kafka did, apart from the listed departures.
- * @long It replays every recording on real brokers.
+ * @long It replays the recordings on real brokers: in CI, the kept scripts and two seeds of each scenario.
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { isInFull } from '../support/in-full.js';
 import { Reach } from './reach.js';
 import { readRecordings } from './recordings.js';
 import { assertReplay } from './replay.js';
@@ -11,6 +12,7 @@ import { loadScenarios } from './scenario.js';
 import { startConclave, type Side } from './sides.js';
 
 const scenarios = await loadScenarios();
+const lastSeed = isInFull ? Infinity : 2;
 let conclave: Side;
 
 test.before(async () => {
@@ -19,12 +21,13 @@ test.before(async () => {
 test.after(() => conclave[Symbol.asyncDispose]() as Promise<void>);
 
 for (const scenario of scenarios.filter(({ stopsBroker }) => !stopsBroker)) {
-  test(`${scenario.name}: the responses are those of Apache Kafka`, () => assertReplay(conclave, scenario));
+  test(`${scenario.name}: the responses are those of Apache Kafka`, () =>
+    assertReplay(conclave, scenario, { lastSeed }));
 }
 
 test('while a broker is down, the responses are those of Apache Kafka', async () => {
   const degraded = scenarios.filter(({ stopsBroker }) => stopsBroker);
-  await Promise.all(degraded.map((scenario) => assertReplay(conclave, scenario)));
+  await Promise.all(degraded.map((scenario) => assertReplay(conclave, scenario, { lastSeed })));
 });
 
 test('the recordings have every API in every version', () => {

@@ -10,14 +10,23 @@ import { Transcript } from './transcript.js';
 const LANES = 8;
 const MAX_SHOWN_SCRIPTS = 3;
 
-/** Fails for a difference that is no listed departure. `kafkaVersion`: that of `side`, if it is an older one. */
+interface ReplayOptions {
+  /** That of the side, if it is an older one. */
+  readonly kafkaVersion?: string;
+  /** The kept scripts always run. Default: every seed does too. */
+  readonly lastSeed?: number;
+}
+
+/** Fails for a difference that is no listed departure. */
 export async function assertReplay(
   { addresses, outages }: Side,
   scenario: Scenario,
-  kafkaVersion?: string,
+  { kafkaVersion, lastSeed = Infinity }: ReplayOptions,
 ): Promise<void> {
   const departures = await loadDepartures(kafkaVersion);
-  const recordings = readRecordings(scenario, kafkaVersion).map((recording) => ({ ...recording, scenario }));
+  const recordings = readRecordings(scenario, kafkaVersion)
+    .filter(({ title }) => Number(/^seed (\d+)$/.exec(title)?.[1] ?? 0) <= lastSeed)
+    .map((recording) => ({ ...recording, scenario }));
   assert.ok(recordings.length > 0);
   const scripts: string[] = [];
   await inLanes(recordings, scenario.stopsBroker ? recordings.length : LANES, async (recording, lane) => {

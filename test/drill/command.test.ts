@@ -14,6 +14,7 @@ import { FAULTS } from '../../src/drill/faults/list.js';
 import type { DrillReport } from '../../src/index.js';
 import { mainFile, printed, runCommand, startCommand } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
+import { isInFull } from '../support/in-full.js';
 
 const test = suite('conclave drill');
 
@@ -92,28 +93,35 @@ test('an acknowledged and lost message fails --fail-on harm and its replay, alth
   assert.is(exitCode, 1);
 });
 
-test('the reports outlast a command that deletes their folder in each run', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
-  const reports = join(folder, 'target', 'drill');
-  const cleaning = ['sh', '-c', 'rm -r "$0"; echo cleaned; exec "$@"', join(folder, 'target'), ...shop('throw error')];
-  const { exitCode, stderr } = await runCommand([
-    ...DRILL,
-    '--brokers',
-    '1',
-    '--only',
-    'write-denied',
-    '--report',
-    reports,
-    '--',
-    ...cleaning,
-  ]);
-  assert.is(exitCode, 1, stderr);
-  const [result] = (JSON.parse(readFileSync(join(reports, 'report.json'), 'utf8')) as DrillReport).results;
-  assert.match(readFileSync(result?.outputFile ?? '', 'utf8'), /^cleaned/);
-  assert.match(readFileSync(result?.traceFile ?? '', 'utf8'), '<html');
-  assert.ok(readdirSync(reports).includes('run-001-quiet.log'));
-  rmSync(folder, { recursive: true });
-});
+if (isInFull)
+  test('the reports outlast a command that deletes their folder in each run', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
+    const reports = join(folder, 'target', 'drill');
+    const cleaning = [
+      'sh',
+      '-c',
+      'rm -r "$0"; echo cleaned; exec "$@"',
+      join(folder, 'target'),
+      ...shop('throw error'),
+    ];
+    const { exitCode, stderr } = await runCommand([
+      ...DRILL,
+      '--brokers',
+      '1',
+      '--only',
+      'write-denied',
+      '--report',
+      reports,
+      '--',
+      ...cleaning,
+    ]);
+    assert.is(exitCode, 1, stderr);
+    const [result] = (JSON.parse(readFileSync(join(reports, 'report.json'), 'utf8')) as DrillReport).results;
+    assert.match(readFileSync(result?.outputFile ?? '', 'utf8'), /^cleaned/);
+    assert.match(readFileSync(result?.traceFile ?? '', 'utf8'), '<html');
+    assert.ok(readdirSync(reports).includes('run-001-quiet.log'));
+    rmSync(folder, { recursive: true });
+  });
 
 test('after SIGTERM the results so far are printed and kept', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));

@@ -1,7 +1,6 @@
 /**
- * The recipe for the gate in CI: its buggy service fails, and its correct one passes. CI injects only the fault that
- * finds the bug. In full, the whole gate runs.
- * @long It drills a service in Python.
+ * The recipe for the gate in CI: its buggy service fails, and its correct one passes.
+ * @proof It drills a service in Python.
  */
 import { execFile } from 'node:child_process';
 import { copyFileSync, cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -12,7 +11,6 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mainFile } from '../support/cli/command.js';
 import { installWithPip } from '../support/project/downloads.js';
-import { isInFull } from '../support/in-full.js';
 import { repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('the recipe for a drill in CI');
@@ -20,7 +18,6 @@ const root = fileURLToPath(repositoryRoot);
 const recipe = join(root, 'test/recipes/drill');
 const gate = readFileSync(join(recipe, 'gate.sh'), 'utf8');
 const KILL = 'service-killed-after-commit';
-const drilled = isInFull ? gate : gate.replace('--all', `--only ${KILL}`);
 
 /** Runs a script in a copy of the recipe, in which `ledger.py` is this service. */
 async function run(script: string, service = 'ledger.py'): Promise<{ exitCode: unknown; output: string }> {
@@ -49,7 +46,7 @@ async function run(script: string, service = 'ledger.py'): Promise<{ exitCode: u
 }
 
 test('the gate fails the buggy service with the missing row, and passes the correct one', async () => {
-  const [buggy, correct] = await Promise.all([run(drilled, 'buggy_ledger.py'), run(drilled)]);
+  const [buggy, correct] = await Promise.all([run(gate, 'buggy_ledger.py'), run(gate)]);
   assert.equal([buggy.exitCode, correct.exitCode], [1, 0], buggy.output + correct.output);
   assert.match(buggy.output, new RegExp(`failed +${KILL}:ledger:ledger\n`));
   assert.match(buggy.output, /Extra items in the right set:\n.*'p0'/, buggy.output);

@@ -13,6 +13,7 @@ import * as assert from 'uvu/assert';
 import type { DrillReport } from '../../src/index.js';
 import { mainFile, runCommand, startCommand } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
+import { isInFull } from '../support/in-full.js';
 
 const test = suite('a service that Conclave starts');
 
@@ -87,41 +88,43 @@ test('run gives it a listener with the same login, starts it afresh after a rese
   assert.equal(await instances(), []);
 });
 
-test('a reset restarts it only if there is something to undo', async () => {
-  const body = `JSON.stringify({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' })`;
-  const fault = `fetch(process.env.CONCLAVE_URL + '/v1/disturbances', { method: 'POST', headers: { 'content-type': 'application/json' }, body: ${body} })`;
-  const story = [
-    ['conclave baseline; conclave reset', 0],
-    ['work; conclave reset', 1],
-    ['conclave reset', 0],
-    [`"$0" -e "${fault}"; conclave reset`, 1],
-    ['conclave topic create kept; conclave baseline; conclave topic delete kept; conclave reset', 1],
-  ] as const;
-  const text = story.map(([step]) => `echo STEP >&2; ${step}`).join('; ');
-  const { exitCode, stderr } = await runCommand(['run', ...CLUSTER, ...service(), ...steps(text)]);
-  assert.is(exitCode, 0, stderr);
-  assert.equal(
-    stderr.split('STEP').map((part) => part.match(/^\[service[^\]]*\] at/gm)?.length ?? 0),
-    [1, ...story.map(([, starts]) => starts)],
-  );
-});
+if (isInFull)
+  test('a reset restarts it only if there is something to undo', async () => {
+    const body = `JSON.stringify({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' })`;
+    const fault = `fetch(process.env.CONCLAVE_URL + '/v1/disturbances', { method: 'POST', headers: { 'content-type': 'application/json' }, body: ${body} })`;
+    const story = [
+      ['conclave baseline; conclave reset', 0],
+      ['work; conclave reset', 1],
+      ['conclave reset', 0],
+      [`"$0" -e "${fault}"; conclave reset`, 1],
+      ['conclave topic create kept; conclave baseline; conclave topic delete kept; conclave reset', 1],
+    ] as const;
+    const text = story.map(([step]) => `echo STEP >&2; ${step}`).join('; ');
+    const { exitCode, stderr } = await runCommand(['run', ...CLUSTER, ...service(), ...steps(text)]);
+    assert.is(exitCode, 0, stderr);
+    assert.equal(
+      stderr.split('STEP').map((part) => part.match(/^\[service[^\]]*\] at/gm)?.length ?? 0),
+      [1, ...story.map(([, starts]) => starts)],
+    );
+  });
 
-test('a launcher restarts it for its first test only if it adds a topic', async () => {
-  const launcher = JSON.stringify(createRequire(import.meta.url).resolve('conclave/node-test'));
-  const file = join(folder, 'single.mjs');
-  writeFileSync(
-    file,
-    `import { test } from 'node:test';
+if (isInFull)
+  test('a launcher restarts it for its first test only if it adds a topic', async () => {
+    const launcher = JSON.stringify(createRequire(import.meta.url).resolve('conclave/node-test'));
+    const file = join(folder, 'single.mjs');
+    writeFileSync(
+      file,
+      `import { test } from 'node:test';
     import { testCluster } from ${launcher};
     const cluster = testCluster({ topics: [process.env.TOPIC] });
     test('it has its topic', () => cluster.topic(process.env.TOPIC).offsets());`,
-  );
-  for (const [TOPIC, starts] of Object.entries({ in: 1, added: 2 })) {
-    const words = ['run', ...CLUSTER, '--schema-registry', ...service(), '--', process.execPath, file];
-    const { exitCode, stdout, stderr } = await runCommand(words, { TOPIC });
-    assert.equal([exitCode, stderr.match(/^\[service[^\]]*\] at/gm)?.length], [0, starts], stdout + stderr);
-  }
-});
+    );
+    for (const [TOPIC, starts] of Object.entries({ in: 1, added: 2 })) {
+      const words = ['run', ...CLUSTER, '--schema-registry', ...service(), '--', process.execPath, file];
+      const { exitCode, stdout, stderr } = await runCommand(words, { TOPIC });
+      assert.equal([exitCode, stderr.match(/^\[service[^\]]*\] at/gm)?.length], [0, starts], stdout + stderr);
+    }
+  });
 
 test('a clear leaves it running, and a drill still sets its fault', async () => {
   const afterClear = AFTER_RESET.map((word) => word.replace(' reset;', ' clear;'));

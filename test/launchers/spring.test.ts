@@ -9,8 +9,8 @@ import { passInSpring } from './spring-project.js';
 
 const test = suite('the JVM launcher under Spring');
 
-test('clients live from test to test and drop-ins run; in full, also set-up of classes, containers and reports', () =>
-  isInFull ? passInSpring(43) : passInSpring(12, '-Dtest=EmbeddedTest,ResetTest,ValuesTest,WithoutKafkaTest'));
+test('a class gets its cluster and a drop-in; in full, also living clients, containers and reports', () =>
+  isInFull ? passInSpring(43) : passInSpring(3, '-Dtest=ValuesTest'));
 
 if (isInFull)
   test('a context needs no library of Kafka', () => {

@@ -1,6 +1,6 @@
 /**
  * The recipes that are projects of their own. Each is copied out of the installed package, and run as its page says.
- * The launchers' own tests run here too, since they need the same packages.
+ * In full, the launchers' own tests run here too, since they need the same packages.
  * @long npm packs and installs the package, and Python, Go, Maven and Jest run one after the other.
  * @first Together they take minutes.
  */
@@ -71,7 +71,7 @@ function lacks(program: string, debianPackage: string): boolean {
   return true;
 }
 
-test('pytest: the last step of the CI job, the README, the launcher, and two workers under conclave run', async () => {
+test('pytest: the last step of the CI job, the README, and in full the launcher, also under conclave run', async () => {
   if (lacks('python3', 'python3-pip')) return;
   const folder = copyOf('pytest');
   const own = testsOf('python');
@@ -84,18 +84,19 @@ test('pytest: the last step of the CI job, the README, the launcher, and two wor
   const readme = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'README.md'));
   const example = readme.find(({ language }) => language === 'python')?.code ?? '';
   writeFileSync(join(folder, 'test_readme.py'), example + example.replaceAll('def test_', 'def test_again_'));
-  for (const [place, line, count] of [
+  const cases = [
     [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 7],
     [own, 'pytest test_helpers.py test_isolation.py test_event_loop.py test_container.py test_reports.py', 30],
     [own, 'pytest test_manual.py', 8],
     [own, 'conclave run --nodes 1 --brokers 2 -- pytest test_borrowing.py', 1],
     [own, 'conclave run --nodes 1 --brokers 1 -- pytest -n 2 --dist each test_workers.py', 2],
-  ] as const) {
+  ] as const;
+  for (const [place, line, count] of isInFull ? cases : cases.slice(0, 1)) {
     assert.match((await shell(place, line, ...variables)).stdout, ` ${count} passed in `);
   }
 });
 
-test('Go: the recipe and the launcher', async () => {
+test('Go: the recipe, and in full the launcher', async () => {
   if (lacks('go', 'golang-go')) return;
   const page = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'src/docs/start/go.md'));
   const install = must(
@@ -104,25 +105,26 @@ test('Go: the recipe and the launcher', async () => {
   ).code;
   // The package counts as installed globally.
   symlinkSync('.', join(here().folder, 'lib'));
-  for (const folder of [copyOf('go'), testsOf('go')]) {
+  for (const folder of [copyOf('go'), ...(isInFull ? [testsOf('go')] : [])]) {
     const { stdout } = await shell(folder, `${install}go test -count=1 ./...`, `npm_config_prefix=${here().folder}`);
     assert.match(stdout, /^ok\s+\w+\s+[\d.]+s$/m);
     assert.not.match(read(folder, 'go.mod'), here().folder);
   }
 });
 
-test('the JVM: the recipe for JUnit, the launcher with two forks, and in full the recipe for Spring Boot', async () => {
+test('the JVM: the recipe for JUnit, and in full that for Spring Boot and the launcher with two forks', async () => {
   if (lacks('mvn', 'maven')) return;
   const install = `org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=${await packed('jar')}`;
   const variables = [
     `XDG_CACHE_HOME=${here().folder}/cache`,
     'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
   ];
-  for (const [folder, line, count] of [
+  const cases = [
     [copyOf('junit'), `mvn ${install} test`, 1],
-    ...(isInFull ? [[copyOf('java'), 'mvn test', 2] as const] : []),
+    [copyOf('java'), 'mvn test', 2],
     [testsOf('jvm'), 'mvn test -DforkCount=2', 19],
-  ] as const) {
+  ] as const;
+  for (const [folder, line, count] of isInFull ? cases : cases.slice(0, 1)) {
     const { stdout } = await shell(folder, line, ...variables);
     assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0\\S*$`, 'm'));
   }

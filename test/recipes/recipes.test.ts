@@ -107,24 +107,26 @@ kafka('topics are created, described, and their settings altered', async () => {
   }
 });
 
-kafka('the move of a partition is started, and seen in progress', async () => {
-  const file = join(folder, 'moves.json');
-  const move = { topic: 'orders', partition: 0, replicas: [3, 2, 1] };
-  writeFileSync(file, JSON.stringify({ version: 1, partitions: [move] }));
-  const words = ['--reassignment-json-file', file];
-  assert.match(
-    await admin('kafka-reassign-partitions', '--execute', ...words),
-    /\nSuccessfully started .* orders-0\n$/,
-  );
-  assert.match(await admin('kafka-reassign-partitions', '--verify', ...words), 'orders-0 is still in progress.');
-});
+if (isInFull)
+  kafka('the move of a partition is started, and seen in progress', async () => {
+    const file = join(folder, 'moves.json');
+    const move = { topic: 'orders', partition: 0, replicas: [3, 2, 1] };
+    writeFileSync(file, JSON.stringify({ version: 1, partitions: [move] }));
+    const words = ['--reassignment-json-file', file];
+    assert.match(
+      await admin('kafka-reassign-partitions', '--execute', ...words),
+      /\nSuccessfully started .* orders-0\n$/,
+    );
+    assert.match(await admin('kafka-reassign-partitions', '--verify', ...words), 'orders-0 is still in progress.');
+  });
 
-kafka('offsets of a group are set and printed', async () => {
-  const group = ['--group', 'billing'];
-  await admin('kafka-consumer-groups', '--reset-offsets', ...group, '--topic', 'orders', '--to-offset', '42');
-  const told = await admin('kafka-consumer-groups', '--describe', ...group);
-  assert.is(told, 'GROUP\tTOPIC\tPARTITION\tCURRENT-OFFSET\nbilling\torders\t0\t42\nbilling\torders\t1\t42\n');
-});
+if (isInFull)
+  kafka('offsets of a group are set and printed', async () => {
+    const group = ['--group', 'billing'];
+    await admin('kafka-consumer-groups', '--reset-offsets', ...group, '--topic', 'orders', '--to-offset', '42');
+    const told = await admin('kafka-consumer-groups', '--describe', ...group);
+    assert.is(told, 'GROUP\tTOPIC\tPARTITION\tCURRENT-OFFSET\nbilling\torders\t0\t42\nbilling\torders\t1\t42\n');
+  });
 
 kafka('what is refused is one line and exit code 1', async () => {
   const failure: unknown = await admin('kafka-topics', '--delete', '--topic', 'nothing').catch(
