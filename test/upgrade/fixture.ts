@@ -78,14 +78,22 @@ function pathOf(name: string): URL {
   return new URL(`${name}.json.gz`, folder);
 }
 
+const ZEROS = Buffer.alloc(64 * 1024);
+
+/** It skips whole blocks first, since a log file has megabytes of zeros. */
+function withoutTrailingZeros(bytes: Buffer): Buffer {
+  let rest = bytes;
+  while (rest.subarray(-ZEROS.length).equals(ZEROS)) rest = rest.subarray(0, -ZEROS.length);
+  return rest.subarray(0, rest.findLastIndex((byte) => byte !== 0) + 1);
+}
+
 export function keepFiles(folder: string): KeptFile[] {
   const names = fs.readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
   return names
     .filter((path) => fs.statSync(join(folder, path)).isFile() && !path.includes('lock'))
     .map((path) => {
       const bytes = fs.readFileSync(join(folder, path));
-      const end = bytes.findLastIndex((byte) => byte !== 0) + 1;
-      return { path, length: bytes.length, start: bytes.subarray(0, end).toString('base64') };
+      return { path, length: bytes.length, start: withoutTrailingZeros(bytes).toString('base64') };
     });
 }
 
