@@ -1,7 +1,7 @@
 /**
  * Every verb of the command with bad arguments, bad files or a bad server: it prints one line, and ends with the exit
  * code that `src/docs/reference/command.md` lists. The verbs are taken from the program's own help.
- * @long Each command starts a process.
+ * @long It parses thousands of command lines.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -10,15 +10,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine } from '../../src/cli/command-line.js';
-import { describeError, exitCodeOf } from '../../src/cli/errors.js';
-import { workOffline } from '../../src/cli/data/offline.js';
-import { up } from '../../src/cli/up/up.js';
 import { packageVersion } from '../../src/cli/version.js';
-import { workRemote } from '../../src/cli/remote/work-remote.js';
 import { allVerbs } from '../support/cli/command-tree.js';
 import { cannedAnswers } from '../support/cli/canned-cluster.js';
-import { runCommand } from '../support/cli/command.js';
+import { runCommand, type CommandResult } from '../support/cli/command.js';
+import { runInProcess } from '../support/cli/in-process.js';
 import { fakeService } from '../support/cli/fake-service.js';
 
 const test = suite('bad input');
@@ -142,61 +138,10 @@ const OTHER = ['launch', 'run', 'drill', 'down', 'bench', 'simulate', 'completio
 
 const verbs = allVerbs();
 
-interface Outcome {
-  exitCode: number;
-  stderr: string;
-  stdout: string;
-}
-
-/** Runs the command as `main` does, without a process. */
-async function run(words: string, { interrupt = new AbortController().signal } = {}): Promise<Outcome> {
-  let stdout = '';
-  let stderr = '';
-  const terminal = {
-    stdout: { write: (text: string) => (stdout += text) },
-    stderr: { write: (text: string) => (stderr += text) },
-    environment: {},
-    interrupt,
-  };
-  try {
-    const request = parseCommandLine(
-      words.split(' ').filter((word) => word !== ''),
-      {
-        stdout: terminal.stdout.write,
-        columns: 80,
-      },
-    );
-    const exitCode = await work();
-    return { exitCode, stdout, stderr };
-    async function work(): Promise<number> {
-      if (request === undefined) throw new Error(`${words} asks for help`);
-      switch (request.command) {
-        case 'bench':
-        case 'simulate':
-        case 'completion':
-        case 'run':
-        case 'drill':
-        case 'launch':
-        case 'down':
-        case 'up detach':
-        case 'up etcd':
-        case 'up machine':
-          throw new Error(`${words} is not for here`);
-        case 'up':
-          return up(request, terminal);
-        case 'remote':
-          return workRemote(request, terminal);
-        default:
-          return workOffline(request, terminal);
-      }
-    }
-  } catch (error) {
-    return { exitCode: exitCodeOf(error), stdout, stderr: `${stderr}conclave: ${describeError(error)}\n` };
-  }
-}
+const run = (line: string): Promise<CommandResult> => runInProcess(line.split(' ').filter((word) => word !== ''));
 
 /** Expects one line on stderr, and nothing on stdout. */
-function assertTold(what: string, outcome: Outcome, exitCode: number, line: RegExp): void {
+function assertTold(what: string, outcome: CommandResult, exitCode: number, line: RegExp): void {
   assert.equal([outcome.exitCode, outcome.stdout], [exitCode, ''], `${what}: ${outcome.stderr}`);
   assert.match(outcome.stderr, line, what);
   assert.match(outcome.stderr, /^conclave: [^\n]+\n$/, `${what}: one line`);

@@ -17,6 +17,9 @@ export async function smallCluster(folder: string): Promise<string[]> {
   return ['--brokers', '3', '--topics', await writeTopics(folder, 'small', ...topic)];
 }
 
+/** Words for `up` where not even the replication of messages is the subject. */
+export const ONE_BROKER = ['--brokers', '1', '--topic', 'small'];
+
 export function assertFailure(result: CommandResult, exitCode: number, line: RegExp): void {
   assert.is(result.exitCode, exitCode, result.stderr);
   assert.match(result.stderr, line);

@@ -8,8 +8,9 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand } from '../support/cli/command.js';
+import { isInFull } from '../support/in-full.js';
 import { MANY_TOPICS } from '../support/kafka/many-topics.js';
-import { assertFailure, smallCluster, summaryOf, writeTopics } from './command-runs.js';
+import { assertFailure, ONE_BROKER, summaryOf, writeTopics } from './command-runs.js';
 
 const test = suite('command');
 
@@ -47,7 +48,7 @@ test('a refused topic: one line with its name, code and reason, exit 1', async (
     'spec: {replicas: 7}',
   );
   assertFailure(
-    await runCommand(['up', '--nodes', '1', '--topics', file]),
+    await runCommand(['up', '--nodes', '1', '--brokers', '1', '--topics', file]),
     1,
     /^conclave: Topic "greedy" was refused: NotEnoughBrokers: .+$/m,
   );
@@ -81,15 +82,7 @@ test('a time-out: one line, exit 124', async () => {
 });
 
 test('--log-level: lines of JSON on stderr, and the data alone on stdout', async () => {
-  const result = await runCommand([
-    'up',
-    '--check',
-    '-o',
-    'json',
-    '--log-level',
-    'info',
-    ...(await smallCluster(folder)),
-  ]);
+  const result = await runCommand(['up', '--check', '-o', 'json', '--log-level', 'info', ...ONE_BROKER]);
   assert.is(result.exitCode, 0, result.stderr);
   assert.is(result.stdout.split('\n').length, 2, 'one line');
   const lines = result.stderr.trimEnd().split('\n');
@@ -112,19 +105,22 @@ test('--check -o json on the sample: one JSON object and nothing else, equal on 
 });
 
 test('--check as text: tables, then the summary; FORCE_COLOR adds colours to a pipe', async () => {
-  const { exitCode, stdout, stderr } = await runCommand(['up', '--check', '--nodes', '5'], { FORCE_COLOR: '1' });
+  const { exitCode, stdout, stderr } = await runCommand(['up', '--check', '--nodes', '5', '--brokers', '3'], {
+    FORCE_COLOR: '1',
+  });
   assert.is(exitCode, 0, stderr);
   assert.match(stdout, /^orders\.placed +24 +3 +2 +14d/m);
   assert.match(stdout, /^equal +yes, on all 5 nodes$/m);
   assert.match(stdout, /\u001b\[/);
 });
 
-test('--check on the topics of a large file: 118 topics, 1643 partitions, equal', async () => {
-  const summary = summaryOf(await runCommand(['up', '--check', '--topics', MANY_TOPICS, '-o', 'json']));
-  assert.is(summary.topics, 118);
-  assert.is(summary.partitions, 1643);
-  assert.is(summary.equal, true);
-});
+if (isInFull)
+  test('--check on the topics of a large file: 118 topics, 1643 partitions, equal', async () => {
+    const summary = summaryOf(await runCommand(['up', '--check', '--topics', MANY_TOPICS, '-o', 'json']));
+    assert.is(summary.topics, 118);
+    assert.is(summary.partitions, 1643);
+    assert.is(summary.equal, true);
+  });
 
 for (const [signal, code] of [
   ['SIGINT', 130],
@@ -132,7 +128,7 @@ for (const [signal, code] of [
 ] as const) {
   test(`up stays up until ${signal}, which stops it cleanly with exit ${code}`, async () => {
     // Newer versions of Node print a warning if both variables are set, whatever they run.
-    const command = startCommand(['up', '--listen', '127.0.0.1:0', ...(await smallCluster(folder))], {
+    const command = startCommand(['up', '--nodes', '1', '--listen', '127.0.0.1:0', ...ONE_BROKER], {
       FORCE_COLOR: '1',
       NO_COLOR: '1',
       NODE_NO_WARNINGS: '1',
@@ -172,7 +168,7 @@ test('up -o json prints status, brokers and topics once, and stays up', async ()
 });
 
 test('Ctrl-C during the start or the check also ends it with 130', async () => {
-  const command = startCommand(['up', '--check']);
+  const command = startCommand(['up', '--check', ...ONE_BROKER]);
   await command.waitForOutput('the first table', (stdout) => stdout.includes('NODE'));
   command.child.kill('SIGINT');
   const { exitCode, stderr } = await command.ended;

@@ -12,6 +12,7 @@ import { backUp } from '../../../src/offline/back-up.js';
 import { copySnapshot } from '../../../src/offline/copy-snapshot.js';
 import { makeCluster, type FirstState } from '../../../src/offline/make-cluster.js';
 import { printed, runCommand, startCommand } from '../../support/cli/command.js';
+import { printedInProcess } from '../../support/cli/in-process.js';
 import { withCluster } from '../../support/clusters.js';
 import { crashShop, SHOP_MODULE } from '../../support/storage/crashed-shop.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
@@ -108,7 +109,7 @@ test('a backup with a newer definition keeps the stored version, and reports its
 
 test('a restore that has failed or was killed can be repeated, and removes only its own files', () =>
   withShop(async (folder, words) => {
-    await printed(...words);
+    await printedInProcess(...words);
     const save: FirstState['save'] = (disk, node, header) => {
       copySnapshot(disk, `${folder}/backup`, node, header);
       if (header.identity.member.id < 2) return;
@@ -131,7 +132,7 @@ test('a restore that has failed or was killed can be repeated, and removes only 
       restoreSnapshot(`${folder}/backup`, `${folder}/${name}`, { stateMachine: shop });
     for (const name of ['used', 'killed']) {
       assert.match((await warningsOf(() => restore(name))).join(), 'were in the way');
-      await printed('verify', '--data', `${folder}/${name}`);
+      await printedInProcess('verify', '--data', `${folder}/${name}`);
     }
     fs.rmSync(`${folder}/used/cluster.json`);
     const orphans = fs.readdirSync(`${folder}/used`, { recursive: true });

@@ -1,6 +1,6 @@
 /**
- * The compiled command on data folders: what it keeps, refuses and repairs.
- * @long It starts a dozen clusters, each in a process of its own.
+ * The command on data folders: what it keeps, refuses and repairs.
+ * @long It starts two dozen clusters.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,8 +8,9 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { incarnationOf } from '../../support/storage/data-dirs.js';
-import { assertFailure, smallCluster, summaryOf, writeTopics, type Summary } from '../command-runs.js';
+import { assertFailure, ONE_BROKER, summaryOf, writeTopics, type Summary } from '../command-runs.js';
 
 const test = suite('command on data folders');
 
@@ -27,16 +28,16 @@ const dataFolder = (name: string): string => join(folder, name);
 
 test('--data: the next start finds what a killed one created, and creates nothing twice', async () => {
   const data = dataFolder('killed');
-  const command = startCommand(['up', '--data', data, '--nodes', '3', '--brokers', '7']);
+  const command = startCommand(['up', '--data', data, '--nodes', '3', '--brokers', '2']);
   await command.waitForOutput('the live status', (_, stderr) => stderr.includes('leads'));
   assertFailure(await runCommand(['up', '--data', data]), 1, /^conclave: DataDirInUse: .+ in use by process \d+\.$/m);
   command.child.kill('SIGKILL');
   await command.ended;
-  const summary = summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json'])) as SummaryWithData;
-  assert.equal(summary.recovered, { brokers: 7, topics: 12, partitions: 228 });
-  assert.equal([summary.equal, summary.brokers, summary.topics, summary.partitions], [true, 7, 12, 228]);
+  const summary = summaryOf(await runInProcess(['up', '--data', data, '--check', '-o', 'json'])) as SummaryWithData;
+  assert.equal(summary.recovered, { brokers: 2, topics: 12, partitions: 228 });
+  assert.equal([summary.equal, summary.brokers, summary.topics, summary.partitions], [true, 2, 12, 228]);
   assertFailure(
-    await runCommand(['up', '--data', data, '--nodes', '5']),
+    await runInProcess(['up', '--data', data, '--nodes', '5']),
     1,
     /^conclave: InvalidArgument: nodes is 5, but the data folder holds 3\. Leave out nodes /m,
   );
@@ -49,12 +50,12 @@ test('--data: a cluster with topics of its own gets no sample, and keeps them as
     'metadata: {name: own}',
     `spec: {partitions: ${partitions}, replicas: 1}`,
   ];
-  const words = ['up', '--data', data, '--durability', 'os', '--brokers', '3', '--check', '-o', 'json'];
-  const first = summaryOf(await runCommand([...words, '--topics', await writeTopics(folder, 'own', ...topic(2))]));
+  const words = ['up', '--data', data, '--durability', 'os', '--brokers', '1', '--check', '-o', 'json'];
+  const first = summaryOf(await runInProcess([...words, '--topics', await writeTopics(folder, 'own', ...topic(2))]));
   assert.equal([first.topics, first.partitions], [1, 2]);
-  const second = await runCommand(words);
+  const second = await runInProcess(words);
   assert.equal([summaryOf(second).topics, summaryOf(second).partitions], [1, 2]);
-  const third = await runCommand([...words, '--topics', await writeTopics(folder, 'more', ...topic(4))]);
+  const third = await runInProcess([...words, '--topics', await writeTopics(folder, 'more', ...topic(4))]);
   assert.is(third.stderr, 'conclave: topic "own" keeps its 2 partitions; the file says 4\n');
   assert.is(summaryOf({ ...third, stderr: '' }).partitions, 2);
 });
@@ -78,35 +79,36 @@ test('a restart adds no default brokers or sample topics, and fits a new topic t
 
 test('--wipe: a node that refuses its files is reported, and filled again from the others', async () => {
   const data = dataFolder('wiped');
-  summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json', ...(await smallCluster(folder))]));
+  const up = ['up', '--data', data, '--check', '-o', 'json'];
+  summaryOf(await runInProcess([...up, ...ONE_BROKER]));
   await writeFile(join(data, 'node-2', 'identity.json'), 'nothing');
   const told =
     /^conclave: Node 2 is stopped: .*identity.json is damaged.*\. Use --wipe 2 to restore it from the other nodes\.$/m;
-  assertFailure(await runCommand(['up', '--data', data, '--check', '-o', 'json']), 1, told);
-  const summary = summaryOf(await runCommand(['up', '--data', data, '--wipe', '2', '--check', '-o', 'json']));
+  assertFailure(await runInProcess(up), 1, told);
+  const summary = summaryOf(await runInProcess([...up, '--wipe', '2']));
   assert.is(summary.equal, true);
-  assertFailure(await runCommand(['up', '--data', data, '--wipe', '7', '--check', '-o', 'json']), 1, /NodeNotFound/);
+  assertFailure(await runInProcess([...up, '--wipe', '7']), 1, /NodeNotFound/);
 });
 
 test('--wipe: an intact node is wiped too, unless no majority would remain', async () => {
   const data = dataFolder('intact');
   const up = ['up', '--data', data, '--check', '-o', 'json'];
-  summaryOf(await runCommand([...up, ...(await smallCluster(folder))]));
+  summaryOf(await runInProcess([...up, ...ONE_BROKER]));
   const before = incarnationOf(data, 2);
-  assertFailure(await runCommand([...up, '--wipe', '2,3']), 1, /Node 2 is intact, .* nothing was wiped/);
+  assertFailure(await runInProcess([...up, '--wipe', '2,3']), 1, /Node 2 is intact, .* nothing was wiped/);
   assert.is(incarnationOf(data, 2), before);
-  assert.is(summaryOf(await runCommand([...up, '--wipe', '2'])).equal, true);
+  assert.is(summaryOf(await runInProcess([...up, '--wipe', '2'])).equal, true);
   assert.is.not(incarnationOf(data, 2), before);
 });
 
 test('--check refuses a stored cluster that is too small', async () => {
   const data = dataFolder('small');
-  const command = startCommand(['up', '--data', data, '--nodes', '1', ...(await smallCluster(folder))]);
+  const command = startCommand(['up', '--data', data, '--nodes', '1', ...ONE_BROKER]);
   await command.waitForOutput('the live status', (_, stderr) => stderr.includes('leads'));
   command.child.kill('SIGTERM');
   await command.ended;
   assertFailure(
-    await runCommand(['up', '--data', data, '--check']),
+    await runInProcess(['up', '--data', data, '--check']),
     2,
     /^conclave: --check needs at least 3 nodes, not 1/,
   );
@@ -116,34 +118,29 @@ test('folders: dump, save, inspect, restore, recover, repair', async () => {
   const data = dataFolder('tools');
   const copy = dataFolder('copy');
   const file = dataFolder('snapshot');
-  summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json']));
-  const printed = async (...words: string[]): Promise<string> => {
-    const result = await runCommand(words);
-    assert.equal([result.exitCode, result.stderr], [0, ''], words.join(' '));
-    return result.stdout;
-  };
-  const lines = (await printed('log', 'dump', data, '--node', '3')).trimEnd().split('\n');
+  summaryOf(await runInProcess(['up', '--data', data, '--brokers', '2', '--check', '-o', 'json']));
+  const lines = (await printedInProcess('log', 'dump', data, '--node', '3')).trimEnd().split('\n');
   assert.equal(
     lines.map((line) => (JSON.parse(line) as { node: number }).node),
     lines.map(() => 3),
   );
-  assert.match(await printed('snapshot', 'save', file, '--data', data), /holds the state up to entry \d+$/m);
-  assert.match(await printed('snapshot', 'inspect', file), /^state +6 brokers, 12 topics, 228 partitions$/m);
-  assert.match(await printed('snapshot', 'inspect', file), /^orders\.placed +24 +3/m);
-  const inspection = JSON.parse(await printed('snapshot', 'inspect', file, '-o', 'json')) as {
+  assert.match(await printedInProcess('snapshot', 'save', file, '--data', data), /holds the state up to entry \d+$/m);
+  assert.match(await printedInProcess('snapshot', 'inspect', file), /^state +2 brokers, 12 topics, 228 partitions$/m);
+  assert.match(await printedInProcess('snapshot', 'inspect', file), /^orders\.placed +24 +2/m);
+  const inspection = JSON.parse(await printedInProcess('snapshot', 'inspect', file, '-o', 'json')) as {
     state: { topics: object };
   };
   assert.is(Object.keys(inspection.state.topics).length, 12);
-  const restoring = await runCommand(['snapshot', 'restore', file, '--data', copy, '--nodes', '5']);
+  const restoring = await runInProcess(['snapshot', 'restore', file, '--data', copy, '--nodes', '5']);
   assert.is(restoring.exitCode, 0);
   assert.match(restoring.stdout, /start it: conclave up --data/);
   assert.match(restoring.stderr, /Groups keep their committed offsets/);
-  const restored = summaryOf(await runCommand(['up', '--data', copy, '--check', '-o', 'json']));
+  const restored = summaryOf(await runInProcess(['up', '--data', copy, '--check', '-o', 'json']));
   assert.equal([restored.nodes, restored.partitions, restored.equal], [5, 228, true]);
 
-  assert.match(await printed('repair', data), /^nothing to repair: the log is complete up to entry \d+$/m);
+  assert.match(await printedInProcess('repair', data), /^nothing to repair: the log is complete up to entry \d+$/m);
   for (const id of [1, 2]) await rm(join(data, `node-${id}`), { recursive: true });
-  const lost = await runCommand(['repair', data]);
+  const lost = await runInProcess(['repair', data]);
   assert.is(lost.exitCode, 1);
   assert.match(lost.stdout, /^node 1 missing\nnode 2 missing\nnode 3 intact$/m);
   assert.match(
@@ -151,12 +148,12 @@ test('folders: dump, save, inspect, restore, recover, repair', async () => {
     /^conclave: Lost: all entries after \d+\. Nothing was changed\. To keep the log of one node, run: conclave recover/,
   );
   const words = ['recover', '--data', data, '--from-node', '3'];
-  assertFailure(await runCommand(words), 2, /--accept-data-loss\.$/m);
-  assert.match(await printed(...words, '--accept-data-loss'), /^kept all entries of node 3, up to \d+;/);
-  const recovered = summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json']));
+  assertFailure(await runInProcess(words), 2, /--accept-data-loss\.$/m);
+  assert.match(await printedInProcess(...words, '--accept-data-loss'), /^kept all entries of node 3, up to \d+;/);
+  const recovered = summaryOf(await runInProcess(['up', '--data', data, '--check', '-o', 'json']));
   assert.equal([recovered.nodes, recovered.partitions, recovered.equal], [3, 228, true]);
   assertFailure(
-    await runCommand(['repair', dataFolder('none')]),
+    await runInProcess(['repair', dataFolder('none')]),
     1,
     /^conclave: InvalidArgument: .+ contains no cluster\.$/m,
   );

@@ -1,5 +1,5 @@
 /**
- * Files of other tools in and out of data folders, by the compiled command: what is changed, reported and left alone.
+ * Files of other tools in and out of data folders, by the command: what is changed, reported and left alone.
  * @long Each command starts a cluster of its own.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -10,7 +10,8 @@ import * as assert from 'uvu/assert';
 import { readImportFile } from '../../../src/cli/input/import-file.js';
 import { readKafkaTopics, readKcatMetadata, readMetadata, startCluster } from '../../../src/index.js';
 import { registerBrokers } from '../../support/clusters.js';
-import { printed, runCommand, startCommand } from '../../support/cli/command.js';
+import { startCommand } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { KCAT, topic } from '../../support/kafka/import-files.js';
 import { isInFull } from '../../support/in-full.js';
 import { MANY_TOPICS } from '../../support/kafka/many-topics.js';
@@ -50,12 +51,12 @@ test('Strimzi topics: missing ones are created, and existing ones are kept and r
     't.yaml',
     `${topic('kept', '{partitions: 9}')}---\n${topic('new', '{partitions: 4, replicas: 3}')}`,
   );
-  const dry = await runCommand(['import', data, path, '--dry-run']);
+  const dry = await runInProcess(['import', data, path, '--dry-run']);
   assert.is(dry.exitCode, 0);
   assert.is(dry.stdout, '0 brokers registered\n1 topic created, 1 kept\ndry run: nothing was changed\n');
   assert.is(dry.stderr, 'conclave: topic "kept" keeps its 2 partitions; the file says 9\n');
   assert.equal((await readMetadata(data)).state, before, 'a dry run changes nothing');
-  const { exitCode, stdout } = await runCommand(['import', data, path, '-o', 'json']);
+  const { exitCode, stdout } = await runInProcess(['import', data, path, '-o', 'json']);
   assert.is(exitCode, 0);
   assert.equal(JSON.parse(stdout), {
     format: 'strimzi',
@@ -76,8 +77,11 @@ test('Strimzi topics: missing ones are created, and existing ones are kept and r
 
 test('a topic whose name collides with an existing one is found before anything is changed', async () => {
   const data = await stored('collision');
-  assert.match(await printed('import', data, await file('dot.yaml', topic('a.b', '{}'))), /^1 topic created$/m);
-  const { exitCode, stderr } = await runCommand(['import', data, await file('line.yaml', topic('a_b', '{}'))]);
+  assert.match(
+    await printedInProcess('import', data, await file('dot.yaml', topic('a.b', '{}'))),
+    /^1 topic created$/m,
+  );
+  const { exitCode, stderr } = await runInProcess(['import', data, await file('line.yaml', topic('a_b', '{}'))]);
   assert.is(exitCode, 1);
   assert.match(stderr, /^conclave: Topic "a_b" was refused: InvalidArgument: .*a\.b.*\. Nothing was changed\.\n$/);
 });
@@ -88,7 +92,7 @@ test('if one topic would be refused, nothing is done, and all refusals are repor
   const specs = [topic('good', '{}'), topic('greedy', '{replicas: 7}'), topic('a_b', '{}'), topic('a.b', '{}')];
   const path = await file('refused.yaml', specs.join('---\n'));
   for (const words of [[], ['--dry-run']]) {
-    const { exitCode, stdout, stderr } = await runCommand(['import', data, path, ...words]);
+    const { exitCode, stdout, stderr } = await runInProcess(['import', data, path, ...words]);
     assert.is(exitCode, 1);
     assert.is(stdout, '');
     const [greedy, collision, ...others] = stderr.split('\n');
@@ -101,16 +105,16 @@ test('if one topic would be refused, nothing is done, and all refusals are repor
 
 test('kcat metadata: brokers and partitions are imported unchanged, and a broker that was down is fenced', async () => {
   const data = join(folder, 'kcat');
-  await (await startCluster({ nodes: 1, dataDir: data, durability: 'os' })).stop();
+  await (await startCluster({ nodes: 1, dataDir: data, durability: 'os', reuseThreads: true })).stop();
   const path = await file('kcat.json', KCAT);
-  const { exitCode, stderr } = await runCommand(['import', data, path]);
+  const { exitCode, stderr } = await runInProcess(['import', data, path]);
   assert.is(exitCode, 2);
   assert.match(
     stderr,
     /kcat\.json: Broker id 0 is invalid\. Broker ids start at 1 in Conclave\. Use --broker-offset 1 to make it broker 1\.\n$/,
   );
   assert.is(
-    await printed('import', data, path, '--broker-offset', '1'),
+    await printedInProcess('import', data, path, '--broker-offset', '1'),
     '3 brokers registered, 1 fenced\n1 topic created\n',
   );
   const { brokers, partitions } = (await readMetadata(data)).state;
@@ -125,14 +129,14 @@ test('kcat metadata: brokers and partitions are imported unchanged, and a broker
   const first = partitions['orders:0'];
   assert.equal([first?.leader, first?.replicas, first?.isr], [2, [1, 2, 3], [2, 1]]);
   assert.equal([partitions['orders:1']?.leader, partitions['orders:1']?.isr], [0, [3]]);
-  const exported = await printed('export', data, '--format', 'kcat', '--broker-offset', '-1');
+  const exported = await printedInProcess('export', data, '--format', 'kcat', '--broker-offset', '-1');
   assert.equal(readKcatMetadata(exported), readKcatMetadata(KCAT), 'and out again');
   assert.match(
-    (await runCommand(['export', data, '--format', 'kcat', '--broker-offset', '-2'])).stderr,
+    (await runInProcess(['export', data, '--format', 'kcat', '--broker-offset', '-2'])).stderr,
     /^conclave: --broker-offset would give broker 1 the invalid id -1\.\n$/,
   );
   assert.is(
-    await printed('import', data, path, '--broker-offset', '1'),
+    await printedInProcess('import', data, path, '--broker-offset', '1'),
     '0 brokers registered\n0 topics created, 1 kept\n',
   );
 });
@@ -146,32 +150,32 @@ test('a topic with partitions that were not created yet is exported as kcat meta
     await store.createTopic('sparse', { partitions: 3, replicationFactor: 1, assignment: 'none' });
     await store.createPartitions([{ topic: 'sparse', partition: 1, replicas: [2] }]);
   }
-  const exported = await printed('export', data, '--format', 'kcat');
+  const exported = await printedInProcess('export', data, '--format', 'kcat');
   const copy = join(folder, 'sparse-copy');
-  await (await startCluster({ nodes: 1, dataDir: copy, durability: 'os' })).stop();
+  await (await startCluster({ nodes: 1, dataDir: copy, durability: 'os', reuseThreads: true })).stop();
   const path = await file('sparse.json', exported);
-  assert.is(await printed('import', copy, path), '4 brokers registered\n2 topics created\n');
+  assert.is(await printedInProcess('import', copy, path), '4 brokers registered\n2 topics created\n');
   const { topics, partitions } = (await readMetadata(copy)).state;
   assert.equal([topics['sparse']?.numPartitions, topics['sparse']?.replicationFactor], [3, 1]);
   assert.equal(Object.keys(partitions), ['kept:0', 'kept:1', 'sparse:1']);
-  assert.is(await printed('export', copy, '--format', 'kcat'), exported);
-  const beyond = await runCommand(['export', data, '--format', 'kcat', '--broker-offset', '1']);
+  assert.is(await printedInProcess('export', copy, '--format', 'kcat'), exported);
+  const beyond = await runInProcess(['export', data, '--format', 'kcat', '--broker-offset', '1']);
   assert.match(beyond.stderr, /^conclave: --broker-offset would give broker 2147483647 the invalid id 2147483648\.\n$/);
 });
 
 test('a reassignment is completed if all replicas are in sync, else started; bad ones are refused first', async () => {
   const data = await stored('reassigned');
-  const out = await printed('export', data, '--format', 'reassignment');
-  assert.is(await printed('import', data, await file('same.json', out)), '0 partitions reassigned\n');
+  const out = await printedInProcess('export', data, '--format', 'reassignment');
+  assert.is(await printedInProcess('import', data, await file('same.json', out)), '0 partitions reassigned\n');
   const swapped = out.replace(/"replicas":\[(\d),(\d)\]/g, '"replicas":[$2,$1]');
-  assert.is(await printed('import', data, await file('swapped.json', swapped)), '2 partitions reassigned\n');
-  assert.is(await printed('export', data, '--format', 'reassignment'), swapped);
+  assert.is(await printedInProcess('import', data, await file('swapped.json', swapped)), '2 partitions reassigned\n');
+  assert.is(await printedInProcess('export', data, '--format', 'reassignment'), swapped);
 
   const move = { topic: 'kept', partition: 0, replicas: [3, 1] };
   const begin = await file('begin.json', JSON.stringify({ partitions: [move] }));
   const begun = '1 partition reassigned, 1 of them in progress until the new replicas are in sync\n';
-  assert.is(await printed('import', data, begin, '--dry-run'), `${begun}dry run: nothing was changed\n`);
-  assert.is(await printed('import', data, begin), begun);
+  assert.is(await printedInProcess('import', data, begin, '--dry-run'), `${begun}dry run: nothing was changed\n`);
+  assert.is(await printedInProcess('import', data, begin), begun);
   const moving = (await readMetadata(data)).state.partitions['kept:0'];
   assert.equal(
     [moving?.replicas, moving?.isr],
@@ -181,9 +185,9 @@ test('a reassignment is completed if all replicas are in sync, else started; bad
     ],
   );
   assert.equal([moving?.addingReplicas, moving?.removingReplicas], [[3], [2]]);
-  assert.is(await printed('import', data, begin), '0 partitions reassigned\n', 'it is on its way there');
+  assert.is(await printedInProcess('import', data, begin), '0 partitions reassigned\n', 'it is on its way there');
   const back = await file('back.json', swapped);
-  assert.is(await printed('import', data, back), '1 partition reassigned\n');
+  assert.is(await printedInProcess('import', data, back), '1 partition reassigned\n');
 
   const moves = [
     { topic: 'kept', partition: 0, replicas: [3] },
@@ -193,7 +197,7 @@ test('a reassignment is completed if all replicas are in sync, else started; bad
     { topic: 'kept', partition: 7, replicas: [3] },
   ];
   const path = await file('moves.json', JSON.stringify({ version: 1, partitions: moves }));
-  const { exitCode, stderr } = await runCommand(['import', data, path]);
+  const { exitCode, stderr } = await runInProcess(['import', data, path]);
   assert.is(exitCode, 1);
   assert.is(
     stderr,
@@ -205,12 +209,12 @@ test('a reassignment is completed if all replicas are in sync, else started; bad
       '',
     ].join('\n'),
   );
-  assert.is(await printed('export', data, '--format', 'reassignment'), swapped);
+  assert.is(await printedInProcess('export', data, '--format', 'reassignment'), swapped);
 });
 
 test('Strimzi resources exported from one folder create the same topics in another', async () => {
   const data = await stored('out');
-  const text = await printed('export', data, '--format', 'strimzi', '--strimzi-cluster', 'main');
+  const text = await printedInProcess('export', data, '--format', 'strimzi', '--strimzi-cluster', 'main');
   assert.match(text, /^apiVersion: kafka\.strimzi\.io\/v1\nkind: KafkaTopic\n[^]* {4}strimzi\.io\/cluster: main\n/);
   const [kept] = await readKafkaTopics(text);
   assert.equal([kept?.name, kept?.partitions, kept?.replicationFactor], ['kept', 2, 2]);
@@ -219,14 +223,14 @@ test('Strimzi resources exported from one folder create the same topics in anoth
 
 test('a folder without a cluster, and an invalid file: one line, and no cluster is created', async () => {
   const path = await file('one.yaml', topic('one', '{}'));
-  const nowhere = await runCommand(['import', join(folder, 'nowhere'), path]);
+  const nowhere = await runInProcess(['import', join(folder, 'nowhere'), path]);
   assert.is(nowhere.exitCode, 1);
   assert.match(nowhere.stderr, /^conclave: InvalidArgument: .+nowhere contains no cluster\.\n$/);
   assert.match(
-    (await runCommand(['export', join(folder, 'nowhere'), '--format', 'kcat'])).stderr,
+    (await runInProcess(['export', join(folder, 'nowhere'), '--format', 'kcat'])).stderr,
     /contains no cluster\.\n$/,
   );
-  const bad = await runCommand(['import', join(folder, 'nowhere'), await file('bad.json', `${KCAT}}`)]);
+  const bad = await runInProcess(['import', join(folder, 'nowhere'), await file('bad.json', `${KCAT}}`)]);
   assert.is(bad.exitCode, 2);
   assert.match(bad.stderr, /^conclave: .+bad\.json:1: Invalid JSON: .+\n$/);
 });
@@ -254,11 +258,11 @@ test('up starts the brokers of a kcat file, and starts others only on request', 
       ['orders'],
     );
   }
-  const checked = await runCommand(['up', '--topics', path, '--broker-offset', '1000', '--check', '-o', 'json']);
+  const checked = await runInProcess(['up', '--topics', path, '--broker-offset', '1000', '--check', '-o', 'json']);
   assert.is(checked.exitCode, 0, checked.stderr);
   assert.equal((JSON.parse(checked.stdout) as { equal: boolean }).equal, true);
   const reassignment = await file('moves-only.json', '{"version":1,"partitions":[]}');
-  const refused = await runCommand(['up', '--topics', reassignment]);
+  const refused = await runInProcess(['up', '--topics', reassignment]);
   assert.is(refused.exitCode, 2);
   assert.match(
     refused.stderr,
@@ -283,16 +287,16 @@ test('an unreadable file is refused with its reason', async () => {
 if (isInFull)
   test('the topics of a large file, exported and imported again in each format', async () => {
     const data = await stored('real');
-    assert.is(await printed('import', data, MANY_TOPICS), '0 brokers registered\n118 topics created\n');
-    const resources = await file('real.yaml', await printed('export', data, '--format', 'strimzi'));
-    const cluster = await file('real.json', await printed('export', data, '--format', 'kcat'));
+    assert.is(await printedInProcess('import', data, MANY_TOPICS), '0 brokers registered\n118 topics created\n');
+    const resources = await file('real.yaml', await printedInProcess('export', data, '--format', 'strimzi'));
+    const cluster = await file('real.json', await printedInProcess('export', data, '--format', 'kcat'));
     const { state } = await readMetadata(data);
     for (const [name, from] of [
       ['again-resources', resources],
       ['again-cluster', cluster],
     ] as const) {
       const again = await stored(name);
-      assert.is(await printed('import', again, from), '0 brokers registered\n118 topics created, 1 kept\n');
+      assert.is(await printedInProcess('import', again, from), '0 brokers registered\n118 topics created, 1 kept\n');
       const { topics, partitions } = (await readMetadata(again)).state;
       assert.equal(Object.keys(topics), Object.keys(state.topics));
       assert.is(Object.keys(partitions).length, 1643 + 2);

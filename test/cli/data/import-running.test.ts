@@ -1,14 +1,11 @@
-/**
- * Files of other tools in and out of a running cluster, by the compiled command and its service.
- * @long Each command starts a process.
- */
+/** Files of other tools in and out of a running cluster, by the command and its service. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packageVersion } from '../../../src/cli/version.js';
 import { readKcatMetadata, startCluster, type Cluster } from '../../../src/index.js';
-import { printed, runCommand } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { KCAT, topic } from '../../support/kafka/import-files.js';
 import { withService } from '../../support/service/service.js';
@@ -26,29 +23,29 @@ async function inAndOut(cluster: Cluster, url: string, folder: string): Promise<
   const there = ['--url', url, '--token', 'secret'];
   const bringIn = ['import', kcat, '--broker-offset', '1', ...there];
   const filled = '3 brokers registered, 1 fenced\n1 topic created\n';
-  assert.is(await printed(...bringIn, '--dry-run'), `${filled}dry run: nothing was changed\n`);
+  assert.is(await printedInProcess(...bringIn, '--dry-run'), `${filled}dry run: nothing was changed\n`);
   assert.equal((await cluster.store().metadata()).topics, {});
-  assert.is(await printed(...bringIn), filled);
-  const exported = await printed('export', '--format', 'kcat', '--broker-offset', '-1', ...there);
+  assert.is(await printedInProcess(...bringIn), filled);
+  const exported = await printedInProcess('export', '--format', 'kcat', '--broker-offset', '-1', ...there);
   assert.equal(readKcatMetadata(exported), readKcatMetadata(KCAT), 'and out again');
-  assert.is(await printed('import', yaml, ...there), '0 brokers registered\n1 topic created\n');
-  const same = await file('as-it-is.json', await printed('export', '--format', 'reassignment', ...there));
-  assert.is(await printed('import', same, ...there), '0 partitions reassigned\n');
+  assert.is(await printedInProcess('import', yaml, ...there), '0 brokers registered\n1 topic created\n');
+  const same = await file('as-it-is.json', await printedInProcess('export', '--format', 'reassignment', ...there));
+  assert.is(await printedInProcess('import', same, ...there), '0 partitions reassigned\n');
   const move = { topic: 'orders', partition: 0, replicas: [2, 1] };
   const path = await file('move.json', JSON.stringify({ version: 1, partitions: [move] }));
-  assert.is(await printed('import', path, ...there), '1 partition reassigned\n');
+  assert.is(await printedInProcess('import', path, ...there), '1 partition reassigned\n');
   assert.equal((await cluster.store().getPartition('orders', 0))?.replicas, [2, 1]);
 
-  const greedy = await runCommand(['import', await file('greedy.yaml', topic('g', '{replicas: 7}')), ...there]);
+  const greedy = await runInProcess(['import', await file('greedy.yaml', topic('g', '{replicas: 7}')), ...there]);
   assert.is(greedy.exitCode, 1);
   assert.match(greedy.stderr, /^conclave: Topic "g" was refused: NotEnoughBrokers: .*\. Nothing was changed\.\n$/);
-  const stranger = await runCommand(['export', '--format', 'kcat'], { CONCLAVE_URL: url });
+  const stranger = await runInProcess(['export', '--format', 'kcat'], { CONCLAVE_URL: url });
   assert.equal([stranger.exitCode, stranger.stdout], [1, '']);
   assert.match(stranger.stderr, /^conclave: Unauthorized: .* --token or CONCLAVE_TOKEN\.\n$/);
-  const nobody = await runCommand(['import', yaml, '--url', '127.0.0.1:0']);
+  const nobody = await runInProcess(['import', yaml, '--url', '127.0.0.1:0']);
   assert.equal([nobody.exitCode, nobody.stdout], [1, '']);
   assert.is(nobody.stderr, 'conclave: No cluster is running at http://127.0.0.1:0. Start one with: conclave up\n');
-  const both = await runCommand(['import', folder, yaml, '--url', url]);
+  const both = await runInProcess(['import', folder, yaml, '--url', url]);
   assert.is(both.exitCode, 2);
   assert.match(both.stderr, /^conclave: Use either a folder or --url\. .*\n$/);
 }
@@ -65,7 +62,7 @@ async function completed(cluster: Cluster, url: string, folder: string): Promise
   const path = join(folder, 'cut.json');
   await writeFile(path, KCAT);
   const again = ['import', path, '--broker-offset', '1', '--url', url, '--token', 'secret'];
-  assert.is(await printed(...again), '1 broker registered, 1 fenced\n0 topics created, 1 completed\n');
+  assert.is(await printedInProcess(...again), '1 broker registered, 1 fenced\n0 topics created, 1 completed\n');
   assert.equal(
     (await store.listPartitions('orders')).map(({ replicas, leader, isr }) => [replicas, leader, isr]),
     [
@@ -74,7 +71,7 @@ async function completed(cluster: Cluster, url: string, folder: string): Promise
     ],
   );
   assert.is((await store.getBroker(3))?.status, 'unreachable');
-  assert.is(await printed(...again), '0 brokers registered\n0 topics created, 1 kept\n', 'nothing is missing');
+  assert.is(await printedInProcess(...again), '0 brokers registered\n0 topics created, 1 kept\n', 'nothing is missing');
 }
 
 test('an interrupted import is completed by the next one', () =>

@@ -14,7 +14,8 @@ import { startCluster, type Cluster } from '../../../src/index.js';
 import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.js';
 import { readRequest, writeResponse } from '../../../src/kafka/protocol/frames.js';
 import { withCluster } from '../../support/clusters.js';
-import { runCommand, startCommand } from '../../support/cli/command.js';
+import { startCommand } from '../../support/cli/command.js';
+import { runInProcess } from '../../support/cli/in-process.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 
@@ -30,7 +31,7 @@ async function fillFolder(dataDir: string): Promise<void> {
 }
 
 async function refusal(words: readonly string[], exitCode = 1): Promise<string> {
-  const outcome = await runCommand(words);
+  const outcome = await runInProcess(words);
   assert.equal([outcome.exitCode, outcome.stdout], [exitCode, ''], outcome.stderr);
   return outcome.stderr;
 }
@@ -68,7 +69,7 @@ test('a share group moves with its start offsets, or is named if the target has 
     for (const kafkaVersion of ['4.4', '3.9']) {
       await withCluster(kafkaVersion, { ...TERMS, brokers: { count: 1, kafkaVersion } }, async (target) => {
         const words = ['migrate', '--to', 'kafka', '--data', dataDir, '--bootstrap', target.bootstrapServers.join()];
-        const { exitCode, stderr } = await runCommand(words);
+        const { exitCode, stderr } = await runInProcess(words);
         const groups = (await target.consumerGroups()).filter(({ groupId }) => groupId === 'workers');
         const isNamed = stderr.includes('group workers are missing: the target has no share groups');
         outcomes.push([exitCode, isNamed, ...groups.map(({ type, lag }) => `${String(type)} ${String(lag)}`)]);
@@ -161,7 +162,7 @@ async function movesWithPassword(target: Cluster, data: string, folder: string):
   assert.match(wrong, /\. See --command-config\.\n$/);
   assert.not.match(wrong, /other/, 'no password is printed');
   for (const [place, mechanism] of ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'].entries()) {
-    const outcome = await runCommand(configured(mechanism, ...tls, ...login(mechanism, 'secret')));
+    const outcome = await runInProcess(configured(mechanism, ...tls, ...login(mechanism, 'secret')));
     assert.is(outcome.exitCode, 0, outcome.stderr);
     assert.match(outcome.stdout, place === 0 ? /^1 topic, 1 messages/ : /^1 topic, 0 messages/);
   }
@@ -182,10 +183,10 @@ test('topics with other content are refused, and then nothing is written', () =>
     await withCluster('target', { ...TERMS, brokers: 1 }, async (target) => {
       const words = ['migrate', '--to', 'kafka', '--data', data, '--bootstrap', target.bootstrapServers.join(',')];
       assert.match(await refusal([...words, '--topic', 'none']), /Topic "none" does not exist in the source/);
-      const planned = await runCommand([...words, '--dry-run']);
+      const planned = await runInProcess([...words, '--dry-run']);
       assert.match(planned.stdout, /^TOPIC .*\norders +1 +1 +new +1\n\ndry run: nothing was written\n$/);
       assert.is(await target.store().getTopic('orders'), undefined);
-      assert.is((await runCommand(words)).exitCode, 0);
+      assert.is((await runInProcess(words)).exitCode, 0);
       await target.topic('orders').send({ value: 'of a program that already works there' });
       assert.match(await refusal(words), /Topic orders exists in the target, and other programs have written to it/);
       assert.is((await target.topic('orders').messages()).length, 2);
@@ -198,7 +199,7 @@ test('a target that allows only smaller messages is named with what to do', () =
     await fillFolder(data);
     await withCluster('target', { ...TERMS, brokers: 1 }, async (target) => {
       const words = ['migrate', '--to', 'kafka', '--data', data, '--bootstrap', target.bootstrapServers.join(',')];
-      assert.is((await runCommand(words)).exitCode, 0);
+      assert.is((await runInProcess(words)).exitCode, 0);
       await target.store().updateTopic('orders', { config: { extra: { 'max.message.bytes': '100' } } });
       {
         await using source = await startCluster({ ...TERMS, dataDir: data, brokers: 1, reuseThreads: true });

@@ -4,7 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { printed, runCommand, startCommand } from '../../support/cli/command.js';
+import { runCommand, startCommand } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { withUp } from '../../support/cli/up.js';
 import { withCluster } from '../../support/clusters.js';
 import { readCodeBlocks } from '../../support/project/pages.js';
@@ -28,7 +29,7 @@ test('the printed commands are those of the guide, and let a group read every ne
       await cluster.resetOffsets('billing', { to: 'latest', topics: ['pay'] });
       await cluster.saveSnapshot(file);
     });
-    const { stderr } = await runCommand(['snapshot', 'restore', file, '--data', dataDir, '--nodes=1']);
+    const { stderr } = await runInProcess(['snapshot', 'restore', file, '--data', dataDir, '--nodes=1']);
     const guide = readCodeBlocks(readProjectFile('src/docs/guides/operate.md') ?? '');
     const commands = guide.flatMap(({ code }) => commandsIn(code));
     assert.equal(commandsIn(stderr.replace('GROUP', 'billing')), commands);
@@ -36,7 +37,7 @@ test('the printed commands are those of the guide, and let a group read every ne
     assert.is(refused.exitCode, 1);
     assert.match(refused.stderr, /Start without the registry, .*--unclean --all/);
     await withUp(['--port=0', '--data', dataDir], async ({ url }) => {
-      for (const command of commands) await printed(...command.split(' '), '--url', url);
+      for (const command of commands) await printedInProcess(...command.split(' '), '--url', url);
     });
     await withCluster('restored', { ...OPTIONS, dataDir }, async (cluster) => {
       await cluster.topic('pay').send(['c', 'd', 'e'].map((value) => ({ value })));
@@ -55,7 +56,7 @@ test('the election goes on after the limit of one operation', () =>
       await register('second');
     });
     await withUp(['--brokers=0', '--data', dataDir], async ({ url }) => {
-      const elected = await printed('partition', 'elect', '--unclean', '--all', '-o', 'json', '--url', url);
+      const elected = await printedInProcess('partition', 'elect', '--unclean', '--all', '-o', 'json', '--url', url);
       assert.is((JSON.parse(elected) as unknown[]).length, 10_002);
     });
   }));

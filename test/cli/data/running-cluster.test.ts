@@ -1,12 +1,13 @@
 /**
  * `conclave verify` and `conclave snapshot save` on a running cluster, and the remedies of the state warnings.
- * @long Each step is a process of its own.
+ * @long Each start of a cluster is a process of its own.
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { printed, runCommand, startUp } from '../../support/cli/command.js';
+import { startUp } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { fakeService } from '../../support/cli/fake-service.js';
 import { snapshotAll, withCluster } from '../../support/clusters.js';
 import { removeSnapshots, withDataDir } from '../../support/storage/data-dirs.js';
@@ -45,22 +46,25 @@ test('diverged nodes are shown, and recover gives all the state of the chosen on
       await snapshotAll(cluster);
     });
     await whileUp(flags, async (...at) => {
-      const { exitCode, stdout } = await runCommand(['verify', ...at]);
+      const { exitCode, stdout } = await runInProcess(['verify', ...at]);
       assert.is(exitCode, 1);
       assert.match(stdout, /state\.pages\.get\(7\) differs .* nodes 1 and 3 versus node 2\n.*recover --data/);
       assert.match(
-        (await runCommand(['snapshot', 'save', join(folder, 'backup'), ...at])).stderr,
+        (await runInProcess(['snapshot', 'save', join(folder, 'backup'), ...at])).stderr,
         'reports snapshotsDiffer',
       );
-      assert.match(await printed('status', ...at), /warning +The nodes' snapshots have diverged/);
-      assert.match(await printed('health', '--exit-when-healthy', ...at), "! The nodes' snapshots have diverged");
+      assert.match(await printedInProcess('status', ...at), /warning +The nodes' snapshots have diverged/);
+      assert.match(
+        await printedInProcess('health', '--exit-when-healthy', ...at),
+        "! The nodes' snapshots have diverged",
+      );
     });
-    const recovery = await runCommand(['recover', `--data=${dataDir}`, '--from-node=2', '--accept-data-loss']);
+    const recovery = await runInProcess(['recover', `--data=${dataDir}`, '--from-node=2', '--accept-data-loss']);
     assert.match(`${recovery.exitCode} ${recovery.stderr}`, /^0 .*this\.index can repeat/);
-    assert.is((await runCommand(['verify', `--data=${dataDir}`], { CONCLAVE_URL: '' })).exitCode, 0);
+    assert.is((await runInProcess(['verify', `--data=${dataDir}`], { CONCLAVE_URL: '' })).exitCode, 0);
     const stderr = await whileUp(flags, async (...at) => {
-      assert.match(await printed('verify', ...at), /^nodes 1, 2 and 3 have equal states/);
-      assert.match(await printed('call', 'page', '7', ...at), 'secret');
+      assert.match(await printedInProcess('verify', ...at), /^nodes 1, 2 and 3 have equal states/);
+      assert.match(await printedInProcess('call', 'page', '7', ...at), 'secret');
     });
     assert.not.match(stderr, 'Warning');
   }));
@@ -74,13 +78,13 @@ test('after a replay that differs, a start with the old code has the acknowledge
     assert.match(await whileUp(flags), /"add" at log index \d+ differs.*--no-compare-results/);
     assert.not.match(await whileUp([...flags, '--no-compare-results']), 'differs');
     moduleIn(folder);
-    await whileUp(flags, async (...at) => assert.match(await printed('call', 'amounts', ...at), '5'));
+    await whileUp(flags, async (...at) => assert.match(await printedInProcess('call', 'amounts', ...at), '5'));
   }));
 
 test('snapshot save downloads a private file, unless the service is read-only or the transfer breaks', () =>
   withDataDir(async (folder) => {
     const file = join(folder, 'backup');
-    const save = (url: string) => runCommand(['snapshot', 'save', file, `--url=${url}`]);
+    const save = (url: string) => runInProcess(['snapshot', 'save', file, `--url=${url}`]);
     await withCluster('source', { nodes: 1, proposalTimeoutMs: 60_000 }, async (cluster) => {
       await cluster.store().registerBroker({ id: 7, addr: 'broker:9092' });
       await withService(cluster, {}, async ({ url }) => assert.match((await save(url)).stdout, 'holds the state'));
@@ -114,16 +118,16 @@ withEtcd('on etcd, the status has the warnings, and both commands name what exis
   withDataDir(async (folder) => {
     const flags = [moduleIn(folder), '--engine=etcd', `--endpoints=${optionsAt(etcd, 0, {}).endpoints.join()}`];
     await whileUp([...flags, '--prefix=/warned'], async (...at) => {
-      await printed('call', 'explain', 'constructor', 'text', ...at);
-      assert.match(await printed('status', ...at), /warning +In the command explain/);
+      await printedInProcess('call', 'explain', 'constructor', 'text', ...at);
+      assert.match(await printedInProcess('status', ...at), /warning +In the command explain/);
       assert.match(
-        (await runCommand(['snapshot', 'save', join(folder, 'backup'), ...at])).stderr,
+        (await runInProcess(['snapshot', 'save', join(folder, 'backup'), ...at])).stderr,
         'conclave migrate --from etcd',
       );
-      assert.match((await runCommand(['verify', ...at])).stderr, 'conclave status');
+      assert.match((await runInProcess(['verify', ...at])).stderr, 'conclave status');
     });
     const stderr = await whileUp([...flags, '--prefix=/silent', '--no-compare-results'], (...at) =>
-      printed('call', 'explain', 'constructor', 'text', ...at),
+      printedInProcess('call', 'explain', 'constructor', 'text', ...at),
     );
     assert.not.match(stderr, 'Warning');
   }),
@@ -138,9 +142,12 @@ withEtcd('on etcd, a diverged process recovers by a restart with the right code,
         const writer = await connectStateMachine(options);
         await writer.client(ledger).add(amount);
         await writer.close();
-        await eventually(async () => (await printed('status', ...at)).includes('have diverged'), 'the divergence');
-        if (amount === 5) assert.is((await runCommand(['snapshot', 'force', ...at])).exitCode, 2);
-        else await printed('snapshot', 'force', '--accept-data-loss', ...at);
+        await eventually(
+          async () => (await printedInProcess('status', ...at)).includes('have diverged'),
+          'the divergence',
+        );
+        if (amount === 5) assert.is((await runInProcess(['snapshot', 'force', ...at])).exitCode, 2);
+        else await printedInProcess('snapshot', 'force', '--accept-data-loss', ...at);
       });
     }
     await using restarted = await connectStateMachine(options);

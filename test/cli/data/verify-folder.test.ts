@@ -1,6 +1,6 @@
 /**
  * `conclave verify --data` finds damage, and takes nothing else for it.
- * @long It runs the command, and kills processes.
+ * @long It kills processes that run clusters.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,7 +13,8 @@ import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
 import { recover } from '../../../src/index.js';
 import { verifyFolder } from '../../../src/offline/verify-folder.js';
-import { printed, runCommand } from '../../support/cli/command.js';
+import { runCommand } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { withCluster } from '../../support/clusters.js';
 import { SHOP_MODULE } from '../../support/storage/crashed-shop.js';
 import { damageEntries, damageSnapshot, recordsOf, rewriteSnapshot } from '../../support/storage/damaged-files.js';
@@ -71,12 +72,12 @@ for (const [name, [change, error]] of Object.entries(CASES)) {
       restoreFiles(stored, data);
       change(data);
       const before = keepFiles(data);
-      const { exitCode, stderr } = await runCommand(['verify', '--data', data]);
+      const { exitCode, stderr } = await runInProcess(['verify', '--data', data]);
       assert.match(stderr, error ?? /^$/, stderr);
       assert.equal([exitCode, keepFiles(data)], [error === null ? 0 : 1, before]);
       if (!stderr.includes('conclave repair')) return;
-      await printed('repair', data);
-      await printed('verify', '--data', data);
+      await printedInProcess('repair', data);
+      await printedInProcess('verify', '--data', data);
     }));
 }
 
@@ -128,8 +129,8 @@ for (const program of ['writing', 'selling']) {
         // A folder is killed five times, so that it stays small.
         const data = `${folder}/data-${Math.ceil(round / 5)}`;
         await killAfter(program, [data, String(round)], 1 + ((round * 389) % 600));
-        assert.match(await printed('verify', '--data', data), 'no damage');
-        await printed('snapshot', 'save', `${folder}/backup`, '--data', data, ...module);
+        assert.match(await printedInProcess('verify', '--data', data), 'no damage');
+        await printedInProcess('snapshot', 'save', `${folder}/backup`, '--data', data, ...module);
       }
     }));
 }

@@ -1,13 +1,10 @@
-/**
- * A definition's `args` over HTTP, in the OpenAPI document and in `conclave call`.
- * @long It runs the command.
- */
+/** A definition's `args` over HTTP, in the OpenAPI document and in `conclave call`. */
 import { Validator } from '@cfworker/json-schema';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
-import { printed, runCommand } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { hotel, HOTEL_MODULE } from '../../support/machines/hotel-machine.js';
 import { seats, SEATS_MODULE } from '../../support/machines/seats-machine.js';
 import { withCluster } from '../../support/clusters.js';
@@ -20,7 +17,13 @@ let service: Service;
 
 test.before(async () => {
   cluster = await startCluster({ nodes: 1, stateMachine: HOTEL_MODULE, proposalTimeoutMs: 60_000 });
-  const options = { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: (await printed('-V')).trim() };
+  const options = {
+    host: '127.0.0.1',
+    port: 0,
+    token: null,
+    readOnly: false,
+    version: (await printedInProcess('-V')).trim(),
+  };
   service = await startService(servableOf({ name: 'hotel', definition: hotel, runner: cluster }), options);
 });
 test.after(async () => {
@@ -53,20 +56,20 @@ test('the service refuses with 400 what its OpenAPI document excludes', async ()
 });
 
 test('the command lists names and types, and a declared string stays text', async () => {
-  assert.match(await printed(...call()), /^book +command +room: string, nights: number, guest\?: object$/m);
+  assert.match(await printedInProcess(...call()), /^book +command +room: string, nights: number, guest\?: object$/m);
   for (const room of ['1.10', '42', '[x', '9007199254740993'])
-    assert.equal(JSON.parse(await printed(...call('book', room, '2'))), [room, 2]);
-  assert.equal(JSON.parse(await printed(...call('book', '"42"', '1.50'))), ['42', 3.5]);
-  assert.match((await runCommand(call('book', '42', 'two'))).stderr, 'nights is invalid');
+    assert.equal(JSON.parse(await printedInProcess(...call('book', room, '2'))), [room, 2]);
+  assert.equal(JSON.parse(await printedInProcess(...call('book', '"42"', '1.50'))), ['42', 3.5]);
+  assert.match((await runInProcess(call('book', '42', 'two'))).stderr, 'nights is invalid');
 });
 
 test('the command warns when it respells a number, and takes no argument for --version', async () => {
-  const { stdout, stderr } = await runCommand(call('echo', '1.10', '-5', '{"1.0":12e4}', '"1.0"'));
+  const { stdout, stderr } = await runInProcess(call('echo', '1.10', '-5', '{"1.0":12e4}', '"1.0"'));
   assert.equal(JSON.parse(stdout), [1.1, -5, { '1.0': 120_000 }, '1.0']);
   assert.equal(stderr.match(/Argument \d has [^,]+/g), ['Argument 1 has 1.10', 'Argument 3 has 12e4']);
-  const refused = await runCommand(call('echo', '-Vq81x'));
+  const refused = await runInProcess(call('echo', '-Vq81x'));
   assert.equal([refused.exitCode, refused.stderr.includes('put -- before it')], [2, true]);
-  assert.equal(JSON.parse(await printed(...call('--request-id', '-Vx', 'echo', '--', '-Vq81x'))), ['-Vq81x']);
+  assert.equal(JSON.parse(await printedInProcess(...call('--request-id', '-Vx', 'echo', '--', '-Vq81x'))), ['-Vq81x']);
 });
 
 test('the refusal of a date says that JSON has none', async () => {
@@ -78,8 +81,8 @@ test('the refusal of a date says that JSON has none', async () => {
 test('the command advises quotes for an unknown type, and warns of broken JSON where JSON is allowed', () =>
   withCluster('seats', { nodes: 1, stateMachine: SEATS_MODULE }, (runner) =>
     withService({ name: 'seats', definition: seats, runner }, {}, async ({ url }) => {
-      assert.match((await runCommand(['call', '--url', url, 'note', '17'])).stderr, `'"17"'`);
-      assert.match((await runCommand(['call', '--url', url, 'note', 'ann', '{to:bob}'])).stderr, 'not valid JSON');
+      assert.match((await runInProcess(['call', '--url', url, 'note', '17'])).stderr, `'"17"'`);
+      assert.match((await runInProcess(['call', '--url', url, 'note', 'ann', '{to:bob}'])).stderr, 'not valid JSON');
     }),
   ));
 

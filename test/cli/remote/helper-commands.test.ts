@@ -1,12 +1,9 @@
-/**
- * The test helpers as commands: each one has its effect on a real cluster.
- * @long Each command starts a process.
- */
+/** The test helpers as commands: each one has its effect on a real cluster. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
-import { printed, runCommand } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { ask, metadata } from '../../support/kafka/kafka-client.js';
 
 const test = suite('helpers on the command line');
@@ -26,8 +23,9 @@ test.after(async () => {
 });
 
 const wordsOf = (line: string): string[] => [...line.split(' '), '--url', service.url, '-o', 'json'];
-const conclave = async (line: string): Promise<unknown> => JSON.parse(await printed(...wordsOf(line))) as unknown;
-const exitCodeOf = async (line: string): Promise<number> => (await runCommand(wordsOf(line))).exitCode;
+const conclave = async (line: string): Promise<unknown> =>
+  JSON.parse(await printedInProcess(...wordsOf(line))) as unknown;
+const exitCodeOf = async (line: string): Promise<number> => (await runInProcess(wordsOf(line))).exitCode;
 
 test('offsets are reset, a group is waited for, and a reset empties the cluster', async () => {
   await cluster.topic('orders').send(['a', 'b', 'c']);
@@ -84,9 +82,9 @@ test('the status names the faults in force, also those of a drill, and stays hea
     'faults     all requests for group "g" wait for a callback (if a callback selects them, for 50 ms from the first hit)',
     '           the link between brokers 1 and 2 is slowed by 5 ms',
   ];
-  assert.equal((await printed('status', '--url', service.url)).split('\n').slice(1, 4), lines);
+  assert.equal((await printedInProcess('status', '--url', service.url)).split('\n').slice(1, 4), lines);
   assert.match(
-    await printed('health', '--url', service.url),
+    await printedInProcess('health', '--url', service.url),
     /^healthy, .*\n! fault: all requests .*\n! fault: the link/,
   );
   await fetch(`${service.url}/v1/disturbances/${held.id}`, { method: 'DELETE' });

@@ -1,7 +1,7 @@
 /** Regions in the verbs for a running cluster. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { printed } from '../../support/cli/command.js';
+import { printedInProcess } from '../../support/cli/in-process.js';
 import { withCluster } from '../../support/clusters.js';
 import { ask, codeIn, withService } from '../../support/service/service.js';
 
@@ -10,7 +10,7 @@ const test = suite('regions of a running cluster');
 test('node add --region-of joins a region, which status and node list show in their last column', () =>
   withCluster('regions', { nodes: 2, regions: [[2], [1]], linkDelayMs: 1 }, (cluster) =>
     withService(cluster, {}, async (service) => {
-      const conclave = (line: string) => printed(...line.split(' '), '--url', service.url);
+      const conclave = (line: string) => printedInProcess(...line.split(' '), '--url', service.url);
       assert.is(await conclave('node add --region-of 1'), 'node 3 added\n');
       for (const line of ['status', 'node list -o wide'])
         assert.match(await conclave(line), /REGION\n1 .* 2\n2 .* 1\n3 .* 2\n/);

@@ -1,7 +1,4 @@
-/**
- * The command as a process against an HTTP server with canned answers: exit codes, and one line for each error.
- * @long Each command starts a process.
- */
+/** The command against an HTTP server with canned answers: exit codes, and one line for each error. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
@@ -9,6 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { cannedAnswers, HEALTHY } from '../../support/cli/canned-cluster.js';
 import { runCommand, startCommand } from '../../support/cli/command.js';
+import { runInProcess } from '../../support/cli/in-process.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
 import { fakeService, tellError, type Answering, type FakeService } from '../../support/cli/fake-service.js';
 import { assertFailure } from '../command-runs.js';
@@ -43,9 +41,13 @@ test('colours appear only on a terminal or on request', async () => {
 test('without a cluster: exit code 1, and a line that says how to start one', async () => {
   for (const words of ['status', 'health', 'topic create orders', 'watch']) {
     const told = /^conclave: No cluster is running at http:\/\/127\.0\.0\.1:0\. Start one with: conclave up$/m;
-    assertFailure(await runCommand(words.split(' '), NOBODY), 1, told);
+    assertFailure(await runInProcess(words.split(' '), NOBODY), 1, told);
   }
-  assertFailure(await runCommand(['status', '--url', 'no.such.host.invalid']), 1, /No cluster is running at .*invalid/);
+  assertFailure(
+    await runInProcess(['status', '--url', 'no.such.host.invalid']),
+    1,
+    /No cluster is running at .*invalid/,
+  );
 });
 
 test('errors of the cluster are printed with their code, including time-outs', async () => {
@@ -59,13 +61,13 @@ test('errors of the cluster are printed with their code, including time-outs', a
   };
   await using service = await fakeService(cannedAnswers, refusing);
   assertFailure(
-    await runCommand(['topic', 'describe', 'none'], at(service)),
+    await runInProcess(['topic', 'describe', 'none'], at(service)),
     1,
     /^conclave: TopicNotFound: no \\u\{1b\}\[31m topic$/m,
   );
-  assertFailure(await runCommand(['node', 'add'], at(service)), 124, /^conclave: Timeout: not caught up$/m);
+  assertFailure(await runInProcess(['node', 'add'], at(service)), 124, /^conclave: Timeout: not caught up$/m);
   assertFailure(
-    await runCommand(['link', 'list'], at(service)),
+    await runInProcess(['link', 'list'], at(service)),
     1,
     /token is needed\. .*--token or CONCLAVE_TOKEN\.$/m,
   );
@@ -79,7 +81,7 @@ test('an error also reports what was done before it', async () => {
   });
   const words = ['topic', 'alter', 'audit', '--partitions', '1', '--config', 'retention.ms=5'];
   assertFailure(
-    await runCommand(words, at(service)),
+    await runInProcess(words, at(service)),
     1,
     /InvalidArgument: there are 2\. The topic's settings were changed\.$/m,
   );
@@ -91,9 +93,9 @@ test('the token is sent unchanged', async () => {
     given.push(headers.authorization);
     return false;
   });
-  await runCommand(['topic', 'list', '--token', 'one'], at(service));
-  await runCommand(['topic', 'list'], { ...at(service), CONCLAVE_TOKEN: 'two' });
-  await runCommand(['topic', 'list'], { ...at(service), CONCLAVE_TOKEN: '' });
+  await runInProcess(['topic', 'list', '--token', 'one'], at(service));
+  await runInProcess(['topic', 'list'], { ...at(service), CONCLAVE_TOKEN: 'two' });
+  await runInProcess(['topic', 'list'], { ...at(service), CONCLAVE_TOKEN: '' });
   assert.equal(given, ['Bearer one', 'Bearer two', undefined]);
 });
 
@@ -103,20 +105,20 @@ test('another version and another program each cause a single line', async () =>
   const told =
     /^conclave: http:\S+ is conclave 9\.1\.0, but this command is \S+\. Use a command of the cluster's version\.$/m;
   for (const words of ['status', 'topic list', 'group describe none']) {
-    assertFailure(await runCommand(words.split(' '), at(service)), 1, told);
+    assertFailure(await runInProcess(words.split(' '), at(service)), 1, told);
   }
   await using versioned = await fakeService(cannedAnswers, (_call, response) => {
     response.setHeader('conclave-version', '9.1.0');
     return false;
   });
-  assertFailure(await runCommand(['topic', 'list'], at(versioned)), 1, told);
+  assertFailure(await runInProcess(['topic', 'list'], at(versioned)), 1, told);
   await using other = await fakeService({}, (_call, response) => {
     response.writeHead(200, { 'content-type': 'text/html' }).end('<html>');
     return true;
   });
   for (const words of ['status', 'topic list', 'node kill 2', 'watch']) {
     const strange = /^conclave: http:\S+ responds, but it is not a Conclave cluster\. It returned status 200\.$/m;
-    assertFailure(await runCommand(words.split(' '), at(other)), 1, strange);
+    assertFailure(await runInProcess(words.split(' '), at(other)), 1, strange);
   }
 });
 
@@ -124,7 +126,7 @@ test('an answer that does not come: 124 with --timeout, and 130 with Ctrl-C', as
   await using service = await fakeService({}, () => true);
   const words = ['topic', 'list', '--timeout', '100ms'];
   assertFailure(
-    await runCommand(words, at(service)),
+    await runInProcess(words, at(service)),
     124,
     /^conclave: Timed out after 100ms waiting for a response to GET \/topics\.$/m,
   );
@@ -142,7 +144,7 @@ test('if the connection breaks during a change, the outcome is reported as unkno
     return true;
   });
   const told = /did not respond: the other side closed the connection\. The change may have taken effect\. --url/;
-  assertFailure(await runCommand(['node', 'add'], at(service)), 1, told);
+  assertFailure(await runInProcess(['node', 'add'], at(service)), 1, told);
 });
 
 test('health: 10, and with a wait until it is healthy 0 or 124', async () => {
@@ -155,7 +157,7 @@ test('health: 10, and with a wait until it is healthy 0 or 124', async () => {
   const once = await runCommand(['health'], at(service));
   assert.equal([once.exitCode, once.stderr], [10, '']);
   assert.match(once.stdout, /^unhealthy, node 1 leads\n! link 2-3 is cut\n/);
-  const late = await runCommand(['health', '--exit-when-healthy', '--timeout', '300ms'], at(service));
+  const late = await runInProcess(['health', '--exit-when-healthy', '--timeout', '300ms'], at(service));
   assert.is(late.exitCode, 124);
   const waiting = startCommand(['health', '--watch', '--exit-when-healthy', '-o', 'json'], at(service));
   await waiting.waitForOutput('the first answer', (stdout) => stdout.endsWith('\n'));
@@ -180,7 +182,7 @@ test('watch: events as lines, to the end of the stream', async () => {
     response.writeHead(200, { 'content-type': 'text/event-stream' }).end(events.join(''));
     return true;
   });
-  const text = await runCommand(['watch', '--from-index', '6'], at(service));
+  const text = await runInProcess(['watch', '--from-index', '6'], at(service));
   assert.is(text.exitCode, 1);
   assert.match(text.stderr, /^conclave: The cluster at \S+ closed the event stream\.\n$/);
   assert.match(

@@ -7,7 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { printed, runCommand, startCommand, type CommandResult } from '../../support/cli/command.js';
+import { startCommand, type CommandResult } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { ask, codeIn } from '../../support/service/service.js';
@@ -31,16 +32,16 @@ async function whileUp(flags: readonly string[], use: (url: string) => Promise<v
 
 test('only nodes run, and commands that need a broker say how to get one', async () => {
   const { stdout } = await whileUp(['--brokers=0'], async (url) => {
-    assert.match(await printed('status', '--url', url), '0 brokers, 0 topics');
+    assert.match(await printedInProcess('status', '--url', url), '0 brokers, 0 topics');
     for (const verb of ['create', 'consume'])
-      assert.match((await runCommand(['topic', verb, 'orders', '--url', url])).stderr, 'conclave broker add');
+      assert.match((await runInProcess(['topic', verb, 'orders', '--url', url])).stderr, 'conclave broker add');
   });
   assert.match(stdout, /^Only Raft nodes run/);
 });
 
 test('commands set every part of a partition, until a broker runs', async () => {
   await whileUp(['--brokers=0'], async (url) => {
-    const run = (line: string): Promise<string> => printed(...line.split(' '), '--url', url);
+    const run = (line: string): Promise<string> => printedInProcess(...line.split(' '), '--url', url);
     for (const id of [1, 2, 3]) await ask({ url }, 'POST /v1/brokers', { body: { id, addr: `broker-${id}:9092` } });
     assert.match(
       await run('broker update 3 --rack west --resource cpuCores=8 --resource diskUsedBytes=5 -o json'),
@@ -63,7 +64,7 @@ test('commands set every part of a partition, until a broker runs', async () => 
 
 test('after its first heartbeat, a silent broker is fenced until its next one', async () => {
   await whileUp(['--brokers=0'], async (url) => {
-    const beat = (...words: string[]) => runCommand(['broker', 'heartbeat', ...words, '--url', url]);
+    const beat = (...words: string[]) => runInProcess(['broker', 'heartbeat', ...words, '--url', url]);
     await ask({ url }, 'POST /v1/brokers', { body: { id: 1, addr: 'broker-1:9092' } });
     assert.match((await beat('1', '--epoch=999')).stderr, 'not 999');
     await beat('1');
@@ -80,8 +81,8 @@ test('after its first heartbeat, a silent broker is fenced until its next one', 
 
 test('status shows a network partition once', async () => {
   await whileUp(['--brokers=0', '--nodes=3'], async (url) => {
-    await printed('link', 'partition', '1', '2,3', '--url', url);
-    const status = await printed('status', '--url', url);
+    await printedInProcess('link', 'partition', '1', '2,3', '--url', url);
+    const status = await printedInProcess('status', '--url', url);
     assert.match(status, /2 links are not connected.*\nfaults +the network is partitioned: 1 \| 2, 3\nleader/, status);
   });
 });
@@ -95,7 +96,7 @@ test('the library moves a leader among registered brokers, as the command does',
   }));
 
 test('the check passes, and leaves no broker behind', async () => {
-  assert.match(await printed('up', '--brokers=0', '--check'), /state +0 brokers[^]*equal +yes/);
+  assert.match(await printedInProcess('up', '--brokers=0', '--check'), /state +0 brokers[^]*equal +yes/);
 });
 
 test('the brokers of a data folder do not run, and keep their messages', async () => {
@@ -124,7 +125,7 @@ test('the brokers of a data folder do not run, and keep their messages', async (
 
 test('options that need brokers are refused', async () => {
   for (const flag of ['--schema-registry', '--strict', '--topic=orders']) {
-    const { exitCode, stderr } = await runCommand(['up', '--brokers=0', '--nodes=1', flag]);
+    const { exitCode, stderr } = await runInProcess(['up', '--brokers=0', '--nodes=1', flag]);
     assert.is(exitCode, 2, stderr);
     assert.match(stderr, '--brokers 0');
   }

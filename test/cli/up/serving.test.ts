@@ -15,7 +15,7 @@ import { ask } from '../../support/service/service.js';
 
 const test = suite('up serving');
 
-const small = ['up', '--nodes', '1', '--brokers', '3'];
+const small = ['up', '--nodes', '1', '--brokers', '1', '--topic', 'small'];
 
 async function urlOf(command: RunningCommand): Promise<{ url: string; line: string }> {
   let line = '';

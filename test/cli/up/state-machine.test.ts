@@ -1,6 +1,6 @@
 /**
  * `conclave up --state-machine`, `conclave call` and `conclave upgrade`.
- * @long Each step is a process of its own.
+ * @long Each cluster is a process of its own.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,6 +12,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../../src/index.js';
 import { runCommand, startUp as up, type CommandResult } from '../../support/cli/command.js';
+import { runInProcess } from '../../support/cli/in-process.js';
 import { eventually } from '../../support/deadline.js';
 import { keysInEtcd, putInEtcd } from '../../support/etcd/etcd-gateway.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
@@ -27,6 +28,7 @@ const test = suite('up --state-machine');
 const withEtcd = onEtcd(test, 'a state machine of the command on etcd', { size: 1 });
 const folder = mkdtempSync(join(tmpdir(), 'conclave-'));
 const conclave = (...words: string[]): Promise<CommandResult> => runCommand(words, { TMPDIR: folder });
+const inProcess = (...words: string[]): Promise<CommandResult> => runInProcess(words);
 
 test.after(async () => {
   await conclave('down', '--all');
@@ -85,15 +87,15 @@ test('a detached definition in TypeScript may log, and down leaves its snapshot'
   );
   assert.is(started.exitCode, 0, started.stderr);
   const target = ['--token=t', '--url', (JSON.parse(started.stdout) as { url: string }).url];
-  const added = await conclave('call', 'add', 'ann', '-5', '"7"', '{"a":[]}', '\u001b[2J', ...target);
+  const added = await inProcess('call', 'add', 'ann', '-5', '"7"', '{"a":[]}', '\u001b[2J', ...target);
   assert.is(added.stdout, '["ann",-5,"7",{"a":[]},"\\u001b[2J"]\n', added.stderr);
-  assert.match((await conclave('call', ...target)).stdout, /^add +command$/m);
-  assert.match((await conclave('status', ...target)).stdout, /^replicates +notes, version 1$/m);
-  assert.match((await conclave('topic', 'list', ...target)).stderr, /^[^\n]*runs the state machine "notes"[^\n]*\n$/);
-  await conclave('call', 'add', 'last', ...target);
+  assert.match((await inProcess('call', ...target)).stdout, /^add +command$/m);
+  assert.match((await inProcess('status', ...target)).stdout, /^replicates +notes, version 1$/m);
+  assert.match((await inProcess('topic', 'list', ...target)).stderr, /^[^\n]*runs the state machine "notes"[^\n]*\n$/);
+  await inProcess('call', 'add', 'last', ...target);
   assert.match((await conclave('down', ...target)).stdout, 'stopped');
   assert.ok(readdirSync(join(data, 'node-1')).some((name) => name.startsWith('snapshot-')));
-  assert.match((await conclave('log', 'dump', data)).stdout, `"call":"add('last')"`);
+  assert.match((await inProcess('log', 'dump', data)).stdout, `"call":"add('last')"`);
 });
 
 test('a folder of a definition needs --state-machine', async () => {
@@ -115,7 +117,7 @@ test('up names a command that blocks the replay, and the corrected module opens 
   await Promise.all([first.ended, spinning]);
   const { exitCode, stderr } = await conclave('up', '--listen=0', '--timeout=8s', ...flags, blocking);
   const second = await up(...flags, gauge('corrected'));
-  const { stdout } = await conclave('call', 'level', '--url', second.url).finally(() => second.child.kill());
+  const { stdout } = await inProcess('call', 'level', '--url', second.url).finally(() => second.child.kill());
   await second.ended;
   assert.is(exitCode, 124);
   assert.match(stderr, /command "spin" has not returned at log index \d+\..* in place, under the same version/);
@@ -124,7 +126,7 @@ test('up names a command that blocks the replay, and the corrected module opens 
 
 test('call warns of broken JSON, and a throw in a built-in has the line of the command', async () => {
   const { url, child, ended } = await up('--nodes=1', '--state-machine', gauge('gauge'));
-  const { stderr } = await conclave('call', 'set', '{"a":1,}', '"[x"', '[]', '--url', url).finally(() => child.kill());
+  const { stderr } = await inProcess('call', 'set', '{"a":1,}', '"[x"', '[]', '--url', url).finally(() => child.kill());
   await ended;
   assert.equal(
     [stderr.match(/Argument \d .* is sent as a string/g)?.length, /Thrown at .*gauge\.mjs:5:/.test(stderr)],
@@ -135,14 +137,14 @@ test('call warns of broken JSON, and a throw in a built-in has the line of the c
 
 test("call's help has the default timeout, and its errors name commands and flags", async () => {
   const cluster = await up('--nodes=1', '--state-machine', gauge('gauge'));
-  await conclave('call', 'set', '1', '--url', cluster.url);
+  await inProcess('call', 'set', '1', '--url', cluster.url);
   await ask(cluster, 'POST /v1/nodes/1/pause');
-  const { stderr } = await conclave('call', 'set', '2', '--url', cluster.url).finally(() =>
+  const { stderr } = await inProcess('call', 'set', '2', '--url', cluster.url).finally(() =>
     cluster.child.kill('SIGKILL'),
   );
   await cluster.ended;
   assert.match(stderr, 'The timeout was 5000 ms');
-  const help = (await conclave('call', '--help')).stdout.replace(/\s+/g, ' ');
+  const help = (await inProcess('call', '--help')).stdout.replace(/\s+/g, ' ');
   assert.equal(
     [help.includes('default: 5s'), stderr.includes('with conclave node resume'), stderr.includes('details.requestId')],
     [true, true, false],
@@ -181,7 +183,7 @@ test("the guide's Python client loses and repeats no write while the leader and 
       balances,
       Array.from({ length: 100 }, (_, at) => at + 1),
     );
-    assert.is((await conclave('call', 'balance', 'ann', '--url', url)).stdout, '100\n');
+    assert.is((await inProcess('call', 'balance', 'ann', '--url', url)).stdout, '100\n');
   } finally {
     python.kill();
     cluster.child.kill();
@@ -194,7 +196,7 @@ test('a state machine with bytes runs without calls', async () => {
   const { url, child, ended } = await up('--nodes=1', '--state-machine', counter);
   try {
     assert.match((await conclave('actors', '--url', url)).stdout, /^store +1 +running +[\d.]+% +[\d.]+ MiB$/m);
-    assert.match((await conclave('call', '--url', url)).stderr, '"counter" works with bytes');
+    assert.match((await inProcess('call', '--url', url)).stderr, '"counter" works with bytes');
   } finally {
     child.kill('SIGINT');
   }
@@ -269,7 +271,7 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
     assert.equal([await call('tip', { requestId: 'tip' }), await call('refund')], [1, 'InvalidArgument']);
     assert.match((await ask(newer, 'GET /v1/calls')).text, '"commands":["pay","tip"],"queries":["euros"]');
     for (const name of ['refund', 'cents']) {
-      const { stderr } = await conclave('call', name, '--url', newer.url);
+      const { stderr } = await inProcess('call', name, '--url', newer.url);
       assert.match(stderr, /is in force.* conclave upgrade --url/);
     }
     const upgraded = await conclave('upgrade', ...place, '--state-machine', till('v2'));
@@ -327,7 +329,7 @@ withEtcd('a process without the version in force is not ready, until upgrade --u
   await putInEtcd(endpoints[0] ?? '', '/alone/import', Buffer.from('{}').toString('base64'));
   const place = ['--engine=etcd', '--endpoints', endpoints.join(), '--prefix', '/alone'];
   const older = await up(...place, '--state-machine', till('v1'));
-  await conclave('call', 'tip', '--url', older.url, '--timeout=60s');
+  await inProcess('call', 'tip', '--url', older.url, '--timeout=60s');
   const firstStart = await stop(older);
   assert.match(firstStart, 'Created a new state under the prefix /alone/');
   assert.match(firstStart, 'unfinished restore');
@@ -343,7 +345,7 @@ withEtcd('a process without the version in force is not ready, until upgrade --u
       assert.match(`${refusal.status} ${refusal.text}`, /^503 .*InvalidArgument.*lacks it.*"reason":"notInVersion"/);
     }
     const upgrade = (...more: string[]) =>
-      runCommand(['upgrade', '--url', newer.url, ...more], { CONCLAVE_TOKEN: 'secret' });
+      runInProcess(['upgrade', '--url', newer.url, ...more], { CONCLAVE_TOKEN: 'secret' });
     assert.match((await upgrade('--prefix=/alone')).stderr, 'Remove --prefix');
     assert.match((await upgrade()).stdout, 'now has version 2; it had version 1');
     assert.equal(JSON.parse((await upgrade('-o', 'json')).stdout), { from: 2, to: 2 });
@@ -379,7 +381,7 @@ withEtcd(
       async (service) => {
         const upgradeAfter = async (euros: number, ...more: string[]): Promise<string> => {
           await older.client(v1).pay(euros);
-          const { exitCode, stdout, stderr } = await conclave(
+          const { exitCode, stdout, stderr } = await inProcess(
             'upgrade',
             '--url',
             service.url,
@@ -406,7 +408,7 @@ withEtcd(
         assert.match(await upgradeAfter(1, '-o', 'json'), /^0 {"from":1,"to":2}\n.*Math\.random.*\n.*state\.salt/);
       },
     );
-    const { exitCode, stderr } = await conclave('upgrade', '--dry-run', '--prefix=/tried');
+    const { exitCode, stderr } = await inProcess('upgrade', '--dry-run', '--prefix=/tried');
     assert.match(`${exitCode} ${stderr}`, /^2 .*--dry-run needs --url/);
   },
 );
@@ -439,7 +441,7 @@ test('up says that it has created a state, and warns of an unfinished restore an
   mkdirSync(join(data, 'node-1.new'), { recursive: true });
   const module = write('seats.mjs', `export { default } from '${SEATS_MODULE.href}?v2';`);
   const service = await up('--nodes=1', '--data', data, '--state-machine', module);
-  const refusal = await conclave('upgrade', '--url', service.url);
+  const refusal = await inProcess('upgrade', '--url', service.url);
   const stderr = await stop(service);
   for (const text of [`Created a new state in ${data}`, 'unfinished restore', '"fee" of swap()'])
     assert.match(stderr, text);
