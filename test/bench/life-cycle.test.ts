@@ -8,7 +8,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCommand, type RunningCommand } from '../support/cli/command.js';
+import { programs } from '../../src/cli/programs.js';
+import { startCommand, startProgram, type RunningCommand } from '../support/cli/command.js';
+import { isInFull } from '../support/in-full.js';
 import { repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('life cycle of a load');
@@ -26,7 +28,11 @@ function save(name: string, content: string): string {
   return join(folder, name);
 }
 
-const bench = (path: string, ...flags: string[]): RunningCommand => startCommand(['bench', path, ...BRIEF, ...flags]);
+/** The program that `conclave bench` starts. Only the tests of signals need the command's process around it. */
+const bench = (path: string, ...flags: string[]): RunningCommand =>
+  startProgram(programs.bench, [path, ...BRIEF, ...flags]);
+const benchInCommand = (path: string, ...flags: string[]): RunningCommand =>
+  startCommand(['bench', path, ...BRIEF, ...flags]);
 
 for (const ending of ['a timeout', 'Ctrl-C']) {
   test(`after ${ending}, finished rows are kept, loads are torn down, and the command ends`, async () => {
@@ -37,7 +43,7 @@ for (const ending of ['a timeout', 'Ctrl-C']) {
         { name: 'second', operation: () => new Promise(() => console.log('hanging')) },
       ];`;
     const json = save('run.json', '');
-    const command = bench(
+    const command = benchInCommand(
       save('two.mjs', source),
       '--json',
       json,
@@ -80,7 +86,7 @@ test("the checkout's instance of a load imports the checkout as conclave", async
 test('a second Ctrl-C skips the teardown, and removes the temporary folder', async () => {
   const source = `process.env.TMPDIR = ${JSON.stringify(folder)};
     export const operation = () => new Promise(() => process.kill(process.pid, 'SIGINT')), teardown = operation;`;
-  const { exitCode, stderr } = await bench(save('twice.mjs', source), '--durability', 'os').ended;
+  const { exitCode, stderr } = await benchInCommand(save('twice.mjs', source), '--durability', 'os').ended;
   assert.is(exitCode, 130);
   assert.not.match(stderr, 'has not finished');
   assert.not.match(readdirSync(folder).join(), 'conclave-bench-');
@@ -92,7 +98,7 @@ test('a repeated SIGTERM does not cut the teardown short', async () => {
       process.kill(process.pid, 'SIGTERM');
       console.log('torn down');
     }`;
-  assert.match((await bench(save('signals.mjs', source)).ended).stdout, 'torn down');
+  assert.match((await benchInCommand(save('signals.mjs', source)).ended).stdout, 'torn down');
 });
 
 test('loads beside an operation get a warning', async () => {
@@ -157,7 +163,7 @@ test('a saved run is long enough for recurring stalls, and a compared run takes 
   const path = save('lengths.mjs', `export const maxOperations = 5, operation = ${READ};`);
   const json = join(folder, 'lengths.json');
   const savedLength = async (...flags: string[]): Promise<unknown> => {
-    await startCommand(['bench', path, '--nodes=1', '--repeats=1', '--json', json, ...flags]).ended;
+    await startProgram(programs.bench, [path, '--nodes=1', '--repeats=1', '--json', json, ...flags]).ended;
     return /"runMs": (\d+)/.exec(readFileSync(json, 'utf8'))?.[1];
   };
   assert.is(await savedLength('--warm-up-ms=0'), '400');
@@ -167,10 +173,12 @@ test('a saved run is long enough for recurring stalls, and a compared run takes 
 });
 
 test('the examples run, and a profile survives a killed leader', async () => {
-  const produced = await bench(join(root, 'bench/examples/producer.mjs'), '--rate', '50', '--charts', folder).ended;
+  const sizes = isInFull ? [] : ['--only', 'produce 16384 B'];
+  const produced = await bench(join(root, 'bench/examples/producer.mjs'), ...sizes, '--rate', '50', '--charts', folder)
+    .ended;
   assert.is(produced.exitCode, 0, produced.stderr);
   assert.match(readFileSync(join(folder, 'latency.svg'), 'utf8'), 'p99 of produce 16384 B');
-  const flags = ['--only', 'leader killed', '--nodes', '3', '--run-ms', '1000', '--profile'];
+  const flags = ['--only', 'leader killed', '--nodes', '3', '--rate', '100', '--run-ms', '1000', '--profile'];
   const { stdout } = await bench(join(root, 'bench/examples/leader-faults.mjs'), ...flags).ended;
   assert.match(stdout, /\nleader killed +3 .*BUSY TIME/s);
 });

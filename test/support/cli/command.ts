@@ -27,10 +27,20 @@ export interface RunningCommand {
 export function startCommand(
   words: readonly string[],
   environment: Readonly<Record<string, string>> = {},
+  deadlineMs?: number,
+): RunningCommand {
+  return startProgram(mainFile, words, environment, deadlineMs);
+}
+
+/** As `startCommand`, for one of the `programs` to which the command passes its words. */
+export function startProgram(
+  file: string,
+  words: readonly string[],
+  environment: Readonly<Record<string, string>> = {},
   deadlineMs = 120_000,
 ): RunningCommand {
   const { FORCE_COLOR: _force, NO_COLOR: _no, ...inherited } = process.env;
-  const child = spawn(process.execPath, [mainFile, ...words], {
+  const child = spawn(process.execPath, [file, ...words], {
     env: { ...inherited, ...environment },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
