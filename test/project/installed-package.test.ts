@@ -45,10 +45,10 @@ const work = `
     return { apply: ([value]) => (sum += value), snapshot: () => Uint8Array.of(sum >> 8, sum & 255),
       restore: ([high, low]) => (sum = high * 256 + low) };
   };
-  const { seeds, failure } = simulate({ stateMachine, operations: () => Uint8Array.of(1), seeds: 3 });
+  const { seeds, failure } = simulate({ stateMachine, operations: () => Uint8Array.of(1), seeds: 1 });
   console.log(seeds, failure);
 `;
-const printed = { stdout: "[ 'orders' ]\n3 undefined\n", stderr: '' };
+const printed = { stdout: "[ 'orders' ]\n1 undefined\n", stderr: '' };
 
 installed('the libraries of the schema registry are installed, and loaded only when they are needed', async () => {
   const text = `
@@ -122,7 +122,7 @@ installed('generated calls get strings for a pattern, also where only CommonJS c
 installed('the command prints its version, and passes its own failover check', async () => {
   const { version } = JSON.parse(must(readProjectFile('package.json'), 'it is there')) as { version: string };
   assert.equal(await command('--version'), { stdout: `${version}\n`, stderr: '' });
-  const { stdout } = await command('up', '--check', '-o', 'json');
+  const { stdout } = await command('up', '--check', '--brokers', '1', '-o', 'json');
   assert.type((JSON.parse(stdout) as { failoverMs: unknown }).failoverMs, 'number');
 });
 

@@ -1,6 +1,6 @@
-/** The packages as a user gets them: packed once per test run, and installed by npm into an empty folder. */
+/** The packages as a user gets them: packed, and installed by npm into an empty folder, once per test run. */
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -53,8 +53,8 @@ export async function runProgram(
   }
 }
 
-/** Runs a script of the project once per test run. The first test file that asks runs it, and the others wait. */
-async function runOnce(name: string, nodeArguments: (folder: string) => string[]): Promise<string> {
+/** Fills a folder once per test run. The first test file that asks fills it, and the others wait. */
+async function fillOnce(name: string, fill: (folder: string) => Promise<unknown>): Promise<string> {
   const folder = join((process.env[PACKAGES] ??= makePackagesFolder()), name);
   const written = `${folder}.written`;
   const failed = `${folder}.failed`;
@@ -64,7 +64,7 @@ async function runOnce(name: string, nodeArguments: (folder: string) => string[]
   );
   if (isFirst) {
     try {
-      await runProgram(fileURLToPath(repositoryRoot), process.execPath, nodeArguments(folder));
+      await fill(folder);
       writeFileSync(written, '');
     } catch (error) {
       writeFileSync(failed, '');
@@ -76,15 +76,18 @@ async function runOnce(name: string, nodeArguments: (folder: string) => string[]
   return folder;
 }
 
+const runScript = (...words: string[]): Promise<Output> =>
+  runProgram(fileURLToPath(repositoryRoot), process.execPath, words);
+
 /** Packages contain the declaration files, which `npm test` does not build. */
 export async function buildTypes(): Promise<void> {
-  await runOnce('types', () => ['src/build/build.js', '--types']);
+  await fillOnce('types', () => runScript('src/build/build.js', '--types'));
 }
 
 /** Resolves to the path of a package that `npm run package` has written. */
 export async function packed(name: string): Promise<string> {
   await buildTypes();
-  const folder = await runOnce(name, (out) => [PACKER, '--out', out, name]);
+  const folder = await fillOnce(name, (out) => runScript(PACKER, '--out', out, name));
   return join(folder, ...readdirSync(folder));
 }
 
@@ -100,13 +103,17 @@ export function listFiles(folder: string): string[] {
   return files.map(({ parentPath, name }) => relative(folder, join(parentPath, name))).sort();
 }
 
+/** Each caller gets its own copy of the folder into which npm has installed the package. */
 export async function installPackage(): Promise<InstalledPackage> {
   const tarball = await packed('tarball');
+  const original = await fillOnce('installation', (empty) => {
+    writeFileSync(join(empty, 'package.json'), '{ "private": true }');
+    return runProgram(empty, 'npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', tarball]);
+  });
   const folder = mkdtempSync(join(tmpdir(), 'conclave-package-'));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   try {
-    writeFileSync(join(folder, 'package.json'), '{ "private": true }');
-    await runProgram(folder, 'npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', tarball]);
+    cpSync(original, folder, { recursive: true, verbatimSymlinks: true });
     return { folder, tarball, files: listFiles(join(folder, 'node_modules/conclave')), remove };
   } catch (error) {
     remove();
