@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { buildTypes } from '../support/project/installed-package.js';
 import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
 
 const test = suite('the types that the public API names');
@@ -16,9 +17,7 @@ function entryPoints(): string[] {
     exports: Record<string, { types?: string }>;
   };
   return Object.values(exports).flatMap(({ types }) =>
-    types === undefined
-      ? []
-      : join(fileURLToPath(repositoryRoot), types.replace('dist/types/', '').replace(/\.d\.ts$/, '.ts')),
+    types === undefined ? [] : join(fileURLToPath(repositoryRoot), types),
   );
 }
 
@@ -57,7 +56,8 @@ function reachedTypes(checker: ts.TypeChecker, exported: ReadonlySet<ts.Symbol>)
   return reached;
 }
 
-test('an entry point exports each interface and class that a public member names', () => {
+test('an entry point exports each interface and class that a public member names', async () => {
+  await buildTypes();
   const files = entryPoints();
   const program = ts.createProgram(files, { module: ts.ModuleKind.NodeNext, types: [], lib: ['lib.esnext.d.ts'] });
   const checker = program.getTypeChecker();

@@ -15,6 +15,7 @@ import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
+import { isInFull } from '../support/in-full.js';
 import { readBank, readCodeBlocks, readPages } from '../support/project/pages.js';
 import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
 import { withMarkedResults, wrongResults } from '../support/project/stated-results.js';
@@ -33,6 +34,7 @@ const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
 };
 
 const DECLARES_TEST = /^test\(/m;
+const NAMED_FILE = /^\/\/ ([\w-]+\.m?js)\n/;
 
 /** Runs a program, and returns the results in its comments that are wrong. */
 async function runExample(cwd: string, name: string, code: string): Promise<string[]> {
@@ -85,10 +87,12 @@ const { scripts } = JSON.parse(must(readProjectFile('package.json'), 'the packag
 for (const { path, blocks } of pages) {
   const programs = blocks.filter(({ language, quotes }) => language === 'js' && quotes !== 'part of recipe');
   for (const [at, { code, line }] of programs.entries()) {
+    // The run of its tests twice, below, has the same checks.
+    if (!isInFull && DECLARES_TEST.test(code) && !NAMED_FILE.test(code)) continue;
     examples(
       `${path}: the program at line ${line} runs to its end, and prints the results that it states`,
       async () => {
-        const name = /^\/\/ ([\w-]+\.m?js)\n/.exec(code)?.[1] ?? `block-${at}.js`;
+        const name = NAMED_FILE.exec(code)?.[1] ?? `block-${at}.js`;
         assert.equal(await runExample(join(folder, path.replaceAll('/', '-')), name, code), []);
       },
     );

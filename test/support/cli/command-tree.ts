@@ -20,10 +20,16 @@ export function allVerbs(path: readonly string[] = []): Verb[] {
   return [{ name: path.join(' '), required: usage.match(/<[^>]+>/g) ?? [], flags }];
 }
 
+/** By the words of the command. Each costs a new parser of all commands. */
+const helps = new Map<string, string>();
+
 /** Empty for a command that prints its own help. */
 export function helpOf(path: readonly string[]): string {
+  const known = helps.get(path.join(' '));
+  if (known !== undefined) return known;
   let help = '';
   parseCommandLine([...path, '--help'], { stdout: (text) => (help += text), columns: 1_000 });
+  helps.set(path.join(' '), help);
   return help;
 }
 
