@@ -381,7 +381,7 @@ withEtcd(
       async (service) => {
         const upgradeAfter = async (euros: number, ...more: string[]): Promise<string> => {
           await older.client(v1).pay(euros);
-          const { exitCode, stdout, stderr } = await inProcess(
+          const { exitCode, stdout, stderr } = await conclave(
             'upgrade',
             '--url',
             service.url,
