@@ -22,7 +22,7 @@
     <dependency>
       <groupId>test.conclave</groupId>
       <artifactId>conclave-junit</artifactId>
-      <version>1.3.0</version>
+      <version>1.4.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
