@@ -2,7 +2,7 @@
 import { capital, listHandles, listOptions, type Handle, type Method } from '../../../src/launchers/generator/calls.js';
 import { exported } from '../../../src/launchers/generator/go.js';
 import { snake } from '../../../src/launchers/generator/python.js';
-import { optionTable, rowsOf } from './options.js';
+import { optionTable, rowsOf, type OptionRow } from './options.js';
 
 /** The handles that a call returns. The cluster has a method of its own for each of the others. */
 const TITLES: Readonly<Record<string, string>> = {
@@ -24,15 +24,35 @@ export function describeLauncherOptions(): string {
 
 function describeHandle({ name, about, fields, methods }: Handle): string {
   const title = TITLES[name] ?? `\`${name}(${Object.keys(fields).join(', ')})\``;
-  return [`## ${title}`, about, ...methods.map(describeMethod)].join('\n\n');
+  return [`## ${title}`, about, ...methods.map((method, at) => describeMethod(method, methods.slice(0, at)))].join(
+    '\n\n',
+  );
 }
 
-function describeMethod({ name, args, options, does, defaultWaitMs }: Method): string {
+/** Options that an earlier method of the handle has too are only named, if there are several. */
+function describeMethod(method: Method, earlier: readonly Method[]): string {
+  const { name, args, options, does, defaultWaitMs } = method;
   const call = `**\`${name}(${Object.keys(args).join(', ')})\`**`;
   const isOneWord = snake(name) === name && exported(name) === capital(name);
   const names = isOneWord ? call : `${call}, \`${snake(name)}\`, \`${exported(name)}\``;
-  const { timeoutMs, ...own } = options?.fields ?? {};
   const wait = defaultWaitMs === null ? '' : ` It waits ${defaultWaitMs / 1_000} s by default.`;
-  const line = `${names}${timeoutMs === undefined ? '' : '⏱'} ${does}.${wait}`;
-  return Object.keys(own).length === 0 ? line : `${line}\n\n${optionTable('option', rowsOf(own))}`;
+  const rows = optionRows(method);
+  const first = earlier.find((other) => sharedRows(rows, other).length > 1);
+  const shared = first === undefined ? [] : sharedRows(rows, first);
+  const own = rows.filter((row) => !shared.includes(row));
+  const list = new Intl.ListFormat('en-GB').format(shared.map(([option]) => option));
+  const taken = first === undefined ? '' : ` It takes ${list} as \`${first.name}()\` does.`;
+  const line = `${names}${options?.fields['timeoutMs'] === undefined ? '' : '⏱'} ${does}.${wait}${taken}`;
+  return own.length === 0 ? line : `${line}\n\n${optionTable('option', own)}`;
+}
+
+/** The page explains `timeoutMs` once, for all methods. */
+function optionRows({ options }: Method): OptionRow[] {
+  const { timeoutMs: _timeoutMs, ...fields } = options?.fields ?? {};
+  return rowsOf(fields);
+}
+
+function sharedRows(rows: readonly OptionRow[], other: Method): OptionRow[] {
+  const known = optionRows(other).map(String);
+  return rows.filter((row) => known.includes(String(row)));
 }

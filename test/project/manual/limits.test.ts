@@ -2,6 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
+import { readPages } from '../../support/project/pages.js';
 import { listProjectFiles, readProjectFile } from '../../support/project/repository.js';
 import { LIMIT_CONSTANTS } from './limit-constants.js';
 
@@ -52,6 +53,16 @@ test('each row with a figure has a constant, apart from those that no single con
   assert.equal(
     rows.filter((row) => !known.some((words) => row.startsWith(words))),
     [],
+  );
+});
+
+test('no other page repeats the limit of request ids', () => {
+  const figure = valueOf('request-id-table MAX_REQUEST_IDS').toLocaleString('en-US');
+  const statesIt = (line: string): boolean => line.includes(figure) && /request ?id|\bids of your own/i.test(line);
+  const stating = readPages().filter(({ text }) => text.split('\n').some(statesIt));
+  assert.equal(
+    stating.map(({ path }) => path),
+    ['src/docs/reference/limits.md'],
   );
 });
 
