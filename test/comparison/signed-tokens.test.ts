@@ -14,11 +14,10 @@ import * as assert from 'uvu/assert';
 import { javaArguments, SHORT_RUN } from '../../bench/kafka/jars.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { ServerProcesses } from '../../bench/peers/server-processes.js';
-import { startCluster } from '../../src/index.js';
 import { saslAuthenticate, saslHandshake } from '../../src/kafka/protocol/schemas/authentication.js';
 import { SigningKeys } from '../../src/kafka/broker/security/signing-keys.js';
 import { makeCertificates, opensslProgram } from '../support/kafka/certificates.js';
-import { withCluster } from '../support/clusters.js';
+import { startTestCluster, withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import { isInFull } from '../support/in-full.js';
@@ -246,7 +245,7 @@ test('the JAAS options name the stores for the key server, whose redirects are f
   const attempt = async (path: string, options: string): Promise<string> => {
     const config = settingsFor(`https://127.0.0.1:${(server.address() as AddressInfo).port}${path}?key=s3cret`);
     config[`${OF_LISTENER}.sasl.jaas.config`] = `${PACKAGE}.OAuthBearerLoginModule required ${options};`;
-    await using cluster = await startCluster(optionsFor(config));
+    await using cluster = await startTestCluster(optionsFor(config));
     const settings = JSON.stringify(await cluster.broker(1).settings());
     assert.match(settings, `${path}?[hidden]`);
     assert.not.match(settings, 's3cret');
@@ -269,7 +268,7 @@ test('a JAAS option without effect gets a warning', () =>
     const login = { [`${OF_LISTENER}.sasl.jaas.config`]: `${PACKAGE}.OAuthBearerLoginModule required ${options};` };
     const { nodes, brokers } = optionsFor({ ...settingsFor(writeKeys(folder)), ...login });
     const onWarning = (warning: string): void => void warnings.push(warning);
-    await (await startCluster({ nodes, brokers: { ...brokers, onWarning } })).stop();
+    await (await startTestCluster({ nodes, brokers: { ...brokers, onWarning } })).stop();
     assert.match(warnings.join('\n'), /no effect here: oauth.check.audience, user_eve, ssl.truststore.location$/m);
   }));
 
@@ -311,7 +310,7 @@ test('settings under which tokens would not be checked are refused', async () =>
   ];
   for (const [config, expected] of cases)
     assert.match(
-      await startCluster(optionsFor(config)).then((cluster) => cluster.stop().then(String), String),
+      await startTestCluster(optionsFor(config)).then((cluster) => cluster.stop().then(String), String),
       expected,
     );
 });

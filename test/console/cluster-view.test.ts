@@ -6,10 +6,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Locator, Page } from 'playwright-core';
 import { must } from '../../src/base/errors/assert.js';
-import { startCluster, type Cluster } from '../../src/index.js';
+import type { Cluster } from '../../src/index.js';
 import { placeNodes, RING } from '../../src/console/state/ring.js';
 import { startService, type Service } from '../../src/service/service.js';
-import { registerBrokers } from '../support/clusters.js';
+import { registerBrokers, startTestCluster } from '../support/clusters.js';
 import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.js';
 import { eventually } from '../support/deadline.js';
 
@@ -17,7 +17,7 @@ const test = suite('page: the cluster');
 
 let cluster: Cluster;
 const { inBrowser, onPage, browser } = browsing(test, async () => {
-  cluster = await startCluster({ nodes: 3, brokerSessionTimeoutMs: 600_000 });
+  cluster = await startTestCluster({ nodes: 3, brokerSessionTimeoutMs: 600_000 });
   await registerBrokers(cluster.store(), 3);
   return cluster;
 });

@@ -7,7 +7,8 @@ import type { Locator, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
-import { changedSettingsOf, startCluster, type Cluster } from '../../src/index.js';
+import { changedSettingsOf, type Cluster } from '../../src/index.js';
+import { startTestCluster } from '../support/clusters.js';
 import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
 import { eventually } from '../support/deadline.js';
 
@@ -15,7 +16,7 @@ const test = suite('page: topics, groups and clients');
 
 let cluster: Cluster;
 const { inBrowser, onPage } = browsing(test, async () => {
-  cluster = await startCluster({ nodes: 1, brokers: { count: 2, advice: true }, proposalTimeoutMs: 60_000 });
+  cluster = await startTestCluster({ nodes: 1, brokers: { count: 2, advice: true }, proposalTimeoutMs: 60_000 });
   return cluster;
 });
 

@@ -6,7 +6,8 @@ import kafkajs, { Kafka, logLevel, Partitioners } from 'kafkajs';
 import type { Locator, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../src/index.js';
+import type { Cluster } from '../../src/index.js';
+import { startTestCluster } from '../support/clusters.js';
 import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
 
 const test = suite('page: faults, settings and ACLs');
@@ -16,7 +17,7 @@ let cluster: Cluster;
 const { inBrowser, onPage } = browsing(test, async () => {
   const security = { sasl: { users: { admin: PASSWORD } }, authorization: { superUsers: ['admin'] } };
   const brokers = { count: 2, ...security, config: { 'log.retention.hours': 2, 'num.io.threads': 5 } };
-  cluster = await startCluster({ nodes: 1, brokers, brokerSessionTimeoutMs: 600_000 });
+  cluster = await startTestCluster({ nodes: 1, brokers, brokerSessionTimeoutMs: 600_000 });
   return cluster;
 });
 const hash = '#/cluster';

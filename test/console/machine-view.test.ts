@@ -5,10 +5,10 @@
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../src/index.js';
+import type { Cluster } from '../../src/index.js';
 import bank from '../support/machines/bank-machine.js';
 import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.js';
-import { withCluster } from '../support/clusters.js';
+import { startTestCluster, withCluster } from '../support/clusters.js';
 import { seats, SEATS_MODULE } from '../support/machines/seats-machine.js';
 import { hotel, HOTEL_MODULE } from '../support/machines/hotel-machine.js';
 import { withService } from '../support/service/service.js';
@@ -19,7 +19,7 @@ const test = suite('page: a state machine');
 let cluster: Cluster;
 const { inBrowser, browser } = browsing(test, async () => {
   const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
-  cluster = await startCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
+  cluster = await startTestCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
   return cluster;
 });
 

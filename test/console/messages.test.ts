@@ -6,7 +6,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Locator, Page } from 'playwright-core';
 import { must } from '../../src/base/errors/assert.js';
-import { startCluster, type Cluster } from '../../src/index.js';
+import type { Cluster } from '../../src/index.js';
+import { startTestCluster } from '../support/clusters.js';
 import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
 import { eventually } from '../support/deadline.js';
 
@@ -14,7 +15,7 @@ const test = suite('page: messages and schemas');
 
 let cluster: Cluster;
 const { inBrowser, onPage } = browsing(test, async () => {
-  cluster = await startCluster({ nodes: 1, brokers: 3, schemaRegistry: true });
+  cluster = await startTestCluster({ nodes: 1, brokers: 3, schemaRegistry: true });
   return cluster;
 });
 

@@ -5,13 +5,13 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
-import { startCluster } from '../../src/index.js';
+import { startTestCluster } from '../support/clusters.js';
 import { browsing } from '../support/service/browser.js';
 
 const test = suite('page: regions');
 
 const { inBrowser, onPage } = browsing(test, async () => {
-  const cluster = await startCluster({
+  const cluster = await startTestCluster({
     nodes: 7,
     regions: [
       [1, 2, 3],

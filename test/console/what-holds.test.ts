@@ -5,7 +5,8 @@
 import type { Locator, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../src/index.js';
+import type { Cluster } from '../../src/index.js';
+import { startTestCluster } from '../support/clusters.js';
 import { browsing, press } from '../support/service/browser.js';
 
 const test = suite('page: what is shown holds');
@@ -13,7 +14,7 @@ const test = suite('page: what is shown holds');
 let cluster: Cluster;
 const { inBrowser, onPage } = browsing(test, async () => {
   const config = { 'num.partitions': 2, 'default.replication.factor': 1, 'log.retention.hours': 1 };
-  cluster = await startCluster({ nodes: 1, brokers: { count: 2, config } });
+  cluster = await startTestCluster({ nodes: 1, brokers: { count: 2, config } });
   return cluster;
 });
 

@@ -4,10 +4,10 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type ClusterError } from '../../src/index.js';
+import type { ClusterError } from '../../src/index.js';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 import bank from '../support/machines/bank-machine.js';
-import { codeOf, equalState, leaderAndFollowers, withCluster } from '../support/clusters.js';
+import { codeOf, equalState, leaderAndFollowers, startTestCluster, withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('the client of a definition');
@@ -88,7 +88,7 @@ test('a removed command stops the start until a snapshot covers it', () =>
     // As after a crash.
     const folder = join(dataDir, 'node-1');
     for (const name of readdirSync(folder)) if (name.startsWith('snapshot-')) rmSync(join(folder, name));
-    await rejects(startCluster(changed), /entry \d+: The log contains the command "note"/);
+    await rejects(startTestCluster(changed), /entry \d+: The log contains the command "note"/);
     await withCluster('snapshot', options, (cluster) => cluster.node(1).takeSnapshot());
     await withCluster('changed', changed, async (cluster) =>
       assert.equal(await cluster.client(bank).notes(), ['kept']),
@@ -97,8 +97,13 @@ test('a removed command stops the start until a snapshot covers it', () =>
 
 test('a definition does not open the folder of a state machine with bytes and the same name', () =>
   withDataDir(async (dataDir) => {
-    await (await startCluster({ stateMachine: new URL('counter-machine.js', stateMachine), dataDir, nodes: 1 })).stop();
-    await rejects(startCluster({ stateMachine: new URL('?name=counter', stateMachine), dataDir }), /counter \(typed\)/);
+    await (
+      await startTestCluster({ stateMachine: new URL('counter-machine.js', stateMachine), dataDir, nodes: 1 })
+    ).stop();
+    await rejects(
+      startTestCluster({ stateMachine: new URL('?name=counter', stateMachine), dataDir }),
+      /counter \(typed\)/,
+    );
   }));
 
 test.run();

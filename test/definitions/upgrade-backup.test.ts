@@ -15,14 +15,14 @@ import { startObservedCluster } from '../../src/cluster/start-cluster.js';
 import { upgradeAtStart } from '../../src/cluster/upgrade-definition.js';
 import { nextBackupName } from '../../src/consensus/storage/backup-names.js';
 import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
-import { inspectSnapshot, restoreSnapshot, startCluster } from '../../src/index.js';
+import { inspectSnapshot, restoreSnapshot } from '../../src/index.js';
 import { onWindows } from '../../src/base/platform/system.js';
 import { StartDeadline } from '../../src/consensus/client/waiting.js';
 import { BuiltInCommand, encodeCall } from '../../src/definitions/format.js';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 import { mainFile } from '../support/cli/command.js';
 import { withUp } from '../support/cli/up.js';
-import { withCluster } from '../support/clusters.js';
+import { startTestCluster, withCluster } from '../support/clusters.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { moduleOf, v1 } from '../support/machines/till.js';
 import { readCodeBlocks } from '../support/project/pages.js';
@@ -87,7 +87,9 @@ test('only a raised version is saved, and under a name that is free', () =>
 test('a state that was saved after a differing replay is marked, and the next equal replay saves it again', () =>
   withDataDir(async (dataDir) => {
     const start = (parameters: string) =>
-      warningsOf(async () => (await startCluster({ ...at(dataDir, 1, 3), stateMachine: ledgerAt(parameters) })).stop());
+      warningsOf(async () =>
+        (await startTestCluster({ ...at(dataDir, 1, 3), stateMachine: ledgerAt(parameters) })).stop(),
+      );
     await withCluster('first', at(dataDir, 1, 3), (cluster) => cluster.client(ledger).add(7));
     removeSnapshots(dataDir);
     for (let run = 0; run < 2; run += 1)
@@ -134,7 +136,7 @@ test('a migrate that fails its trial saves nothing', () =>
     await withCluster('first', { ...at(dataDir, 1), stateMachine: moduleOf('v1') }, (cluster) =>
       cluster.client(v1).pay(13),
     );
-    await rejects(startCluster({ dataDir, stateMachine: moduleOf('v2') }), /unlucky/);
+    await rejects(startTestCluster({ dataDir, stateMachine: moduleOf('v2') }), /unlucky/);
     assert.equal(backupsIn(dataDir), []);
   }));
 

@@ -2,8 +2,7 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../src/index.js';
-import { withCluster } from '../support/clusters.js';
+import { startTestCluster, withCluster } from '../support/clusters.js';
 import { removeSnapshots, withDataDir } from '../support/storage/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import impure from '../support/machines/impure-machine.js';
@@ -28,7 +27,7 @@ test('a data folder switches at its start, keeps its request ids, and then refus
       await rejects(cluster.client(v1).tip(), /Version 2 .* has no command "tip"/);
     });
     const message = /upgraded to version 2, but this definition has version 1/;
-    await rejects(startCluster(optionsOf('v1')), { code: 'UnsupportedVersion', message });
+    await rejects(startTestCluster(optionsOf('v1')), { code: 'UnsupportedVersion', message });
     await withCluster('without previous', optionsOf('v2Alone'), async (cluster) =>
       assert.is(await cluster.client(v2).refund(), 70),
     );
@@ -38,7 +37,7 @@ test('a start with older code does not warn of a missing snapshot', () =>
   withDataDir(async (dataDir) => {
     await withCluster('newer', { stateMachine: moduleOf('v2'), dataDir }, (cluster) => cluster.client(v2).refund());
     const start = () =>
-      rejects(startCluster({ stateMachine: moduleOf('v1'), dataDir }), { code: 'UnsupportedVersion' });
+      rejects(startTestCluster({ stateMachine: moduleOf('v1'), dataDir }), { code: 'UnsupportedVersion' });
     assert.equal(await warningsOf(start), []);
     removeSnapshots(dataDir);
     assert.equal(await warningsOf(start), []);
@@ -58,7 +57,7 @@ test('a migrate that throws fails the start with its line, and leaves the folder
   withDataDir(async (dataDir) => {
     const options = { stateMachine: moduleOf('v1'), dataDir, nodes: 1 };
     await withCluster('first', options, (cluster) => cluster.client(v1).pay(13));
-    await rejects(startCluster({ ...options, stateMachine: moduleOf('v3') }), {
+    await rejects(startTestCluster({ ...options, stateMachine: moduleOf('v3') }), {
       code: 'InvalidArgument',
       stack: /13 is unlucky[^]*till\.[jt]s:\d+/,
     });

@@ -3,8 +3,8 @@
  * @long Consumers join groups.
  */
 import { suite } from 'uvu';
-import { connectKafka, startCluster, type Cluster, type ConnectedKafka } from '../../src/index.js';
-import { rethrowPrintable } from '../support/clusters.js';
+import { connectKafka, type Cluster, type ConnectedKafka } from '../../src/index.js';
+import { rethrowPrintable, startTestCluster } from '../support/clusters.js';
 import { helperCases } from './helper-cases.js';
 
 const test = suite('helpers');
@@ -13,7 +13,7 @@ let cluster: Cluster;
 let connected: ConnectedKafka;
 test.before(async () => {
   const brokers = { count: 2, strict: true, initialRebalanceDelayMs: 0 };
-  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers });
+  cluster = await startTestCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers });
   connected = await connectKafka({ bootstrapServers: cluster.bootstrapServers.join() });
 });
 test.after(async () => {

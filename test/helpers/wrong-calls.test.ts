@@ -6,8 +6,8 @@ import { runInNewContext } from 'node:vm';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster, type ClusterError } from '../../src/index.js';
-import { codeOf, withCluster } from '../support/clusters.js';
+import type { Cluster, ClusterError } from '../../src/index.js';
+import { codeOf, startTestCluster, withCluster } from '../support/clusters.js';
 
 const test = suite('wrong calls of helpers');
 
@@ -16,7 +16,11 @@ const FOR_EVER = { timeoutMs: 2 ** 40 };
 
 let cluster: Cluster;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: { count: 2, autoCreateTopics: false } });
+  cluster = await startTestCluster({
+    nodes: 1,
+    proposalTimeoutMs: 60_000,
+    brokers: { count: 2, autoCreateTopics: false },
+  });
   await cluster.store().createTopic('orders', { partitions: 2, replicationFactor: 1 });
 });
 test.after(() => cluster.stop());

@@ -7,9 +7,9 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readMetadata, startCluster, type ClusterMetadata, type ClusterOptions } from '../../src/index.js';
+import { readMetadata, type ClusterMetadata, type ClusterOptions } from '../../src/index.js';
 import { must } from '../../src/base/errors/assert.js';
-import { codeOf, registerBrokers, withCluster } from '../support/clusters.js';
+import { codeOf, registerBrokers, startTestCluster, withCluster } from '../support/clusters.js';
 import { nodeFolders, withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('read metadata');
@@ -63,7 +63,7 @@ test('refused: a folder without a cluster, one in use, one of another state mach
       assert.is(await codeOf(readMetadata(dataDir)), 'DataDirInUse');
     });
     assert.is(await codeOf(readMetadata(dataDir)), 'InvalidArgument');
-    await (await startCluster({ dataDir, stateMachine: counterMachine })).stop();
+    await (await startTestCluster({ dataDir, stateMachine: counterMachine })).stop();
   }));
 
 test.run();

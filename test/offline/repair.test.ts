@@ -8,10 +8,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { repair, startCluster, type Cluster } from '../../src/index.js';
+import { repair, type Cluster } from '../../src/index.js';
 import { readSurvivingLog, type SurvivingLog } from '../../src/offline/surviving-log.js';
 import { createNodeDisk } from '../../src/consensus/storage/node-disk.js';
-import { codeOf, equalState, registerBrokers, withCluster } from '../support/clusters.js';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../support/clusters.js';
 import { damageEnd, damageEntries, damageSnapshot } from '../support/storage/damaged-files.js';
 import { damageLog, withDataDir } from '../support/storage/data-dirs.js';
 
@@ -91,7 +91,7 @@ test('if each damaged record is intact on some node, everything is restored', ()
     damageEntries(dataDir, 1, 10, 20);
     damageEntries(dataDir, 2, 25, 32);
     damageEnd(dataDir, 3, 35);
-    assert.is(await codeOf(startCluster({ dataDir })), 'CorruptLog');
+    assert.is(await codeOf(startTestCluster({ dataDir })), 'CorruptLog');
     const termBefore = Math.max(...[1, 2, 3].map((id) => survivingLog(dataDir, id).term));
     const report = await repair(dataDir);
     assert.equal([report.lost, report.lastIndex], [[], last]);

@@ -14,12 +14,11 @@ import {
   repair,
   restoreSnapshot,
   saveSnapshot,
-  startCluster,
   type ClusterMetadata,
   type DumpedEntry,
 } from '../../src/index.js';
 import { must } from '../../src/base/errors/assert.js';
-import { codeOf, equalState, registerBrokers, withCluster } from '../support/clusters.js';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../support/clusters.js';
 import { damageEntries, recordsOf } from '../support/storage/damaged-files.js';
 import { damageLog, incarnationOf, withDataDir } from '../support/storage/data-dirs.js';
 
@@ -59,7 +58,7 @@ test('recover: two of three disks are lost, and the third becomes a cluster of t
     const state = await filled(dataDir);
     const before = incarnationOf(dataDir, 2);
     for (const id of [1, 3]) rmSync(join(dataDir, `node-${id}`), { recursive: true });
-    assert.ok(await codeOf(startCluster({ dataDir, startTimeoutMs: 3_000 })), 'there is no majority');
+    assert.ok(await codeOf(startTestCluster({ dataDir, startTimeoutMs: 3_000 })), 'there is no majority');
     const { keptIndex, keptTerm, clusterId } = await recover(dataDir, { fromNode: 2, acceptDataLoss: true });
     const last = [...dumpLog(join(dataDir, 'node-2'))].at(-1) as DumpedEntry;
     assert.equal([last.index, last.kind, last.voters, last.learners], [keptIndex + 1, 'configuration', [2], [1, 3]]);

@@ -6,21 +6,18 @@ import { eventually, withDeadline } from './deadline.js';
 
 const DEADLINE_MS = 240_000;
 
-/**
- * Runs a test body on its own cluster, under a deadline that names the test, and always stops the cluster. It reuses
- * threads unless the options say otherwise.
- */
+/** It reuses threads unless the options say otherwise, which saves most of the cost of a start. */
+export const startTestCluster = ((options?: ClusterOptions) =>
+  startCluster({ reuseThreads: true, ...options })) as typeof startCluster;
+
+/** Runs a test body on its own cluster, under a deadline that names the test, and always stops the cluster. */
 export async function withCluster<T>(
   name: string,
   options: ClusterOptions,
   body: (cluster: Required<Cluster>) => Promise<T>,
   deadlineMs = DEADLINE_MS,
 ): Promise<T> {
-  const cluster = await withDeadline(
-    `${name}: start`,
-    deadlineMs,
-    startCluster({ reuseThreads: true, ...options }),
-  ).catch(rethrowPrintable);
+  const cluster = await withDeadline(`${name}: start`, deadlineMs, startTestCluster(options)).catch(rethrowPrintable);
   try {
     return await withDeadline(name, deadlineMs, body(cluster as Required<Cluster>)).catch(rethrowPrintable);
   } finally {
@@ -43,7 +40,7 @@ export async function withSharedCluster<T>(
   const key = JSON.stringify(options);
   const used = shared.get(key);
   const cluster =
-    used ?? (await withDeadline(`${name}: start`, DEADLINE_MS, startCluster(options)).catch(rethrowPrintable));
+    used ?? (await withDeadline(`${name}: start`, DEADLINE_MS, startTestCluster(options)).catch(rethrowPrintable));
   shared.set(key, cluster);
   cluster.unref();
   try {

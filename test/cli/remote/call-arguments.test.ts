@@ -2,12 +2,12 @@
 import { Validator } from '@cfworker/json-schema';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../src/index.js';
+import type { Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { hotel, HOTEL_MODULE } from '../../support/machines/hotel-machine.js';
 import { seats, SEATS_MODULE } from '../../support/machines/seats-machine.js';
-import { withCluster } from '../../support/clusters.js';
+import { startTestCluster, withCluster } from '../../support/clusters.js';
 import { ask, servableOf, withService } from '../../support/service/service.js';
 
 const test = suite('calls with declared arguments');
@@ -16,7 +16,7 @@ let cluster: Cluster;
 let service: Service;
 
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, stateMachine: HOTEL_MODULE, proposalTimeoutMs: 60_000 });
+  cluster = await startTestCluster({ nodes: 1, stateMachine: HOTEL_MODULE, proposalTimeoutMs: 60_000 });
   const options = {
     host: '127.0.0.1',
     port: 0,

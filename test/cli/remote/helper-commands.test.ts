@@ -1,7 +1,8 @@
 /** The test helpers as commands: each one has its effect on a real cluster. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../src/index.js';
+import type { Cluster } from '../../../src/index.js';
+import { startTestCluster } from '../../support/clusters.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { ask, metadata } from '../../support/kafka/kafka-client.js';
@@ -11,7 +12,7 @@ const test = suite('helpers on the command line');
 let cluster: Cluster;
 let service: Service;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 2 });
+  cluster = await startTestCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 2 });
   service = await startService(
     { engine: 'embedded', handle: cluster },
     { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '0.1.0' },

@@ -8,7 +8,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { formatMessage, parseOutputFormat, type OutputFormat } from '../../../src/cli/remote/message-formats.js';
 import { packageVersion } from '../../../src/cli/version.js';
-import { startCluster, type Cluster } from '../../../src/index.js';
+import type { Cluster } from '../../../src/index.js';
+import { startTestCluster } from '../../support/clusters.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { complaintOf } from '../../support/cli/canned-remote.js';
 import { mainFile, startCommand } from '../../support/cli/command.js';
@@ -18,7 +19,11 @@ const test = suite('messages on the command line');
 let cluster: Cluster;
 let service: Service;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: { count: 1, defaultPartitions: 3 } });
+  cluster = await startTestCluster({
+    nodes: 1,
+    proposalTimeoutMs: 60_000,
+    brokers: { count: 1, defaultPartitions: 3 },
+  });
   const options = { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: packageVersion() };
   service = await startService({ engine: 'embedded', handle: cluster }, options);
 });

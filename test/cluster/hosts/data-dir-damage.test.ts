@@ -7,8 +7,8 @@ import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, startCluster, type Cluster } from '../../../src/index.js';
-import { codeOf, equalState, registerBrokers, withCluster } from '../../support/clusters.js';
+import { ClusterError, type Cluster } from '../../../src/index.js';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.js';
 import { damageLog, incarnationOf, withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('damaged data folder');
@@ -109,7 +109,7 @@ test('a start without a majority rejects with CorruptLog, changes nothing and fr
     cpSync(join(dataDir, 'node-1'), intact, { recursive: true });
     const files = [damageLog(dataDir, 1), damageLog(dataDir, 2)];
     for (const attempt of [1, 2]) {
-      const { code, details } = await errorOf(startCluster({ dataDir }));
+      const { code, details } = await errorOf(startTestCluster({ dataDir }));
       assert.is(code, 'CorruptLog', `attempt ${attempt}`);
       assert.ok(files.includes(String(details['file'])));
     }
@@ -167,7 +167,7 @@ test('if a majority of folders is gone, a start and a running cluster fail with 
       assert.equal([code, details['permanent']], ['NoLeader', true]);
     });
     rmSync(join(dataDir, 'node-3'), { recursive: true });
-    const { code, details } = await errorOf(startCluster({ dataDir }));
+    const { code, details } = await errorOf(startTestCluster({ dataDir }));
     assert.equal([code, details['permanent']], ['NoLeader', true]);
   }));
 
@@ -175,7 +175,7 @@ test('logs without a cluster.json are not replaced by a new cluster', () =>
   withDataDir(async (dataDir) => {
     await filled(dataDir);
     rmSync(join(dataDir, 'cluster.json'));
-    const { code, details } = await errorOf(startCluster({ dataDir }));
+    const { code, details } = await errorOf(startTestCluster({ dataDir }));
     assert.equal([code, details['file']], ['CorruptLog', join(dataDir, 'cluster.json')]);
   }));
 

@@ -6,8 +6,8 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, startCluster, type ClusterMetadata, type ClusterOptions } from '../../../src/index.js';
-import { codeOf, equalState, registerBrokers, withCluster } from '../../support/clusters.js';
+import { ClusterError, type ClusterMetadata, type ClusterOptions } from '../../../src/index.js';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.js';
 import { nodeFolders, openFilesIn, withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import { isInFull } from '../../support/in-full.js';
@@ -111,7 +111,7 @@ test('a restart begins with the newest snapshot and the log after it', () =>
 test('a folder in use is DataDirInUse, even for a second cluster of this process', () =>
   withDataDir((dataDir) =>
     withCluster('owner', { dataDir, nodes: 1 }, async (cluster) => {
-      assert.is(await codeOf(startCluster({ dataDir })), 'DataDirInUse');
+      assert.is(await codeOf(startTestCluster({ dataDir })), 'DataDirInUse');
       await registerBrokers(cluster.store(), 1);
     }),
   ));
@@ -120,9 +120,9 @@ test('options that contradict the stored ones are InvalidArgument, and change no
   withDataDir(async (dataDir) => {
     await withCluster('metadata', { dataDir, nodes: 1 }, (cluster) => registerBrokers(cluster.store(), 1));
     for (const wrong of [{ nodes: 3 }, { stateMachine: counter }, { stateMachine: nameless }] as const) {
-      assert.is(await codeOf(startCluster({ dataDir, ...wrong })), 'InvalidArgument', JSON.stringify(wrong));
+      assert.is(await codeOf(startTestCluster({ dataDir, ...wrong })), 'InvalidArgument', JSON.stringify(wrong));
     }
-    assert.is(await codeOf(startCluster({ dataDir, durability: 'memory' })), 'InvalidArgument');
+    assert.is(await codeOf(startTestCluster({ dataDir, durability: 'memory' })), 'InvalidArgument');
     assert.equal(nodeFolders(dataDir), ['node-1']);
     await withCluster('metadata again', { dataDir, nodes: 1 }, async (cluster) => {
       assert.is((await cluster.store().listBrokers()).length, 1);
@@ -138,7 +138,7 @@ test('a state machine of your own is identified by its name, and continues where
     await withCluster('counter again', options, async (cluster) => {
       assert.is((await cluster.propose(new Uint8Array([2]))).result, 7);
     });
-    assert.is(await codeOf(startCluster({ dataDir })), 'InvalidArgument');
+    assert.is(await codeOf(startTestCluster({ dataDir })), 'InvalidArgument');
   }));
 
 test('a write repeated with its request id after a whole restart has one effect and the first answer', () =>
@@ -158,7 +158,7 @@ test('a write repeated with its request id after a whole restart has one effect 
 test('an aborted start frees the folder', () =>
   withDataDir(async (dataDir) => {
     const abort = new AbortController();
-    const starting = codeOf(startCluster({ dataDir, signal: abort.signal }));
+    const starting = codeOf(startTestCluster({ dataDir, signal: abort.signal }));
     abort.abort();
     assert.is(await starting, 'Aborted');
     await withCluster('after it', { dataDir }, (cluster) => registerBrokers(cluster.store(), 1));

@@ -6,8 +6,15 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, recover, repair, startCluster, type Cluster } from '../../../src/index.js';
-import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
+import { ClusterError, recover, repair, type Cluster } from '../../../src/index.js';
+import {
+  codeOf,
+  equalState,
+  leaderAndFollowers,
+  registerBrokers,
+  startTestCluster,
+  withCluster,
+} from '../../support/clusters.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { must } from '../../../src/base/errors/assert.js';
 
@@ -113,7 +120,7 @@ test('the older copy of a single node is refused until the loss is accepted', ()
       await registerBrokers(cluster.store(), 5, 2);
     });
     putBack(dataDir, 1, copy);
-    assert.is(await codeOf(startCluster({ dataDir })), 'CorruptLog');
+    assert.is(await codeOf(startTestCluster({ dataDir })), 'CorruptLog');
     assert.is((await repair(dataDir)).lost.length, 1);
     await recover(dataDir, { fromNode: 1, acceptDataLoss: true });
     await withCluster('recovered', { dataDir }, async (cluster) => {

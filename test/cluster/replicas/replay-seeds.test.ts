@@ -8,7 +8,8 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { restoreSnapshot, startCluster, type Cluster } from '../../../src/index.js';
+import { restoreSnapshot, type Cluster } from '../../../src/index.js';
+import { startTestCluster } from '../../support/clusters.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
 import { newestSnapshotIndexIn, withDataDir } from '../../support/storage/data-dirs.js';
 import { isInFull } from '../../support/in-full.js';
@@ -29,7 +30,7 @@ const OPTIONS = {
 } as const;
 
 const startPresent: StartLedger = (options, parameters) =>
-  startCluster({ ...OPTIONS, ...options, stateMachine: ledgerAt(parameters) });
+  startTestCluster({ ...OPTIONS, ...options, stateMachine: ledgerAt(parameters) });
 
 async function loadRelease(): Promise<StartLedger> {
   if (!isInFull) return (options, parameters) => startPresent({ ...options, compareResults: false }, parameters);

@@ -10,7 +10,6 @@ import {
   connectStore,
   migrateFromEtcd,
   migrateToEtcd,
-  startCluster,
   type ConnectedStore,
   type ConnectOptions,
   type EtcdPlace,
@@ -24,7 +23,7 @@ import { resolveAccess } from '../../../src/etcd/connect-options.js';
 import { withEtcdKeys, type EtcdKeys } from '../../../src/etcd/migration/etcd-keys.js';
 import { importState } from '../../../src/etcd/migration/import-state.js';
 import { METADATA, readStateInEtcd } from '../../../src/etcd/migration/state-in-etcd.js';
-import { codeOf, equalState, registerBrokers, withCluster } from '../../support/clusters.js';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
 import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
@@ -183,7 +182,7 @@ withEtcd('a folder in use, or without a cluster, is refused', (etcd) =>
   withDataDir(async (dataDir) => {
     const place = at(etcd, '/refused');
     assert.is(await codeOf(migrateToEtcd(`${dataDir}/none`, place)), 'InvalidArgument');
-    const cluster = await startCluster({ dataDir, nodes: 1 });
+    const cluster = await startTestCluster({ dataDir, nodes: 1 });
     assert.is(await codeOf(migrateToEtcd(dataDir, place)), 'DataDirInUse');
     await cluster.stop();
     assert.equal(await keysAt(place), []);

@@ -6,8 +6,8 @@ import { execFileSync } from 'node:child_process';
 import { request } from 'node:http';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../src/index.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
+import type { Cluster } from '../../../src/index.js';
+import { codeOf, startTestCluster, withCluster } from '../../support/clusters.js';
 import { runCommand } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
@@ -22,7 +22,7 @@ const schemaOf = async (cluster: Cluster, id: number): Promise<unknown> =>
 const test = suite('the registry in a cluster');
 
 test('it is one more thread, and needs brokers and a free port', async () => {
-  assert.is(await codeOf(startCluster({ schemaRegistry: true })), 'InvalidArgument');
+  assert.is(await codeOf(startTestCluster({ schemaRegistry: true })), 'InvalidArgument');
   await withCluster('late', { nodes: 1, brokers: 1, reuseThreads: false }, async (cluster) => {
     const threads = countWorkerThreads();
     assert.equal([cluster.schemaRegistryUrl, await cluster.store().listTopics()], [undefined, []]);

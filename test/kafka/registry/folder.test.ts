@@ -4,9 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../../src/index.js';
 import { loadFolder } from '../../../src/kafka/registry/files/folder.js';
-import { withCluster } from '../../support/clusters.js';
+import { startTestCluster, withCluster } from '../../support/clusters.js';
 import { askRegistry, register } from '../../support/registry/registry.js';
 import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../../support/registry/schema-project.js';
 
@@ -35,7 +34,7 @@ test('a folder is loaded once into a data folder, and is all that a reset leaves
   });
   writeFileSync(join(schemas, 'avro/orders-value.avsc'), record('shop.Order', price, note));
   writeFileSync(join(schemas, 'lost.proto'), 'syntax = "proto3"; import "gone.proto"; message A { Gone a = 1; }');
-  const refusal = await startCluster(options).then((cluster) => cluster.stop().then(() => 'started'), String);
+  const refusal = await startTestCluster(options).then((cluster) => cluster.stop().then(() => 'started'), String);
   assert.match(refusal, /orders-value\.avsc: The schema is incompatible .*note.*data folder.*; lost\.proto: /);
 });
 
@@ -90,7 +89,7 @@ test('a refusal names what is missing, and the file that needs it', async () => 
     'd.avsc': record('D', price),
     'e.schema.json': '{"$ref":"tax.json#/definitions/rate"}',
   });
-  const starting = startCluster({ nodes: 1, brokers: 1, schemaRegistry: { schemas } });
+  const starting = startTestCluster({ nodes: 1, brokers: 1, schemaRegistry: { schemas } });
   const refusal = await starting.then((cluster) => cluster.stop().then(() => 'started'), String);
   assert.equal(
     Array.from(refusal.matchAll(/provides (.*?), which (\S+) needs/g), ([, name, path]) => `${path} ${name}`),

@@ -5,9 +5,9 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packageVersion } from '../../../src/cli/version.js';
-import { connectKafka, startCluster, type Cluster } from '../../../src/index.js';
+import { connectKafka, type Cluster } from '../../../src/index.js';
 import type { ServedMessage } from '../../../src/service/results/served-messages.js';
-import { withCluster } from '../../support/clusters.js';
+import { startTestCluster, withCluster } from '../../support/clusters.js';
 import { mainFile, printed, runCommand } from '../../support/cli/command.js';
 import { runProgram } from '../../support/project/installed-package.js';
 import { askRegistry, register } from '../../support/registry/registry.js';
@@ -31,7 +31,7 @@ let cluster: Cluster;
 let id: number;
 
 test.before(async () => {
-  cluster = await startCluster({
+  cluster = await startTestCluster({
     nodes: 1,
     brokers: 1,
     schemaRegistry: true,

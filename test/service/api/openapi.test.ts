@@ -7,7 +7,8 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
-import { startCluster, type Cluster } from '../../../src/index.js';
+import type { Cluster } from '../../../src/index.js';
+import { startTestCluster } from '../../support/clusters.js';
 import { OPERATIONS } from '../../../src/service/api/operations.js';
 import type { Parts } from '../../../src/service/parts.js';
 import { createHttpApp } from '../../../src/service/http/http-app.js';
@@ -29,7 +30,7 @@ let service: Service;
 let document: { paths: Record<string, Record<string, Described>>; components: object };
 
 test.before(async () => {
-  cluster = await startCluster({
+  cluster = await startTestCluster({
     nodes: 1,
     proposalTimeoutMs: 60_000,
     brokers: { count: 2, advice: true },

@@ -6,7 +6,8 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, startCluster, type Cluster } from '../../../src/index.js';
+import { ClusterError, type Cluster } from '../../../src/index.js';
+import { startTestCluster } from '../../support/clusters.js';
 import { OPERATIONS } from '../../../src/service/api/operations.js';
 import type { ServedMachine } from '../../../src/service/served.js';
 import type { Service } from '../../../src/service/service.js';
@@ -24,7 +25,7 @@ let machine: ServedMachine;
 
 test.before(async () => {
   const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
-  cluster = await startCluster({ nodes: 1, stateMachine, proposalTimeoutMs: 60_000 });
+  cluster = await startTestCluster({ nodes: 1, stateMachine, proposalTimeoutMs: 60_000 });
   machine = { name: 'bank', definition: bank, runner: cluster };
 });
 test.after(() => cluster.stop());

@@ -2,7 +2,8 @@
 import { Agent } from 'node:http';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../src/index.js';
+import type { Cluster } from '../../../src/index.js';
+import { startTestCluster } from '../../support/clusters.js';
 import type { ServedMachine } from '../../../src/service/served.js';
 import { seats, SEATS_MODULE } from '../../support/machines/seats-machine.js';
 import { ask, withService } from '../../support/service/service.js';
@@ -13,7 +14,7 @@ let cluster: Cluster;
 let machine: ServedMachine;
 
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, stateMachine: SEATS_MODULE, proposalTimeoutMs: 60_000 });
+  cluster = await startTestCluster({ nodes: 1, stateMachine: SEATS_MODULE, proposalTimeoutMs: 60_000 });
   machine = { name: 'seats', definition: seats, runner: cluster };
 });
 test.after(() => cluster.stop());

@@ -2,7 +2,8 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../src/index.js';
+import type { Cluster } from '../../../src/index.js';
+import { startTestCluster } from '../../support/clusters.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { eventually } from '../../support/deadline.js';
 import { ask } from '../../support/service/service.js';
@@ -12,7 +13,7 @@ const test = suite('isolation over HTTP');
 let cluster: Cluster;
 let service: Service;
 test.before(async () => {
-  cluster = await startCluster({
+  cluster = await startTestCluster({
     nodes: 1,
     proposalTimeoutMs: 60_000,
     brokers: 1,

@@ -1,14 +1,14 @@
 /** The service of a user's state machine: its calls, its log and its state, and the routes that do not apply. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster, type LogEntry } from '../../../src/index.js';
+import type { Cluster, LogEntry } from '../../../src/index.js';
 import { OPERATIONS } from '../../../src/service/api/operations.js';
 import type { ActorRow } from '../../../src/service/results/actors.js';
 import type { ServedMachine } from '../../../src/service/served.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import type { StatePage } from '../../../src/definitions/state-pages.js';
 import bank from '../../support/machines/bank-machine.js';
-import { withCluster } from '../../support/clusters.js';
+import { startTestCluster, withCluster } from '../../support/clusters.js';
 import { ask, codeIn, servableOf, withService, type Answer } from '../../support/service/service.js';
 
 const test = suite('service: a state machine');
@@ -19,7 +19,7 @@ let service: Service;
 
 test.before(async () => {
   const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
-  cluster = await startCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
+  cluster = await startTestCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
   machine = { name: 'bank', definition: bank, runner: cluster };
   service = await startService(servableOf(machine), {
     host: '127.0.0.1',

@@ -12,14 +12,13 @@ import * as assert from 'uvu/assert';
 import {
   connectStateMachine,
   connectStore,
-  startCluster,
   type Cluster,
   type ClusterError,
   type LogEntry,
 } from '../../../src/index.js';
 import type { Service } from '../../../src/service/service.js';
 import type { ServedMachine } from '../../../src/service/served.js';
-import { codeOf, whileWriting, withCluster } from '../../support/clusters.js';
+import { codeOf, startTestCluster, whileWriting, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
 import slow from '../../support/machines/slow-machine.js';
@@ -201,8 +200,8 @@ withEtcd('on etcd, a process starts while another keeps every replica busy', asy
 });
 
 test('maxPendingCalls needs a state machine and a positive integer', async () => {
-  await rejects(startCluster({ maxPendingCalls: 5 }), /maxPendingCalls .* needs stateMachine/);
-  await rejects(startCluster({ stateMachine, maxPendingCalls: 0 }), /maxPendingCalls must be an integer from 1 to/);
+  await rejects(startTestCluster({ maxPendingCalls: 5 }), /maxPendingCalls .* needs stateMachine/);
+  await rejects(startTestCluster({ stateMachine, maxPendingCalls: 0 }), /maxPendingCalls must be an integer from 1 to/);
   const options = { engine: 'etcd', endpoints: ['http://127.0.0.1:1'], prefix: '/a', maxPendingCalls: 1.5 } as const;
   await rejects(connectStateMachine({ ...options, stateMachine }), /maxPendingCalls must be an integer/);
   await rejects(connectStore(options), /maxPendingCalls/);

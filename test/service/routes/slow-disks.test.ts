@@ -8,9 +8,9 @@ import * as assert from 'uvu/assert';
 import { inCommandTerms } from '../../../src/cli/rewording.js';
 import { TimeLimit } from '../../../src/cli/time-limit.js';
 import { clusterInternals } from '../../../src/cluster/internals.js';
-import { startCluster, type Cluster, type ClusterError, type ClusterStatus } from '../../../src/index.js';
+import type { Cluster, ClusterError, ClusterStatus } from '../../../src/index.js';
 import { whyNotReady } from '../../../src/service/readiness.js';
-import { codeOf, registerBrokers, withCluster } from '../../support/clusters.js';
+import { codeOf, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import failing from '../../support/machines/failing-machine.js';
 import { nodeFolders } from '../../support/storage/data-dirs.js';
@@ -126,7 +126,7 @@ test('slow syncs that prevent an election are named in the status, and in the er
       assert.match(error.message, cause);
       assert.match(inCommandTerms(error), '--election-timeout');
     });
-    const failure = (await startCluster(options).then(
+    const failure = (await startTestCluster(options).then(
       (cluster) => cluster.stop(),
       (thrown: unknown) => thrown,
     )) as ClusterError;

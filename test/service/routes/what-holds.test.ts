@@ -8,7 +8,8 @@ import { must } from '../../../src/base/errors/assert.js';
 import { coloursFor } from '../../../src/cli/output/screen.js';
 import { resultText } from '../../../src/cli/remote/verb-result.js';
 import { connect } from '../../../src/cli/remote/remote.js';
-import { connectKafka, startCluster, type Cluster, type KafkaHelpers } from '../../../src/index.js';
+import { connectKafka, type Cluster, type KafkaHelpers } from '../../../src/index.js';
+import { startTestCluster } from '../../support/clusters.js';
 import type { ServedMessage } from '../../../src/service/results/served-messages.js';
 import type { ServedSetting, ServedTopic } from '../../../src/service/results/served-topics.js';
 import { startService, type Service } from '../../../src/service/service.js';
@@ -31,7 +32,7 @@ test.before(async () => {
     'min.insync.replicas': 2,
     'log.cleaner.min.cleanable.ratio': 1,
   };
-  cluster = await startCluster({
+  cluster = await startTestCluster({
     nodes: 1,
     proposalTimeoutMs: timeoutMs,
     brokers: { count: 2, config },

@@ -2,10 +2,10 @@
 import kafkajs, { Kafka, logLevel, type Consumer } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { recover, startCluster, type BrokerInfo, type Cluster, type PartitionInfo } from '../../../../src/index.js';
+import { recover, type BrokerInfo, type Cluster, type PartitionInfo } from '../../../../src/index.js';
 import { must } from '../../../../src/base/errors/assert.js';
 import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { codeOf, withCluster } from '../../../support/clusters.js';
+import { codeOf, startTestCluster, withCluster } from '../../../support/clusters.js';
 import { eventually } from '../../../support/deadline.js';
 import { ask, deleteRecords } from '../../../support/kafka/kafka-client.js';
 
@@ -307,13 +307,13 @@ test('without the option no broker runs, and a wrong value is refused', async ()
     assert.throws(() => cluster.broker(1), /Start the cluster with the brokers option/);
   });
   for (const brokers of [-1, 1.5, 'three', { count: 2, ports: 9092 }, { count: 1, host: '' }]) {
-    assert.is(await codeOf(startCluster({ brokers } as never)), 'InvalidArgument');
+    assert.is(await codeOf(startTestCluster({ brokers } as never)), 'InvalidArgument');
   }
   for (const [brokers, message] of [
     [{ count: 1, ports: [0, 0] }, 'brokers.ports has length 2, but count is 1.'],
     [{ racks: ['a', 'b', 'c', 'd'] }, 'brokers.racks has length 4, but count is 3.'],
   ] as const) {
-    assert.is(await startCluster({ brokers }).then(String, String), `ClusterError: ${message}`);
+    assert.is(await startTestCluster({ brokers }).then(String, String), `ClusterError: ${message}`);
   }
 });
 
