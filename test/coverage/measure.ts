@@ -3,15 +3,18 @@
  * failing suite executed does not count.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { must } from '../../src/base/errors/assert.js';
 import { repositoryRoot } from '../support/project/repository.js';
 
 const root = fileURLToPath(repositoryRoot);
 const runner = join(root, 'dist/test/run.js');
 const reporter = join(root, 'node_modules/c8/bin/c8.js');
+/** c8 reads the files of all threads before it merges them. */
+const REPORTER_HEAP = '--max-old-space-size=12000';
 
 const CORE = 'src/consensus/raft';
 const CORE_LIMITS = { lines: 100, branches: 98 };
@@ -32,9 +35,10 @@ export interface FolderCoverage {
 
 export interface CoverageReport {
   readonly testsPassed: boolean;
-  /** The last lines of the test runner's output. */
+  /** The runner's lines about failed processes, and its totals. */
   readonly tests: string;
   readonly folders: readonly FolderCoverage[];
+  readonly all: FolderCoverage;
 }
 
 /** `core`: runs only the suites of the core, and measures only its coverage. */
@@ -44,31 +48,64 @@ export function measureCoverage({ core }: { readonly core: boolean }): CoverageR
     const raw = join(folder, 'raw');
     const env = { ...process.env, NODE_V8_COVERAGE: raw };
     const parts = core ? ['test/consensus/raft/'] : ['--all'];
-    const { status, stdout } = spawnSync(process.execPath, [runner, ...parts], { env, encoding: 'utf8', cwd: root });
+    const { status, stdout } = spawnSync(process.execPath, [runner, ...parts], {
+      env,
+      encoding: 'utf8',
+      cwd: root,
+      maxBuffer: Infinity,
+    });
     // Compiled files are selected, not sources. If c8 selects after applying source maps, it counts every line of a
     // bundle as executed.
-    const included = core ? [`dist/${CORE}/**`] : ['dist/src/**', 'dist/threads/**', 'dist/commonjs/**'];
+    keepOnly(raw, core ? [`dist/${CORE}/`] : ['dist/src/', 'dist/threads/', 'dist/commonjs/']);
     const options = ['--temp-directory', raw, '--reports-dir', folder, '--reporter', 'json-summary'];
-    const filters = included.flatMap((pattern) => ['--include', pattern]);
     const { NODE_V8_COVERAGE: _, ...plain } = process.env;
-    spawnSync(process.execPath, [reporter, 'report', ...options, ...filters], { cwd: root, env: plain });
+    spawnSync(process.execPath, [REPORTER_HEAP, reporter, 'report', ...options], {
+      cwd: root,
+      env: plain,
+      stdio: 'inherit',
+    });
     const summary = readFileSync(join(folder, 'coverage-summary.json'), 'utf8');
-    const tests = stdout.trim().split('\n').slice(-1).join('\n');
-    const folders = sumByFolder(summary);
+    const tests = [...new Set(stdout.match(/^(FAIL {2}.*|\d+ passed, \d+ failed)$/gm))].join('\n');
+    const folders = sumBy(dirname, summary);
     if (!folders.some((each) => each.folder === CORE)) throw new Error(`nothing of ${CORE} was measured: ${tests}`);
-    return { testsPassed: status === 0, tests, folders };
+    return {
+      testsPassed: status === 0,
+      tests,
+      folders,
+      all: must(sumBy(() => 'all', summary)[0], 'there is a folder'),
+    };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
+/** Each thread's file also has Node's modules and all source maps. For the whole suite, those fit into no heap. */
+function keepOnly(raw: string, folders: readonly string[]): void {
+  const prefixes = folders
+    .map((folder) => new URL(folder, repositoryRoot))
+    .flatMap((url) => [url.href, fileURLToPath(url)]);
+  for (const path of readdirSync(raw).map((name) => join(raw, name))) {
+    const result = readScripts(path).filter(({ url }) => prefixes.some((prefix) => url.startsWith(prefix)));
+    writeFileSync(path, JSON.stringify({ result }));
+  }
+}
+
+function readScripts(path: string): { url: string }[] {
+  try {
+    return (JSON.parse(readFileSync(path, 'utf8')) as { result: { url: string }[] }).result;
+  } catch {
+    return []; // Its process was killed while it wrote.
+  }
+}
+
 type Summary = Readonly<Record<string, { readonly lines: Counts; readonly branches: Counts }>>;
 
-function sumByFolder(summary: string): FolderCoverage[] {
+function sumBy(folderOf: (file: string) => string, summary: string): FolderCoverage[] {
   const sums = new Map<string, { lines: Counts; branches: Counts }>();
   for (const [path, { lines, branches }] of Object.entries(JSON.parse(summary) as Summary)) {
-    const folder = dirname(relative(root, path));
-    if (!/^(src|actors)(\/|$)/.test(folder)) continue;
+    const file = relative(root, path);
+    if (!/^(src|actors)\//.test(file)) continue;
+    const folder = folderOf(file);
     const sum = sums.get(folder) ?? { lines: { total: 0, covered: 0 }, branches: { total: 0, covered: 0 } };
     sums.set(folder, { lines: added(sum.lines, lines), branches: added(sum.branches, branches) });
   }

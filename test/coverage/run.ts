@@ -10,7 +10,7 @@ import { measureCoverage } from './measure.js';
 
 const { values } = parseArgs({ options: { core: { type: 'boolean', default: false } } });
 const report = measureCoverage(values);
-const rows = report.folders.map(({ folder, lines, branches, passed }) => [
+const rows = [...report.folders, report.all].map(({ folder, lines, branches, passed }) => [
   folder,
   `${lines.toFixed(1)} %`,
   `${branches.toFixed(1)} %`,
