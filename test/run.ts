@@ -1,6 +1,6 @@
 /**
  * The test runner. uvu alone would run all files in one process, without time-outs. Here the short files of a folder in
- * `test` share a few processes, and so do its long ones: loading the code and starting threads takes half of their time.
+ * `test` share a few processes, and so do its long ones: it takes long to load the code and to start threads.
  * `options.ts` has its command line. A path that matches no file is a failure.
  * A test that lacks a program prints a line that begins with `skipped:`. The run ends with these lines, and each is a
  * failure where the variable `CI` is set.

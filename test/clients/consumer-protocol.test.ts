@@ -1,7 +1,7 @@
 /**
  * Apache Kafka's own consumer with the consumer protocol (KIP-848): three members join, one leaves, and a broker is
  * killed, while messages come all the time. Each message is read exactly once.
- * @long It starts four Java programs, and fetches them if they are missing.
+ * @proof It starts four Java programs, and fetches them if they are missing.
  */
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';

@@ -1,7 +1,7 @@
 /**
  * Two instances of a Kafka Streams application with `group.protocol=streams` count words exactly once, while the broker
  * of each in turn is killed and the group is disturbed.
- * @long It starts three JVMs, and Maven downloads their jars once.
+ * @proof It starts three JVMs, and Maven downloads their jars once.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

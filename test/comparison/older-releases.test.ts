@@ -4,14 +4,16 @@ import { OLDER_RELEASES, scenariosOf } from './older-releases.js';
 import { assertReplay } from './replay.js';
 import { loadScenarios } from './scenario.js';
 import { startConclave } from './sides.js';
+import { isInFull } from '../support/in-full.js';
 
 const all = await loadScenarios();
+const lastSeed = isInFull ? Infinity : 1;
 
 for (const release of Object.keys(OLDER_RELEASES)) {
   test(`the responses are those of Apache Kafka ${release}`, async () => {
     const scenarios = scenariosOf(all, release);
     await using conclave = await startConclave(scenarios, release);
-    for (const scenario of scenarios) await assertReplay(conclave, scenario, { kafkaVersion: release });
+    for (const scenario of scenarios) await assertReplay(conclave, scenario, { kafkaVersion: release, lastSeed });
   });
 }
 

@@ -73,25 +73,26 @@ test('known failures pass once they are written, a report lasts without password
   rmSync(folder, { recursive: true });
 });
 
-test('an acknowledged and lost message fails --fail-on harm and its replay, although the test passes', async () => {
-  // It passes a second after a broker has died, or after four without a fault.
-  const untilDeath = `for (const address of process.env.BROKERS.split(','))
+if (isInFull)
+  test('an acknowledged and lost message fails --fail-on harm and its replay, although the test passes', async () => {
+    // It passes a second after a broker has died, or after four without a fault.
+    const untilDeath = `for (const address of process.env.BROKERS.split(','))
     require('net').connect(address.split(':')[1]).on('error', () => {}).on('close', () => setTimeout(process.exit, 1000));
     setTimeout(process.exit, 4000);`;
-  const careless = shop('').map((word) =>
-    word.replace('messages:', 'acks: 1, messages:').replace('process.exit()', `{ ${untilDeath} }`),
-  );
-  const { exitCode, stdout } = await runCommand([
-    ...DRILL.slice(0, -1),
-    'leader-lost',
-    '--fail-on',
-    'harm',
-    '--',
-    ...careless,
-  ]);
-  assert.match(stdout, /acknowledged and lost[^]*It passed, but a lost message[^]*Replay .*--fail-on harm/);
-  assert.is(exitCode, 1);
-});
+    const careless = shop('').map((word) =>
+      word.replace('messages:', 'acks: 1, messages:').replace('process.exit()', `{ ${untilDeath} }`),
+    );
+    const { exitCode, stdout } = await runCommand([
+      ...DRILL.slice(0, -1),
+      'leader-lost',
+      '--fail-on',
+      'harm',
+      '--',
+      ...careless,
+    ]);
+    assert.match(stdout, /acknowledged and lost[^]*It passed, but a lost message[^]*Replay .*--fail-on harm/);
+    assert.is(exitCode, 1);
+  });
 
 if (isInFull)
   test('the reports outlast a command that deletes their folder in each run', async () => {

@@ -120,10 +120,11 @@ if (isInFull)
     assert.equal([killed?.outcome, killed?.permitted], ['failed', null]);
   });
 
-test('a relay is restarted after SIGTERM', async () => {
-  const [stopped] = (await drill('careful', '--only', 'service-stopped-at-write')).results;
-  // It has no handler, so it ends while its write is held.
-  assert.match(stopped?.evidence.join() ?? '', /twice/);
-});
+if (isInFull)
+  test('a relay is restarted after SIGTERM', async () => {
+    const [stopped] = (await drill('careful', '--only', 'service-stopped-at-write')).results;
+    // It has no handler, so it ends while its write is held.
+    assert.match(stopped?.evidence.join() ?? '', /twice/);
+  });
 
 test.run();

@@ -126,16 +126,17 @@ if (isInFull)
     }
   });
 
-test('a clear leaves it running, and a drill still sets its fault', async () => {
-  const afterClear = AFTER_RESET.map((word) => word.replace(' reset;', ' clear;'));
-  const run = await runCommand(['run', ...CLUSTER, ...service(), ...afterClear]);
-  assert.is(run.exitCode, 0, run.stderr);
-  assert.equal(run.stderr.match(/^\[service[^\]]*\] at/gm), ['[service] at']);
-  const flags = ['-o', 'json', '--only', 'write-denied'];
-  const { stdout } = await runCommand(['drill', ...CLUSTER, ...service(), ...flags, ...afterClear]);
-  const [denied] = (JSON.parse(stdout) as DrillReport).results;
-  assert.is(denied?.evidence.at(-1), 'The service exited with 7 by itself, and was restarted.');
-});
+if (isInFull)
+  test('a clear leaves it running, and a drill still sets its fault', async () => {
+    const afterClear = AFTER_RESET.map((word) => word.replace(' reset;', ' clear;'));
+    const run = await runCommand(['run', ...CLUSTER, ...service(), ...afterClear]);
+    assert.is(run.exitCode, 0, run.stderr);
+    assert.equal(run.stderr.match(/^\[service[^\]]*\] at/gm), ['[service] at']);
+    const flags = ['-o', 'json', '--only', 'write-denied'];
+    const { stdout } = await runCommand(['drill', ...CLUSTER, ...service(), ...flags, ...afterClear]);
+    const [denied] = (JSON.parse(stdout) as DrillReport).results;
+    assert.is(denied?.evidence.at(-1), 'The service exited with 7 by itself, and was restarted.');
+  });
 
 test('a drill disturbs only the service, restarts it after a crash, and says why it cannot run twice', async () => {
   const second = 'throw new Error("locked, password=her-secret")';
@@ -177,17 +178,18 @@ test('a service that ends or never connects is an error with its output', async 
   }
 });
 
-test('with listeners of the user, a test with a client of its own needs --client', async () => {
-  const words = ['drill', ...CLUSTER, '--set', 'listeners=PLAINTEXT://127.0.0.1:0', ...service(), '--plan'];
-  const unclear = await runCommand([...words, ...TEST], { TEST_ID: 'checker' });
-  assert.is(unclear.exitCode, 3);
-  assert.match(unclear.stderr, /only --client can tell .*"shared"\. New clients: "checker"/);
-  const named = await runCommand([...words, '--client', 'shared', ...TEST], { TEST_ID: 'checker' });
-  assert.match(named.stdout, 'service-killed-before-commit:shared:relay');
-  assert.not.match(named.stdout, 'checker');
-});
+if (isInFull)
+  test('with listeners of the user, a test with a client of its own needs --client', async () => {
+    const words = ['drill', ...CLUSTER, '--set', 'listeners=PLAINTEXT://127.0.0.1:0', ...service(), '--plan'];
+    const unclear = await runCommand([...words, ...TEST], { TEST_ID: 'checker' });
+    assert.is(unclear.exitCode, 3);
+    assert.match(unclear.stderr, /only --client can tell .*"shared"\. New clients: "checker"/);
+    const named = await runCommand([...words, '--client', 'shared', ...TEST], { TEST_ID: 'checker' });
+    assert.match(named.stdout, 'service-killed-before-commit:shared:relay');
+    assert.not.match(named.stdout, 'checker');
+  });
 
-for (const signal of ['SIGINT', 'SIGKILL'] as const) {
+for (const signal of ['SIGKILL', ...(isInFull ? (['SIGINT'] as const) : [])] as const) {
   test(`after ${signal} no instance is left, not even a frozen one`, async () => {
     const second = 'new Promise(() => setInterval(String, 99))';
     const running = startCommand(['drill', ...CLUSTER, ...service(second), '--only', 'service-frozen', ...TEST]);

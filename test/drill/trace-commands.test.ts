@@ -10,6 +10,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { DrillReport } from '../../src/index.js';
 import { runCommand } from '../support/cli/command.js';
+import { isInFull } from '../support/in-full.js';
 import { traceIn } from './traces.js';
 
 const test = suite('traces of run and drill');
@@ -98,23 +99,24 @@ test('a trace has keys, the sends and waits of the test, resets, and the starts 
   assert.not.match(JSON.stringify(events), 'the value');
 });
 
-test('run records the clusters of parallel workers from their first request', async () => {
-  const work = `const asking = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{}' };
+if (isInFull)
+  test('run records the clusters of parallel workers from their first request', async () => {
+    const work = `const asking = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{}' };
     const loans = [];
     for (const worker of ['one', 'two']) {
       loans.push((await fetch(process.env.CONCLAVE_URL + '/v1/loans', asking)).body.getReader());
       await send(worker, JSON.parse(Buffer.from((await loans.at(-1).read()).value)).bootstrapServers);
     }
     process.exit(7);`;
-  const { exitCode, stderr } = await runCommand(['run', '--brokers', '1', '--report', folder, ...shop(work)]);
-  assert.is(exitCode, 7, stderr);
-  const { events, lanes } = traceIn(readFileSync(join(folder, 'trace.html'), 'utf8'));
-  assert.equal(
-    lanes.map(({ client, place }) => `${client}, ${place}`),
-    ['one, cluster 1', 'two, cluster 2', 'The test, cluster 1', 'The test, cluster 2'],
-  );
-  assert.is(events.find(({ lane }) => lane === 1)?.api, 'ApiVersions');
-});
+    const { exitCode, stderr } = await runCommand(['run', '--brokers', '1', '--report', folder, ...shop(work)]);
+    assert.is(exitCode, 7, stderr);
+    const { events, lanes } = traceIn(readFileSync(join(folder, 'trace.html'), 'utf8'));
+    assert.equal(
+      lanes.map(({ client, place }) => `${client}, ${place}`),
+      ['one, cluster 1', 'two, cluster 2', 'The test, cluster 1', 'The test, cluster 2'],
+    );
+    assert.is(events.find(({ lane }) => lane === 1)?.api, 'ApiVersions');
+  });
 
 test('drill keeps a trace of each failure, and its result names the file', async () => {
   const flags = ['-o', 'json', '--brokers', '1', '--topic', 'orders', '--only', 'write-denied:shop:orders'];

@@ -129,7 +129,7 @@ test.before(async () => {
   writeProgram(at('bin/node'), `${NODE} "$@"`);
   writeProgram(at('wrapped/node'), `${NODE} '${sourceOf('wrapper.js')}' "$@"`);
   writeProgram(at('wrapped/conclave'), `${NODE} '${sourceOf('wrapper.js')}' '${mainFile}' "$@"`);
-  const preparations = { python3: preparePython, javac: prepareJava, go: prepareGo };
+  const preparations = { python3: preparePython, ...(isInFull && { javac: prepareJava, go: prepareGo }) };
   for (const [program, prepare] of Object.entries(preparations)) {
     if (findProgram(program) !== null) await prepare(folder);
   }
@@ -143,13 +143,17 @@ testWith('python3', 'Python survives a wrapper, a proxy and foreign variables', 
   survives([...python(), 'start.py']),
 );
 
-testWith('javac', 'the JVM survives a wrapper, a proxy and foreign variables', () => {
-  const { port } = proxy.address() as AddressInfo;
-  const proxies = ['http.proxy', 'socksProxy'].flatMap((kind) => [`-D${kind}Host=127.0.0.1`, `-D${kind}Port=${port}`]);
-  return survives(java(...proxies, '-Dhttp.nonProxyHosts=', '-DsocksNonProxyHosts='));
-});
+if (isInFull)
+  testWith('javac', 'the JVM survives a wrapper, a proxy and foreign variables', () => {
+    const { port } = proxy.address() as AddressInfo;
+    const proxies = ['http.proxy', 'socksProxy'].flatMap((kind) => [
+      `-D${kind}Host=127.0.0.1`,
+      `-D${kind}Port=${port}`,
+    ]);
+    return survives(java(...proxies, '-Dhttp.nonProxyHosts=', '-DsocksNonProxyHosts='));
+  });
 
-testWith('go', 'Go survives a wrapper, a proxy and foreign variables', () => survives([at('start.exe')]));
+if (isInFull) testWith('go', 'Go survives a wrapper, a proxy and foreign variables', () => survives([at('start.exe')]));
 
 test('Node calls no proxy, neither for a loan nor for a helper', async () => {
   const tests = [process.execPath, sourceOf('with-proxy.js')];
@@ -254,17 +258,22 @@ if (isInFull)
     assert.not(fs.existsSync(at('?')));
   });
 
-testWith('javac', 'the JVM runs nothing from a cache that others can change, and names all that it tried', async () => {
-  const home = fresh();
-  const temporary = fresh();
-  for (const shared of [home, temporary]) fs.chmodSync(shared, 0o777);
-  const codeIn = (place: string): string[] =>
-    fs.readdirSync(place, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'));
-  assert.match(await run(java(`-Duser.home=${home}`, `-Djava.io.tmpdir=${temporary}`)), READ);
-  assert.equal([codeIn(home), codeIn(temporary)], [[], []]);
-  const said = await run(java(`-Duser.home=${home}`, '-Djava.io.tmpdir=conclave.jar/none'));
-  assert.match(said, `another user can change ${home}`);
-  assert.match(said, /below conclave.jar\/none: .*\nSet XDG_CACHE_HOME/);
-});
+if (isInFull)
+  testWith(
+    'javac',
+    'the JVM runs nothing from a cache that others can change, and names all that it tried',
+    async () => {
+      const home = fresh();
+      const temporary = fresh();
+      for (const shared of [home, temporary]) fs.chmodSync(shared, 0o777);
+      const codeIn = (place: string): string[] =>
+        fs.readdirSync(place, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'));
+      assert.match(await run(java(`-Duser.home=${home}`, `-Djava.io.tmpdir=${temporary}`)), READ);
+      assert.equal([codeIn(home), codeIn(temporary)], [[], []]);
+      const said = await run(java(`-Duser.home=${home}`, '-Djava.io.tmpdir=conclave.jar/none'));
+      assert.match(said, `another user can change ${home}`);
+      assert.match(said, /below conclave.jar\/none: .*\nSet XDG_CACHE_HOME/);
+    },
+  );
 
 test.run();

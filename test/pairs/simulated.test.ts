@@ -16,7 +16,7 @@ import type { OnStage } from './stage.js';
 const test = suite('simulated pairs of tests');
 
 test('the second test gets the results that it gets alone', async () => {
-  assert.is((await checkSimulated(1, isInFull ? 60 : 15)).join('\n'), '');
+  assert.is((await checkSimulated(1, isInFull ? 60 : 5)).join('\n'), '');
 });
 
 /** Shrunk pairs that have had a difference: the seed, and the numbers of its parts. They change with `drawPlan`. */

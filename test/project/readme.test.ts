@@ -33,6 +33,9 @@ const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   'src/docs/start/store.md': ['ts'],
 };
 
+/** CI runs the programs for Kafka's brokers on the other pages. */
+const ONLY_IN_FULL = /guides\/(between-tests|concepts|drills|launchers|messages|retries)\.md$/;
+
 const DECLARES_TEST = /^test\(/m;
 const NAMED_FILE = /^\/\/ ([\w-]+\.m?js)\n/;
 
@@ -85,7 +88,9 @@ const { scripts } = JSON.parse(must(readProjectFile('package.json'), 'the packag
 };
 
 for (const { path, blocks } of pages) {
-  const programs = blocks.filter(({ language, quotes }) => language === 'js' && quotes !== 'part of recipe');
+  const programs = (isInFull || !ONLY_IN_FULL.test(path) ? blocks : []).filter(
+    ({ language, quotes }) => language === 'js' && quotes !== 'part of recipe',
+  );
   for (const [at, { code, line }] of programs.entries()) {
     // The run of its tests twice, below, has the same checks.
     if (!isInFull && DECLARES_TEST.test(code) && !NAMED_FILE.test(code)) continue;

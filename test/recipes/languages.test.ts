@@ -1,6 +1,6 @@
 /**
  * The recipes that are projects of their own. Each is copied out of the installed package, and run as its page says.
- * In full, the launchers' own tests run here too, since they need the same packages.
+ * CI takes that for pytest. In full, the launchers' own tests run too, since they need the same packages.
  * @long npm packs and installs the package, and Python, Go, Maven and Jest run one after the other.
  * @first Together they take minutes.
  */
@@ -96,39 +96,40 @@ test('pytest: the last step of the CI job, the README, and in full the launcher,
   }
 });
 
-test('Go: the recipe, and in full the launcher', async () => {
-  if (lacks('go', 'golang-go')) return;
-  const page = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'src/docs/start/go.md'));
-  const install = must(
-    page.find(({ code }) => code.includes('go mod edit')),
-    'the page installs the module',
-  ).code;
-  // The package counts as installed globally.
-  symlinkSync('.', join(here().folder, 'lib'));
-  for (const folder of [copyOf('go'), ...(isInFull ? [testsOf('go')] : [])]) {
-    const { stdout } = await shell(folder, `${install}go test -count=1 ./...`, `npm_config_prefix=${here().folder}`);
-    assert.match(stdout, /^ok\s+\w+\s+[\d.]+s$/m);
-    assert.not.match(read(folder, 'go.mod'), here().folder);
-  }
-});
+if (isInFull)
+  test('Go: the recipe and the launcher', async () => {
+    if (lacks('go', 'golang-go')) return;
+    const page = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'src/docs/start/go.md'));
+    const install = must(
+      page.find(({ code }) => code.includes('go mod edit')),
+      'the page installs the module',
+    ).code;
+    // The package counts as installed globally.
+    symlinkSync('.', join(here().folder, 'lib'));
+    for (const folder of [copyOf('go'), testsOf('go')]) {
+      const { stdout } = await shell(folder, `${install}go test -count=1 ./...`, `npm_config_prefix=${here().folder}`);
+      assert.match(stdout, /^ok\s+\w+\s+[\d.]+s$/m);
+      assert.not.match(read(folder, 'go.mod'), here().folder);
+    }
+  });
 
-test('the JVM: the recipe for JUnit, and in full that for Spring Boot and the launcher with two forks', async () => {
-  if (lacks('mvn', 'maven')) return;
-  const install = `org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=${await packed('jar')}`;
-  const variables = [
-    `XDG_CACHE_HOME=${here().folder}/cache`,
-    'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
-  ];
-  const cases = [
-    [copyOf('junit'), `mvn ${install} test`, 1],
-    [copyOf('java'), 'mvn test', 2],
-    [testsOf('jvm'), 'mvn test -DforkCount=2', 19],
-  ] as const;
-  for (const [folder, line, count] of isInFull ? cases : cases.slice(0, 1)) {
-    const { stdout } = await shell(folder, line, ...variables);
-    assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0\\S*$`, 'm'));
-  }
-});
+if (isInFull)
+  test('the JVM: the recipes for JUnit and Spring Boot, and the launcher with two forks', async () => {
+    if (lacks('mvn', 'maven')) return;
+    const install = `org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=${await packed('jar')}`;
+    const variables = [
+      `XDG_CACHE_HOME=${here().folder}/cache`,
+      'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+    ];
+    for (const [folder, line, count] of [
+      [copyOf('junit'), `mvn ${install} test`, 1],
+      [copyOf('java'), 'mvn test', 2],
+      [testsOf('jvm'), 'mvn test -DforkCount=2', 19],
+    ] as const) {
+      const { stdout } = await shell(folder, line, ...variables);
+      assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0\\S*$`, 'm'));
+    }
+  });
 
 if (isInFull)
   test('NestJS, whose Jest loads the package as CommonJS', async () => {

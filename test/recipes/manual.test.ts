@@ -10,25 +10,28 @@ import { inRepository } from '../launchers/programs.js';
 import { mainFile } from '../support/cli/command.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { runProgram } from '../support/project/installed-package.js';
+import { isInFull } from '../support/in-full.js';
 
 const FOLDER = inRepository('test/recipes/manual');
 
 const test = suite('the examples of the guides');
 
-for (const file of readdirSync(FOLDER).filter((name) => name.endsWith('.test.js'))) {
+const files = readdirSync(FOLDER).filter((name) => name.endsWith('.test.js'));
+for (const file of isInFull ? files : ['faults.test.js']) {
   test(file, async () => {
     const { stdout } = await runProgram(FOLDER, process.execPath, ['--test-reporter=tap', file]);
     assert.match(stdout, /^# pass [1-9]\d*\n# fail 0\n# cancelled 0\n# skipped 0$/m);
   });
 }
 
-test('commands.sh', () =>
-  withDataDir(async (folder) => {
-    const command = `conclave() { "${process.execPath}" "${mainFile}" "$@"; }`;
-    const script = `${command}\n${readFileSync(join(FOLDER, 'commands.sh'), 'utf8')}`;
-    const words = [mainFile, 'run', '--nodes=1', '--eager', '--schema-registry', '--', 'sh', '-c', script];
-    const { stdout } = await runProgram(folder, process.execPath, words);
-    assert.match(stdout, '{"total":5}');
-  }));
+if (isInFull)
+  test('commands.sh', () =>
+    withDataDir(async (folder) => {
+      const command = `conclave() { "${process.execPath}" "${mainFile}" "$@"; }`;
+      const script = `${command}\n${readFileSync(join(FOLDER, 'commands.sh'), 'utf8')}`;
+      const words = [mainFile, 'run', '--nodes=1', '--eager', '--schema-registry', '--', 'sh', '-c', script];
+      const { stdout } = await runProgram(folder, process.execPath, words);
+      assert.match(stdout, '{"total":5}');
+    }));
 
 test.run();

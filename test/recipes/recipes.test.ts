@@ -28,10 +28,11 @@ recipes('a lock service in uvu', async () => {
   assert.match(stdout, /Passed: +5\b/);
 });
 
-recipes("node's own test runner", async () => {
-  const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/node-test.test.js');
-  assert.match(stdout, /^# pass 2$/m);
-});
+if (isInFull)
+  recipes("node's own test runner", async () => {
+    const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/node-test.test.js');
+    assert.match(stdout, /^# pass 2$/m);
+  });
 
 recipes('Vitest, and its fake timers', async () => {
   const words = ['run', '--pool=threads', '--reporter=tap-flat', '--dir', 'test/recipes'];
@@ -44,15 +45,17 @@ recipes('the first test of the start page', async () => {
   assert.match(stdout, /^# pass 1$/m);
 });
 
-recipes('kafkajs against brokers of which one is killed', async () => {
-  const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/kafkajs.test.js');
-  assert.match(stdout, /^# pass 1$/m);
-});
+if (isInFull)
+  recipes('kafkajs against brokers of which one is killed', async () => {
+    const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/kafkajs.test.js');
+    assert.match(stdout, /^# pass 1$/m);
+  });
 
-recipes('a chain of services that stays connected between tests', async () => {
-  const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/between-tests.test.js');
-  assert.match(stdout, /^# pass 6$/m);
-});
+if (isInFull)
+  recipes('a chain of services that stays connected between tests', async () => {
+    const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/between-tests.test.js');
+    assert.match(stdout, /^# pass 6$/m);
+  });
 
 if (isInFull)
   recipes('kafkajs in Vitest, on one cluster for all tests', async () => {

@@ -11,6 +11,7 @@ import { parseAddress } from '../../../src/kafka/broker/endpoints.js';
 import type { BrokerInfo, BrokerListener, TopicInfo } from '../../../src/index.js';
 import { runCommand, startCommand } from '../../support/cli/command.js';
 import { CONTAINER, openPort, roundTrip, type ClientOptions } from '../../support/kafka/listeners.js';
+import { isInFull } from '../../support/in-full.js';
 
 const test = suite('in place of a Kafka container');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-container-'));
@@ -109,38 +110,40 @@ test("Apache's image with a controller: localhost on a mapped port, and a volume
   }
 });
 
-test("Bitnami's image: only a name for containers, node 0, and passwords", async () => {
-  const environment = {
-    KAFKA_ENABLE_KRAFT: 'yes',
-    KAFKA_CFG_NODE_ID: '0',
-    KAFKA_CFG_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
-    KAFKA_CFG_LISTENERS: 'CLIENT://:0,CONTROLLER://:9093',
-    KAFKA_CFG_ADVERTISED_LISTENERS: `CLIENT://${CONTAINER}:0`,
-    KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:PLAINTEXT,CLIENT:SASL_PLAINTEXT',
-    KAFKA_CLIENT_USERS: 'alice,bob',
-    KAFKA_CLIENT_PASSWORDS: 'hidden,hid"den',
-  };
-  const sasl = { mechanism: 'scram-sha-256', username: 'bob', password: 'hid"den' } as const;
-  const stderr = await withUp(['--config-from-env'], environment, (state) =>
-    useAll(state, { CLIENT: CONTAINER }, { sasl }),
-  );
-  assert.match(stderr, 'the ids of brokers begin at 1 here');
-  assert.not.match(stderr, /hidden|without a password|does not know/);
-});
-
-test("wurstmeister's image: an IP address, and topics to create", async () => {
-  const environment = {
-    KAFKA_ADVERTISED_HOST_NAME: '127.0.0.1',
-    KAFKA_PORT: '0',
-    KAFKA_NUM_PARTITIONS: '4',
-    KAFKA_CREATE_TOPICS: 'orders:2:1, prices:1:1:compact',
-  };
-  await withUp(['--config-from-env', '--topic', 'more'], environment, async (state) => {
-    assert.equal(shapesOf(state), ['more:4:1', 'orders:2:1', 'prices:1:1']);
-    assert.is(state.topics[2]?.config.extra['cleanup.policy'], 'compact');
-    await useAll(state, { PLAINTEXT: '127.0.0.1' });
+if (isInFull)
+  test("Bitnami's image: only a name for containers, node 0, and passwords", async () => {
+    const environment = {
+      KAFKA_ENABLE_KRAFT: 'yes',
+      KAFKA_CFG_NODE_ID: '0',
+      KAFKA_CFG_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+      KAFKA_CFG_LISTENERS: 'CLIENT://:0,CONTROLLER://:9093',
+      KAFKA_CFG_ADVERTISED_LISTENERS: `CLIENT://${CONTAINER}:0`,
+      KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:PLAINTEXT,CLIENT:SASL_PLAINTEXT',
+      KAFKA_CLIENT_USERS: 'alice,bob',
+      KAFKA_CLIENT_PASSWORDS: 'hidden,hid"den',
+    };
+    const sasl = { mechanism: 'scram-sha-256', username: 'bob', password: 'hid"den' } as const;
+    const stderr = await withUp(['--config-from-env'], environment, (state) =>
+      useAll(state, { CLIENT: CONTAINER }, { sasl }),
+    );
+    assert.match(stderr, 'the ids of brokers begin at 1 here');
+    assert.not.match(stderr, /hidden|without a password|does not know/);
   });
-});
+
+if (isInFull)
+  test("wurstmeister's image: an IP address, and topics to create", async () => {
+    const environment = {
+      KAFKA_ADVERTISED_HOST_NAME: '127.0.0.1',
+      KAFKA_PORT: '0',
+      KAFKA_NUM_PARTITIONS: '4',
+      KAFKA_CREATE_TOPICS: 'orders:2:1, prices:1:1:compact',
+    };
+    await withUp(['--config-from-env', '--topic', 'more'], environment, async (state) => {
+      assert.equal(shapesOf(state), ['more:4:1', 'orders:2:1', 'prices:1:1']);
+      assert.is(state.topics[2]?.config.extra['cleanup.policy'], 'compact');
+      await useAll(state, { PLAINTEXT: '127.0.0.1' });
+    });
+  });
 
 test('three brokers, with a file for each, and their users in the JAAS file of KAFKA_OPTS', async () => {
   const files = [1, 2, 3].flatMap((id) => [

@@ -11,7 +11,7 @@ import { SERVICES } from './services.js';
 const test = suite('a living service');
 const PLAN = { tests: 2 * LEFTOVERS.length, carelessEvery: 2 };
 
-for (const name of ['confluent-kafka', 'kafkajs', ...(isInFull ? (['Java', 'franz-go'] as const) : [])] as const) {
+for (const name of ['kafkajs', ...(isInFull ? (['confluent-kafka', 'Java', 'franz-go'] as const) : [])] as const) {
   test(`${name}: every test gets exactly its own bills`, async () => {
     const service = SERVICES[name];
     const words = await service.find().catch((error: unknown) => {

@@ -5,13 +5,14 @@
 import { suite } from 'uvu';
 import { checkRenamings } from './changed-runner.js';
 import { checkJest, checkNodeTest, checkUvu, checkVitest } from './columns.js';
+import { isInFull } from '../../../support/in-full.js';
 
 const test = suite("the table in Node's runners");
 
-test('Vitest 4', () => checkVitest('stack'));
+if (isInFull) test('Vitest 4', () => checkVitest('stack'));
 test('Jest 30', () => checkJest('30.5.2'));
 test('node:test', () => checkNodeTest(process.execPath));
-test('uvu', checkUvu);
+if (isInFull) test('uvu', checkUvu);
 test('a launcher that cannot find a private part of its runner fails', () =>
   checkRenamings(
     {
