@@ -3,11 +3,13 @@
  *
  * In an overload the oldest waiting call is always about to expire, so each would be answered too late. The gate then
  * keeps the backlog in the client, where a call can end without having run. Outside an overload it has no effect: a
- * permanent limit would fail cheap calls behind slow ones, which all could have finished.
+ * permanent limit would fail cheap calls behind slow ones, which all could have finished. For the same reason
+ * it spares calls with a longer timeout than any call has waited in vain.
  */
 import type { CallKind, CallTotals, HandlerTimes, HandlerTotals } from '../state-machine/handler-times.js';
 import type { PacerHost } from './batch-pacer.js';
 import type { Interruption, TimedCall } from './call.js';
+import { CostProbe } from './cost-probe.js';
 import type { LoadSample, Ticket, TicketedCall } from './ticket.js';
 
 export interface LoadHost extends PacerHost {
@@ -30,6 +32,8 @@ export interface Overload {
 
 /** An overload begins if handlers have run for this share of an expired call's wait. */
 const BUSY_SHARE = 1 / 2;
+/** An overload concerns the calls whose timeout is at most this multiple of the longest wait of an expired call. */
+const TIMEOUT_TOLERANCE = 1.1;
 /** No call ends early before this share of its timeout. */
 const PATIENCE_SHARE = 1 / 2;
 /** The work in flight may take this share of the next call's timeout, plus a round trip. */
@@ -49,6 +53,13 @@ const SAMPLE_AGE_MS = 1;
 const SHARING_EXPONENT = 3 / 4;
 const MIN_SHARED_WINDOW = 1 / 5;
 
+interface OverloadState {
+  readonly probe: CostProbe;
+  readonly maxTimeoutMs: number;
+  /** The beginnings of the first period and of the last two. */
+  periods: { first: LoadSample; older: LoadSample; newer: LoadSample };
+}
+
 export class LoadGate {
   /** Sent calls without a response, also those whose callers have gone. */
   inFlight = 0;
@@ -56,8 +67,8 @@ export class LoadGate {
   readonly #kind: CallKind;
   readonly #host: LoadHost;
   #latest: LoadSample | null = null;
-  /** The beginnings of the first period and of the last two. Null outside an overload. */
-  #periods: { first: LoadSample; older: LoadSample; newer: LoadSample } | null = null;
+  #sent = 0;
+  #overload: OverloadState | null = null;
   /** The times of one call, raised if others share the replica. The cost holds calls back, and the mean ends them. */
   #costMs = 0;
   #meanMs = 0;
@@ -69,12 +80,12 @@ export class LoadGate {
   }
 
   get isOverloaded(): boolean {
-    return this.#periods !== null;
+    return this.#overload !== null;
   }
 
   /** Call this once no call waits or is in flight. */
   endOverload(): void {
-    this.#periods = null;
+    this.#overload = null;
   }
 
   /** For a call that begins to wait at `nowMs`. `times` is undefined if there is no user's replica. */
@@ -89,24 +100,29 @@ export class LoadGate {
     ticket.gate = this;
     ticket.wasSent = true;
     this.inFlight += 1;
+    this.#sent += 1;
     if (ticket.since?.times !== times) ticket.since = this.sample(times, this.#host.clock.now());
   }
 
   admits({ ticket }: TicketedCall): boolean {
-    if (this.#periods === null || ticket === null || this.inFlight === 0) return true;
-    return (this.inFlight + 1) * this.#costMs <= this.#windowFor(timeoutOf(ticket.call));
+    if (this.#overload === null || ticket === null || this.inFlight === 0) return true;
+    const { call } = ticket;
+    const { probe } = this.#overload;
+    // A signal may end the wait at any time, and a sent command would still run. A query would be skipped.
+    const mayPileUp = this.#kind === 'command' && call.signal !== undefined;
+    if (!(mayPileUp || this.#concerns(call)) || probe.wantsCall(this.#sent, this.#finished)) return true;
+    const maxCostMs = this.#windowFor(timeoutOf(call)) / (this.inFlight + 1);
+    if (this.#costMs > maxCostMs) return false;
+    if (!probe.isDone) return !mayEndEarly(call, this.#host.clock.now());
+    return probe.formerCostMs <= maxCostMs || this.inFlight < probe.maxInFlight(this.#finished);
   }
 
   /** Updates the costs of an overload. Call it before `admits` and `endHopeless`. */
   measure(times: HandlerTimes | undefined): void {
-    const periods = this.#periods;
-    if (periods === null || times === undefined) return;
+    if (this.#overload === null || times === undefined) return;
     const kind = this.#kind;
     const now = this.#sampleNow(times);
-    if (periods.older.times !== times) Object.assign(periods, { first: now, older: now, newer: now });
-    else if (now.atMs - periods.newer.atMs >= PERIOD_MS && now[kind].calls > periods.newer[kind].calls)
-      [periods.older, periods.newer] = [periods.newer, now];
-    const { first, older } = periods;
+    const { first, older } = this.#updatePeriods(this.#overload, now);
     const meanMs = meanOf(first[kind], older[kind], now[kind]);
     const callMs = costOf(kind, meanMs, now);
     this.#roundTripMs = this.#host.roundTripMs?.() ?? 0;
@@ -120,6 +136,7 @@ export class LoadGate {
 
   /** Ends the unsent calls that cannot finish in time. `unsent` is in call order, and has `count` calls. */
   endHopeless(unsent: Iterable<TicketedCall>, count: number): void {
+    if (this.#overload?.probe.isDone !== true) return;
     const nowMs = this.#host.clock.now();
     let ahead = this.inFlight;
     let backlog = this.inFlight + count;
@@ -128,7 +145,7 @@ export class LoadGate {
       const { call, wasSent } = waiting.ticket;
       const neededMs = Math.min(SAFETY_FACTOR * (ahead + 1), backlog) * this.#meanMs + this.#roundTripMs;
       // A command that a former leader has received may already be committed.
-      if (wasSent || nowMs - call.calledAtMs < PATIENCE_SHARE * timeoutOf(call) || nowMs + neededMs <= call.deadline) {
+      if (wasSent || !this.#concerns(call) || !mayEndEarly(call, nowMs) || nowMs + neededMs <= call.deadline) {
         ahead += 1;
         continue;
       }
@@ -140,25 +157,53 @@ export class LoadGate {
   /** Call this when a call ends without its response. Returns null unless an overload is the cause. */
   interrupted(ticket: Ticket | null, cause: Interruption): Overload | null {
     if (!ticket?.since || cause === 'Stopped') return null;
-    if (this.#periods === null && ticket.gate === null) return null;
+    if (this.#overload === null && ticket.gate === null) return null;
     const { since } = ticket;
     const { times } = since;
     const now = this.#sampleNow(times);
     const waitedMs = now.atMs - ticket.call.calledAtMs;
     const busyMs = busyOf(now) - busyOf(since);
     if (busyMs <= BUSY_SHARE * waitedMs) return null;
-    if (this.#periods === null) {
-      this.#periods = { first: since, older: since, newer: now };
-      this.measure(times);
-      this.#host.scheduleFlush();
-    }
+    const patienceMs = cause === 'Timeout' ? timeoutOf(ticket.call) : waitedMs;
+    if (patienceMs > (this.#overload?.maxTimeoutMs ?? 0)) this.#beginOverload(since, now, patienceMs);
     const spentOn = (kind: CallKind): number => now[kind].ms - since[kind].ms + runningMs(kind, now);
     const kind = spentOn('command') >= spentOn('query') ? 'command' : 'query';
     // A watch has blocked the replica, which no limit of calls prevents.
     if (spentOn('command') + spentOn('query') < busyMs / 2) return null;
-    const windowMs = this.#windowFor(cause === 'Timeout' ? timeoutOf(ticket.call) : waitedMs);
+    const windowMs = this.#windowFor(patienceMs);
     const meanMs = meanOf(since[kind], since[kind], now[kind]);
     return { kind, callMs: costOf(kind, meanMs, now), meanMs: meanMs ?? 0, times, windowMs };
+  }
+
+  get #finished(): number {
+    return this.#sent - this.inFlight;
+  }
+
+  /** Also during an overload, once a more patient call has expired. */
+  #beginOverload(since: LoadSample, now: LoadSample, patienceMs: number): void {
+    const kind = this.#kind;
+    const costMs = costOf(kind, meanOf(since[kind], since[kind], now[kind]), now);
+    this.#overload = {
+      probe: new CostProbe(kind, this.#sent, costMs),
+      maxTimeoutMs: TIMEOUT_TOLERANCE * patienceMs,
+      periods: { first: since, older: since, newer: now },
+    };
+    this.measure(now.times);
+    this.#host.scheduleFlush();
+  }
+
+  #concerns(call: TimedCall): boolean {
+    return timeoutOf(call) <= (this.#overload?.maxTimeoutMs ?? 0);
+  }
+
+  #updatePeriods(overload: OverloadState, now: LoadSample): OverloadState['periods'] {
+    const kind = this.#kind;
+    const { first, older, newer } = overload.periods;
+    const baseline = overload.probe.takeBaseline(this.#finished, now) ?? (older.times === now.times ? null : now);
+    if (baseline !== null) overload.periods = { first: baseline, older: baseline, newer: now };
+    else if (now.atMs - newer.atMs >= PERIOD_MS && now[kind].calls > newer[kind].calls)
+      overload.periods = { first, older: newer, newer: now };
+    return overload.periods;
   }
 
   #windowFor(timeoutMs: number): number {
@@ -174,6 +219,10 @@ export class LoadGate {
 
 function timeoutOf({ calledAtMs, deadline }: TimedCall): number {
   return deadline - calledAtMs;
+}
+
+function mayEndEarly(call: TimedCall, nowMs: number): boolean {
+  return nowMs - call.calledAtMs >= PATIENCE_SHARE * timeoutOf(call);
 }
 
 function busyOf({ ms, running }: HandlerTotals): number {

@@ -110,10 +110,8 @@ for (const kind of KINDS) {
 
   test(`${kind}: an overload keeps a quarter of the timeout in flight, plus a round trip`, () => {
     const { clock, client } = start({ roundTripMs: 200 });
-    client.call({ kind, costMs: 100, timeoutMs });
-    clock.run(1_000);
-    repeat(5, () => client.call({ kind, costMs: 100, timeoutMs: 450 }));
-    clock.run(451);
+    repeat(41, () => client.call({ kind, costMs: 100, timeoutMs: 4_050 }));
+    clock.run(4_051);
     const later = repeat(50, () => client.call({ kind, costMs: 100, timeoutMs: 4_000 }));
     clock.run(0);
     assert.is(later.filter(({ sentAtMs }) => sentAtMs !== undefined).length + 3, 12, 'three are still unanswered');
@@ -123,20 +121,20 @@ for (const kind of KINDS) {
 
   test(`${kind}: a call that can finish is not ended early`, () => {
     const { clock, client } = start();
-    const calls = repeat(3, () => client.call({ kind, costMs: 100, timeoutMs, abortAfterMs: 150 }));
-    clock.run(160);
-    calls.push(...repeat(27, () => client.call({ kind, costMs: 100, timeoutMs })));
+    repeat(32, () => client.call({ kind, costMs: 100, timeoutMs }));
+    clock.run(timeoutMs + 1);
+    const calls = repeat(27, () => client.call({ kind, costMs: 100, timeoutMs }));
     clock.run(timeoutMs);
     assertAtLeast(calls.at(-1)?.sentAtMs ?? 0, timeoutMs / 2, 'the last call was held back');
-    assert.equal(outcomesOf(calls.slice(3)), Array(27).fill('ok'));
+    assert.equal(outcomesOf(calls), Array(27).fill('ok'));
   });
 
   test(`${kind}: a running call costs its time so far, so aborted calls do not pile up behind it`, () => {
-    const { clock, client } = start();
+    const { replica, clock, client } = start();
     client.call({ kind, costMs: 10_000, timeoutMs: 30_000 });
     const calls = client.offer(20, 3_000, () => ({ kind, costMs: 1, timeoutMs: 30_000, abortAfterMs: 49 }));
-    clock.run(3_000);
-    assert.ok(calls.filter(({ sentAtMs }) => sentAtMs !== undefined).length <= 15);
+    clock.run(20_000);
+    assert.ok(calls.filter((call) => replica.ran.includes(call)).length <= 15);
   });
 
   test(`${kind}: one slow call and one impatient caller fail no cheap call`, () => {
@@ -153,6 +151,47 @@ for (const kind of KINDS) {
         const caveats = client.warnings.map((warning) => warning.includes('One slow call has caused this'));
         assert.equal(caveats, 'abortAfterMs' in impatient ? [] : [true]);
       }
+  });
+
+  test(`${kind}: an impatient caller delays no burst of patient calls, whatever their costs are`, () => {
+    for (const impatient of [{ timeoutMs: 200 }, { timeoutMs, abortAfterMs: 200 }])
+      for (const roundTripMs of [0, 140]) {
+        const { clock, client } = start({ roundTripMs });
+        client.call({ kind, costMs: 400, ...impatient });
+        clock.run(250);
+        const slow = repeat(6, () => client.call({ kind, costMs: 400, timeoutMs }));
+        const cheap = repeat(200, () => client.call({ kind, costMs: 0.1, timeoutMs }));
+        clock.run(timeoutMs);
+        assert.equal(new Set(outcomesOf([...slow, ...cheap])), new Set(['ok']));
+        assert.ok(cheap.every(({ sentAtMs = Infinity }) => sentAtMs < 270));
+      }
+  });
+
+  test(`${kind}: cheap calls after slow ones that have timed out are served`, () => {
+    const phases = [
+      { count: 5, costMs: 1_000, cheapCalls: 300 },
+      { count: 18, costMs: 200, cheapCalls: 2_000 },
+      { count: 50, costMs: 100, cheapCalls: 300 },
+    ];
+    for (const { count, costMs, cheapCalls } of phases)
+      for (const roundTripMs of [0, 140]) {
+        const { clock, client } = start({ roundTripMs });
+        repeat(count, () => client.call({ kind, costMs, timeoutMs }));
+        clock.run(timeoutMs + 1);
+        const burst = repeat(cheapCalls, () => client.call({ kind, costMs: 0.1, timeoutMs }));
+        const stream = client.offer(100, 3_000, () => ({ kind, costMs: 0.1, timeoutMs }));
+        clock.run(2 * timeoutMs);
+        const what = JSON.stringify({ count, roundTripMs });
+        assert.equal(new Set(outcomesOf([...burst, ...stream])), new Set(['ok']), what);
+      }
+  });
+
+  test(`${kind}: an overload extends to patient calls once one of them has timed out`, () => {
+    const { clock, client } = start();
+    client.offer(5, 60_000, () => ({ kind, costMs: 1, timeoutMs: 200 }));
+    const calls = client.offer(20, 60_000, () => ({ kind, costMs: 100, timeoutMs }));
+    clock.run(60_000);
+    assertAtLeast(goodput(calls, 20_000, 60_000), 0.95, 'goodput');
   });
 
   test(`${kind}: rare slow calls are an overload too`, () => {
@@ -277,6 +316,18 @@ test('overloads that share a replica all get a part of it', () => {
     assertAtLeast(goodput(replica.calls, 30_000, 50_000), 0.95, name);
     for (const calls of offered) assertAtLeast(goodput(calls ?? [], 30_000, 50_000), 0.2, `a part of ${name}`);
   }
+});
+
+test("a patient burst is not held back behind another process's calls", () => {
+  const { replica, clock, client } = start();
+  const plan = { kind: 'command', costMs: 100, timeoutMs } as const;
+  const others = new SimulatedClient(replica).offer(8, 4_000, () => plan);
+  clock.run(300);
+  client.call({ ...plan, costMs: 300, abortAfterMs: 100 });
+  clock.run(101);
+  const burst = repeat(18, () => client.call(plan));
+  clock.run(10_000);
+  assert.equal(new Set(outcomesOf([...burst, ...others])), new Set(['ok']));
 });
 
 test('an overload of commands outlasts a change of leader', () => {
