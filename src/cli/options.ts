@@ -50,7 +50,8 @@ export function parseId(text: string): number {
 }
 
 export function parseIds(text: string): number[] {
-  return text.split(',').map(parseId);
+  if (/^[1-9]\d{0,8}(,[1-9]\d{0,8})*$/.test(text)) return text.split(',').map(Number);
+  throw new InvalidArgumentError('It must be a list of ids with commas between them, such as 3,4,5.');
 }
 
 export function countUpTo(largest: number, smallest = 1): (text: string) => number {

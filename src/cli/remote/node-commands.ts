@@ -22,7 +22,7 @@ const EXAMPLES = [
   'node kill leader                         the node that leads now',
   'node restart 2 --wipe                    it comes back empty, as a new member',
   'node pause 3 && conclave node resume 3',
-  'node transfer 2                          node 2 leads from now on',
+  'node transfer 2                          hand the leadership to node 2',
 ];
 
 /** The same columns as `etcdctl endpoint status`. */

@@ -43,7 +43,7 @@ test('wrong lists are refused, and so is any list on etcd', () => {
   assert.throws(() => resolveConnectOptions({ engine: 'etcd', preferredLeaders: [1] }), /etcd elects its own leader/);
   const parse = (...flags: string[]) => parseCommandLine(['up', ...flags], { stdout: () => undefined, columns: 80 });
   assert.throws(() => parse('--engine=etcd', '--preferred-leaders=1'), /--preferred-leaders applies to Raft nodes/);
-  assert.throws(() => parse('--preferred-leaders=1,x'), /the id of a node/);
+  assert.throws(() => parse('--preferred-leaders=1,x'), /a list of ids with commas between them/);
 });
 
 test('up and the test fixtures start with a preferred leader', async () => {
