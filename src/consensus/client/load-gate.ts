@@ -68,6 +68,7 @@ export class LoadGate {
   readonly #host: LoadHost;
   #latest: LoadSample | null = null;
   #sent = 0;
+  #sentAtLastAbort = 0;
   #overload: OverloadState | null = null;
   /** The times of one call, raised if others share the replica. The cost holds calls back, and the mean ends them. */
   #costMs = 0;
@@ -108,9 +109,8 @@ export class LoadGate {
     if (this.#overload === null || ticket === null || this.inFlight === 0) return true;
     const { call } = ticket;
     const { probe } = this.#overload;
-    // A signal may end the wait at any time, and a sent command would still run. A query would be skipped.
-    const mayPileUp = this.#kind === 'command' && call.signal !== undefined;
-    if (!(mayPileUp || this.#concerns(call)) || probe.wantsCall(this.#sent, this.#finished)) return true;
+    if (!this.#concerns(call) && !this.#mayPileUp(call)) return true;
+    if (probe.wantsCall(this.#sent, this.#finished)) return true;
     const maxCostMs = this.#windowFor(timeoutOf(call)) / (this.inFlight + 1);
     if (this.#costMs > maxCostMs) return false;
     if (!probe.isDone) return !mayEndEarly(call, this.#host.clock.now());
@@ -164,6 +164,7 @@ export class LoadGate {
     const waitedMs = now.atMs - ticket.call.calledAtMs;
     const busyMs = busyOf(now) - busyOf(since);
     if (busyMs <= BUSY_SHARE * waitedMs) return null;
+    if (cause === 'Aborted') this.#sentAtLastAbort = this.#sent;
     const patienceMs = cause === 'Timeout' ? timeoutOf(ticket.call) : waitedMs;
     if (patienceMs > (this.#overload?.maxTimeoutMs ?? 0)) this.#beginOverload(since, now, patienceMs);
     const spentOn = (kind: CallKind): number => now[kind].ms - since[kind].ms + runningMs(kind, now);
@@ -194,6 +195,11 @@ export class LoadGate {
 
   #concerns(call: TimedCall): boolean {
     return timeoutOf(call) <= (this.#overload?.maxTimeoutMs ?? 0);
+  }
+
+  /** While callers abort, a command with a signal would probably run in vain. The replica skips such a query. */
+  #mayPileUp({ signal }: TimedCall): boolean {
+    return this.#kind === 'command' && signal !== undefined && this.#finished < this.#sentAtLastAbort;
   }
 
   #updatePeriods(overload: OverloadState, now: LoadSample): OverloadState['periods'] {

@@ -318,6 +318,16 @@ test('overloads that share a replica all get a part of it', () => {
   }
 });
 
+test('commands with a signal are held back only until the calls from before the last abort are answered', () => {
+  const { clock, client } = start({ roundTripMs: 140 });
+  const plan = { kind: 'command', costMs: 300, timeoutMs, abortAfterMs: 60_000 } as const;
+  client.call({ ...plan, abortAfterMs: 200 });
+  clock.run(201);
+  const burst = [...repeat(7, () => client.call(plan)), ...repeat(200, () => client.call({ ...plan, costMs: 0.1 }))];
+  clock.run(timeoutMs);
+  assert.equal(new Set(outcomesOf(burst)), new Set(['ok']));
+});
+
 test("a patient burst is not held back behind another process's calls", () => {
   const { replica, clock, client } = start();
   const plan = { kind: 'command', costMs: 100, timeoutMs } as const;
