@@ -32,7 +32,11 @@ export class CostProbe {
     return this.#isDone;
   }
 
-  /** `finished` counts the gate's sent calls that are no longer in flight. */
+  /** Whether the calls from before the overload are gone. `finished` counts the sent calls that are not in flight. */
+  isDrained(finished: number): boolean {
+    return finished >= this.#sentBefore;
+  }
+
   wantsCall(sent: number, finished: number): boolean {
     return !this.#isDone && sent - Math.max(finished, this.#sentBefore) < PROBE_CALLS;
   }
@@ -43,7 +47,7 @@ export class CostProbe {
 
   /** Returns the sample from which to measure costs, once and when enough later calls have run. Otherwise null. */
   takeBaseline(finished: number, now: LoadSample): LoadSample | null {
-    if (this.#isDone || finished < this.#sentBefore) return null;
+    if (this.#isDone || !this.isDrained(finished)) return null;
     if (this.#drained?.times !== now.times) {
       this.#drained = now;
       this.#finishedAtDrain = finished;

@@ -34,6 +34,13 @@ export interface Overload {
 const BUSY_SHARE = 1 / 2;
 /** An overload concerns the calls whose timeout is at most this multiple of the longest wait of an expired call. */
 const TIMEOUT_TOLERANCE = 1.1;
+/**
+ * An overload ends if the calls from before it are answered within this share of that wait. While the load exceeds the
+ * capacity, the backlog grows, so they take at least the whole wait.
+ */
+const SHORT_BACKLOG_SHARE = 3 / 4;
+/** An overload that returns within so many waits lasts anyway, since skipped queries keep each backlog short. */
+const RELAPSE_WAITS = 3;
 /** No call ends early before this share of its timeout. */
 const PATIENCE_SHARE = 1 / 2;
 /** The work in flight may take this share of the next call's timeout, plus a round trip. */
@@ -56,6 +63,8 @@ const MIN_SHARED_WINDOW = 1 / 5;
 interface OverloadState {
   readonly probe: CostProbe;
   readonly maxTimeoutMs: number;
+  /** If its first backlog is gone before this time, it ends. */
+  readonly lastsFromMs: number;
   /** The beginnings of the first period and of the last two. */
   periods: { first: LoadSample; older: LoadSample; newer: LoadSample };
 }
@@ -70,6 +79,7 @@ export class LoadGate {
   #sent = 0;
   #sentAtLastAbort = 0;
   #overload: OverloadState | null = null;
+  #shortOneEndedAtMs = Number.NEGATIVE_INFINITY;
   /** The times of one call, raised if others share the replica. The cost holds calls back, and the mean ends them. */
   #costMs = 0;
   #meanMs = 0;
@@ -109,7 +119,7 @@ export class LoadGate {
     if (this.#overload === null || ticket === null || this.inFlight === 0) return true;
     const { call } = ticket;
     const { probe } = this.#overload;
-    if (!this.#concerns(call) && !this.#mayPileUp(call)) return true;
+    if (!this.#covers(timeoutOf(call)) && !this.#mayPileUp(call)) return true;
     if (probe.wantsCall(this.#sent, this.#finished)) return true;
     const maxCostMs = this.#windowFor(timeoutOf(call)) / (this.inFlight + 1);
     if (this.#costMs > maxCostMs) return false;
@@ -117,11 +127,16 @@ export class LoadGate {
     return probe.formerCostMs <= maxCostMs || this.inFlight < probe.maxInFlight(this.#finished);
   }
 
-  /** Updates the costs of an overload. Call it before `admits` and `endHopeless`. */
+  /** Updates the costs of an overload, or ends a short one. Call it before `admits` and `endHopeless`. */
   measure(times: HandlerTimes | undefined): void {
     if (this.#overload === null || times === undefined) return;
     const kind = this.#kind;
     const now = this.#sampleNow(times);
+    if (now.atMs < this.#overload.lastsFromMs && this.#overload.probe.isDrained(this.#finished)) {
+      this.#shortOneEndedAtMs = now.atMs;
+      this.endOverload();
+      return;
+    }
     const { first, older } = this.#updatePeriods(this.#overload, now);
     const meanMs = meanOf(first[kind], older[kind], now[kind]);
     const callMs = costOf(kind, meanMs, now);
@@ -145,7 +160,7 @@ export class LoadGate {
       const { call, wasSent } = waiting.ticket;
       const neededMs = Math.min(SAFETY_FACTOR * (ahead + 1), backlog) * this.#meanMs + this.#roundTripMs;
       // A command that a former leader has received may already be committed.
-      if (wasSent || !this.#concerns(call) || !mayEndEarly(call, nowMs) || nowMs + neededMs <= call.deadline) {
+      if (wasSent || !this.#covers(timeoutOf(call)) || !mayEndEarly(call, nowMs) || nowMs + neededMs <= call.deadline) {
         ahead += 1;
         continue;
       }
@@ -159,21 +174,13 @@ export class LoadGate {
     if (!ticket?.since || cause === 'Stopped') return null;
     if (this.#overload === null && ticket.gate === null) return null;
     const { since } = ticket;
-    const { times } = since;
-    const now = this.#sampleNow(times);
+    const now = this.#sampleNow(since.times);
     const waitedMs = now.atMs - ticket.call.calledAtMs;
-    const busyMs = busyOf(now) - busyOf(since);
-    if (busyMs <= BUSY_SHARE * waitedMs) return null;
+    if (busyOf(now) - busyOf(since) <= BUSY_SHARE * waitedMs) return null;
     if (cause === 'Aborted') this.#sentAtLastAbort = this.#sent;
     const patienceMs = cause === 'Timeout' ? timeoutOf(ticket.call) : waitedMs;
-    if (patienceMs > (this.#overload?.maxTimeoutMs ?? 0)) this.#beginOverload(since, now, patienceMs);
-    const spentOn = (kind: CallKind): number => now[kind].ms - since[kind].ms + runningMs(kind, now);
-    const kind = spentOn('command') >= spentOn('query') ? 'command' : 'query';
-    // A watch has blocked the replica, which no limit of calls prevents.
-    if (spentOn('command') + spentOn('query') < busyMs / 2) return null;
-    const windowMs = this.#windowFor(patienceMs);
-    const meanMs = meanOf(since[kind], since[kind], now[kind]);
-    return { kind, callMs: costOf(kind, meanMs, now), meanMs: meanMs ?? 0, times, windowMs };
+    if (!this.#covers(patienceMs)) this.#beginOverload(since, now, patienceMs);
+    return describeOverload(since, now, this.#windowFor(patienceMs));
   }
 
   get #finished(): number {
@@ -184,17 +191,20 @@ export class LoadGate {
   #beginOverload(since: LoadSample, now: LoadSample, patienceMs: number): void {
     const kind = this.#kind;
     const costMs = costOf(kind, meanOf(since[kind], since[kind], now[kind]), now);
+    const isRelapse = now.atMs < this.#shortOneEndedAtMs + RELAPSE_WAITS * patienceMs;
     this.#overload = {
       probe: new CostProbe(kind, this.#sent, costMs),
       maxTimeoutMs: TIMEOUT_TOLERANCE * patienceMs,
+      lastsFromMs: this.#overload?.lastsFromMs ?? now.atMs + (isRelapse ? 0 : SHORT_BACKLOG_SHARE * patienceMs),
       periods: { first: since, older: since, newer: now },
     };
     this.measure(now.times);
     this.#host.scheduleFlush();
   }
 
-  #concerns(call: TimedCall): boolean {
-    return timeoutOf(call) <= (this.#overload?.maxTimeoutMs ?? 0);
+  /** Whether the overload concerns calls with this timeout. */
+  #covers(timeoutMs: number): boolean {
+    return timeoutMs <= (this.#overload?.maxTimeoutMs ?? 0);
   }
 
   /** While callers abort, a command with a signal would probably run in vain. The replica skips such a query. */
@@ -221,6 +231,15 @@ export class LoadGate {
     this.#latest = { command, query, ms, running, times, atMs: this.#host.clock.now(), answered: this.answered };
     return this.#latest;
   }
+}
+
+/** Null if a watch has blocked the replica, which no limit of calls prevents. */
+function describeOverload(since: LoadSample, now: LoadSample, windowMs: number): Overload | null {
+  const spentOn = (kind: CallKind): number => now[kind].ms - since[kind].ms + runningMs(kind, now);
+  if (spentOn('command') + spentOn('query') < (busyOf(now) - busyOf(since)) / 2) return null;
+  const kind = spentOn('command') >= spentOn('query') ? 'command' : 'query';
+  const meanMs = meanOf(since[kind], since[kind], now[kind]);
+  return { kind, callMs: costOf(kind, meanMs, now), meanMs: meanMs ?? 0, times: now.times, windowMs };
 }
 
 function timeoutOf({ calledAtMs, deadline }: TimedCall): number {

@@ -121,11 +121,13 @@ for (const kind of KINDS) {
 
   test(`${kind}: a call that can finish is not ended early`, () => {
     const { clock, client } = start();
-    repeat(32, () => client.call({ kind, costMs: 100, timeoutMs }));
-    clock.run(timeoutMs + 1);
+    client.offer(20, 9_000, () => ({ kind, costMs: 100, timeoutMs }));
+    clock.run(9_000);
+    while (client.proposals.backlog.size + client.reads.backlog.size > 2) clock.run(10);
     const calls = repeat(27, () => client.call({ kind, costMs: 100, timeoutMs }));
     clock.run(timeoutMs);
-    assertAtLeast(calls.at(-1)?.sentAtMs ?? 0, timeoutMs / 2, 'the last call was held back');
+    const { sentAtMs = 0, calledAtMs = 0 } = calls.at(-1) ?? {};
+    assertAtLeast(sentAtMs - calledAtMs, timeoutMs / 2, 'the last call was held back');
     assert.equal(outcomesOf(calls), Array(27).fill('ok'));
   });
 
@@ -184,6 +186,30 @@ for (const kind of KINDS) {
         const what = JSON.stringify({ count, roundTripMs });
         assert.equal(new Set(outcomesOf([...burst, ...stream])), new Set(['ok']), what);
       }
+  });
+
+  test(`${kind}: cheap calls behind a long backlog are not ended for its cost`, () => {
+    const { clock, client } = start({ roundTripMs: 140 });
+    client.offer(20, 5_500, () => ({ kind, costMs: 100, timeoutMs }));
+    clock.run(5_500);
+    const cheap = client.offer(20, 8_000, () => ({ kind, costMs: 0.1, timeoutMs }));
+    clock.run(12_000);
+    // The slow commands run until 11 s. The replica skips the slow queries, which have all expired at 8.5 s.
+    const drainedAtMs = kind === 'command' ? 11_000 : 8_500;
+    const inTime = cheap.filter(({ calledAtMs }) => calledAtMs + timeoutMs > drainedAtMs + 800);
+    assert.equal(new Set(outcomesOf(inTime)), new Set(['ok']));
+  });
+
+  test(`${kind}: an overload ends with a short backlog, so a mixed burst behind it is served`, () => {
+    for (const roundTripMs of [0, 140]) {
+      const { clock, client } = start({ roundTripMs });
+      const callAll = (count: number, costMs: number) => repeat(count, () => client.call({ kind, costMs, timeoutMs }));
+      callAll(4, 900);
+      clock.run(timeoutMs + 1);
+      const burst = [...callAll(5, 300), ...callAll(200, 0.1)];
+      clock.run(timeoutMs);
+      assert.equal(new Set(outcomesOf(burst)), new Set(['ok']));
+    }
   });
 
   test(`${kind}: an overload extends to patient calls once one of them has timed out`, () => {
@@ -338,6 +364,14 @@ test("a patient burst is not held back behind another process's calls", () => {
   const burst = repeat(18, () => client.call(plan));
   clock.run(10_000);
   assert.equal(new Set(outcomesOf([...burst, ...others])), new Set(['ok']));
+});
+
+test('bursts of queries are a lasting overload, although each backlog is short', () => {
+  const { replica, clock, client } = start({ roundTripMs: 200 });
+  const plan = { kind: 'query', costMs: 200, timeoutMs: 2_000 } as const;
+  for (let position = 0; position < 8; position += 1) client.offer(7.5 / 8, 70_000, () => plan);
+  clock.run(70_000);
+  assertAtLeast(goodput(replica.calls, 40_000, 70_000), 0.95, 'goodput');
 });
 
 test('an overload of commands outlasts a change of leader', () => {
