@@ -39,8 +39,8 @@ const TIMEOUT_TOLERANCE = 1.1;
  * capacity, the backlog grows, so they take at least the whole wait.
  */
 const SHORT_BACKLOG_SHARE = 3 / 4;
-/** An overload that returns within so many waits lasts anyway, since skipped queries keep each backlog short. */
-const RELAPSE_WAITS = 3;
+/** If it returns within so many of its timeouts, it lasts anyway, since skipped queries keep each backlog short. */
+const RELAPSE_TIMEOUTS = 3;
 /** No call ends early before this share of its timeout. */
 const PATIENCE_SHARE = 1 / 2;
 /** The work in flight may take this share of the next call's timeout, plus a round trip. */
@@ -79,7 +79,7 @@ export class LoadGate {
   #sent = 0;
   #sentAtLastAbort = 0;
   #overload: OverloadState | null = null;
-  #shortOneEndedAtMs = Number.NEGATIVE_INFINITY;
+  #relapseUntilMs = Number.NEGATIVE_INFINITY;
   /** The times of one call, raised if others share the replica. The cost holds calls back, and the mean ends them. */
   #costMs = 0;
   #meanMs = 0;
@@ -133,7 +133,7 @@ export class LoadGate {
     const kind = this.#kind;
     const now = this.#sampleNow(times);
     if (now.atMs < this.#overload.lastsFromMs && this.#overload.probe.isDrained(this.#finished)) {
-      this.#shortOneEndedAtMs = now.atMs;
+      this.#relapseUntilMs = now.atMs + RELAPSE_TIMEOUTS * this.#overload.maxTimeoutMs;
       this.endOverload();
       return;
     }
@@ -191,7 +191,7 @@ export class LoadGate {
   #beginOverload(since: LoadSample, now: LoadSample, patienceMs: number): void {
     const kind = this.#kind;
     const costMs = costOf(kind, meanOf(since[kind], since[kind], now[kind]), now);
-    const isRelapse = now.atMs < this.#shortOneEndedAtMs + RELAPSE_WAITS * patienceMs;
+    const isRelapse = now.atMs < this.#relapseUntilMs;
     this.#overload = {
       probe: new CostProbe(kind, this.#sent, costMs),
       maxTimeoutMs: TIMEOUT_TOLERANCE * patienceMs,

@@ -204,6 +204,11 @@ for (const kind of KINDS) {
     for (const roundTripMs of [0, 140]) {
       const { clock, client } = start({ roundTripMs });
       const callAll = (count: number, costMs: number) => repeat(count, () => client.call({ kind, costMs, timeoutMs }));
+      // An impatient caller's overload, shortly before, does not make this one a relapse.
+      client.call({ kind, costMs: 500, timeoutMs: 400 });
+      clock.run(401);
+      callAll(1, 300);
+      clock.run(1_000);
       callAll(4, 900);
       clock.run(timeoutMs + 1);
       const burst = [...callAll(5, 300), ...callAll(200, 0.1)];
