@@ -39,7 +39,7 @@ const TIMEOUT_TOLERANCE = 1.1;
  * capacity, the backlog grows, so they take at least the whole wait.
  */
 const SHORT_BACKLOG_SHARE = 3 / 4;
-/** If it returns within so many of its timeouts, it lasts anyway, since skipped queries keep each backlog short. */
+/** Skipping keeps every backlog of queries short. So their overload lasts if it returns within so many timeouts. */
 const RELAPSE_TIMEOUTS = 3;
 /** No call ends early before this share of its timeout. */
 const PATIENCE_SHARE = 1 / 2;
@@ -191,7 +191,7 @@ export class LoadGate {
   #beginOverload(since: LoadSample, now: LoadSample, patienceMs: number): void {
     const kind = this.#kind;
     const costMs = costOf(kind, meanOf(since[kind], since[kind], now[kind]), now);
-    const isRelapse = now.atMs < this.#relapseUntilMs;
+    const isRelapse = kind === 'query' && now.atMs < this.#relapseUntilMs;
     this.#overload = {
       probe: new CostProbe(kind, this.#sent, costMs),
       maxTimeoutMs: TIMEOUT_TOLERANCE * patienceMs,

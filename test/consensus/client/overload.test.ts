@@ -204,11 +204,12 @@ for (const kind of KINDS) {
     for (const roundTripMs of [0, 140]) {
       const { clock, client } = start({ roundTripMs });
       const callAll = (count: number, costMs: number) => repeat(count, () => client.call({ kind, costMs, timeoutMs }));
-      // An impatient caller's overload, shortly before, does not make this one a relapse.
-      client.call({ kind, costMs: 500, timeoutMs: 400 });
-      clock.run(401);
-      callAll(1, 300);
-      clock.run(1_000);
+      // A short overload precedes it. For queries, only one with the same timeout would make this one a relapse.
+      const earlierMs = kind === 'query' ? 800 : timeoutMs;
+      client.call({ kind, costMs: earlierMs, timeoutMs: earlierMs - 1 });
+      clock.run(earlierMs - 1);
+      client.offer(100, 500, () => ({ kind, costMs: 20, timeoutMs }));
+      clock.run(3_000);
       callAll(4, 900);
       clock.run(timeoutMs + 1);
       const burst = [...callAll(5, 300), ...callAll(200, 0.1)];
