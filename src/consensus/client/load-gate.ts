@@ -36,9 +36,9 @@ const BUSY_SHARE = 1 / 2;
 const TIMEOUT_TOLERANCE = 1.1;
 /**
  * An overload ends if the calls from before it are answered within this share of that wait. While the load exceeds the
- * capacity, the backlog grows, so they take at least the whole wait.
+ * capacity, the backlog grows, so commands take longer than that wait. Queries are skipped once they have expired.
  */
-const SHORT_BACKLOG_SHARE = 3 / 4;
+const SHORT_BACKLOG_SHARE = { command: 1, query: 3 / 4 };
 /** Skipping keeps every backlog of queries short. So their overload lasts if it returns within so many timeouts. */
 const RELAPSE_TIMEOUTS = 3;
 /** No call ends early before this share of its timeout. */
@@ -195,7 +195,7 @@ export class LoadGate {
     this.#overload = {
       probe: new CostProbe(kind, this.#sent, costMs),
       maxTimeoutMs: TIMEOUT_TOLERANCE * patienceMs,
-      lastsFromMs: this.#overload?.lastsFromMs ?? now.atMs + (isRelapse ? 0 : SHORT_BACKLOG_SHARE * patienceMs),
+      lastsFromMs: this.#overload?.lastsFromMs ?? now.atMs + (isRelapse ? 0 : SHORT_BACKLOG_SHARE[kind] * patienceMs),
       periods: { first: since, older: since, newer: now },
     };
     this.measure(now.times);

@@ -173,7 +173,7 @@ for (const kind of KINDS) {
     const phases = [
       { count: 5, costMs: 1_000, cheapCalls: 300 },
       { count: 18, costMs: 200, cheapCalls: 2_000 },
-      { count: 50, costMs: 100, cheapCalls: 300 },
+      { count: 56, costMs: 100, cheapCalls: 300 },
     ];
     for (const { count, costMs, cheapCalls } of phases)
       for (const roundTripMs of [0, 140]) {
