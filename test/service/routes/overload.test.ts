@@ -126,15 +126,15 @@ onBoth('errors and one warning name an overload, and unsent calls have no effect
     const blocked = runner.client(slow).block(file);
     await isBlocked();
     const call = (): Promise<unknown> => runner.client(slow, { timeoutMs: 400 }).work(0);
-    const fail = (): Promise<ClusterError[]> =>
-      Promise.all([1, 2, 3].map(() => call().catch((error: unknown) => error))) as Promise<ClusterError[]>;
-    errors = [...(await fail()), ...(await fail())];
+    const fail = (length: number) => Promise.all(Array.from({ length }, () => call().catch((error: unknown) => error)));
+    // The first begins the overload, and two more are sent to measure their cost.
+    errors = [...(await fail(1)), ...(await fail(2)), ...(await fail(3))] as ClusterError[];
     rmSync(file);
     await blocked;
   });
   assert.equal(errors.map(({ code }) => code).join(), 'OutcomeUnknown,'.repeat(3) + 'Timeout,Timeout,Timeout');
   for (const { message, stack } of errors) {
-    assert.match(message, /overloaded: a command takes about \d+ ms, and this process has a backlog of [4-7] calls/);
+    assert.match(message, /overloaded: a command takes about \d+ ms, and this process has a backlog of [2-7] calls/);
     assert.match(String(stack), 'overload.test');
   }
   assert.is(warnings.length, 1);
