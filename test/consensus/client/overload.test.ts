@@ -110,10 +110,8 @@ for (const kind of KINDS) {
 
   test(`${kind}: an overload keeps a quarter of the timeout in flight, plus a round trip`, () => {
     const { clock, client } = start({ roundTripMs: 200 });
-    client.call({ kind, costMs: 100, timeoutMs });
-    clock.run(1_000);
-    repeat(5, () => client.call({ kind, costMs: 100, timeoutMs: 450 }));
-    clock.run(451);
+    repeat(41, () => client.call({ kind, costMs: 100, timeoutMs: 4_050 }));
+    clock.run(4_051);
     const later = repeat(50, () => client.call({ kind, costMs: 100, timeoutMs: 4_000 }));
     clock.run(0);
     assert.is(later.filter(({ sentAtMs }) => sentAtMs !== undefined).length + 3, 12, 'three are still unanswered');
@@ -123,20 +121,22 @@ for (const kind of KINDS) {
 
   test(`${kind}: a call that can finish is not ended early`, () => {
     const { clock, client } = start();
-    const calls = repeat(3, () => client.call({ kind, costMs: 100, timeoutMs, abortAfterMs: 150 }));
-    clock.run(160);
-    calls.push(...repeat(27, () => client.call({ kind, costMs: 100, timeoutMs })));
+    client.offer(20, 9_000, () => ({ kind, costMs: 100, timeoutMs }));
+    clock.run(9_000);
+    while (client.proposals.backlog.size + client.reads.backlog.size > 2) clock.run(10);
+    const calls = repeat(27, () => client.call({ kind, costMs: 100, timeoutMs }));
     clock.run(timeoutMs);
-    assertAtLeast(calls.at(-1)?.sentAtMs ?? 0, timeoutMs / 2, 'the last call was held back');
-    assert.equal(outcomesOf(calls.slice(3)), Array(27).fill('ok'));
+    const { sentAtMs = 0, calledAtMs = 0 } = calls.at(-1) ?? {};
+    assertAtLeast(sentAtMs - calledAtMs, timeoutMs / 2, 'the last call was held back');
+    assert.equal(outcomesOf(calls), Array(27).fill('ok'));
   });
 
   test(`${kind}: a running call costs its time so far, so aborted calls do not pile up behind it`, () => {
-    const { clock, client } = start();
+    const { replica, clock, client } = start();
     client.call({ kind, costMs: 10_000, timeoutMs: 30_000 });
     const calls = client.offer(20, 3_000, () => ({ kind, costMs: 1, timeoutMs: 30_000, abortAfterMs: 49 }));
-    clock.run(3_000);
-    assert.ok(calls.filter(({ sentAtMs }) => sentAtMs !== undefined).length <= 15);
+    clock.run(20_000);
+    assert.ok(calls.filter((call) => replica.ran.includes(call)).length <= 15);
   });
 
   test(`${kind}: one slow call and one impatient caller fail no cheap call`, () => {
@@ -153,6 +153,77 @@ for (const kind of KINDS) {
         const caveats = client.warnings.map((warning) => warning.includes('One slow call has caused this'));
         assert.equal(caveats, 'abortAfterMs' in impatient ? [] : [true]);
       }
+  });
+
+  test(`${kind}: an impatient caller delays no burst of patient calls, whatever their costs are`, () => {
+    for (const impatient of [{ timeoutMs: 200 }, { timeoutMs, abortAfterMs: 200 }])
+      for (const roundTripMs of [0, 140]) {
+        const { clock, client } = start({ roundTripMs });
+        client.call({ kind, costMs: 400, ...impatient });
+        clock.run(250);
+        const slow = repeat(6, () => client.call({ kind, costMs: 400, timeoutMs }));
+        const cheap = repeat(200, () => client.call({ kind, costMs: 0.1, timeoutMs }));
+        clock.run(timeoutMs);
+        assert.equal(new Set(outcomesOf([...slow, ...cheap])), new Set(['ok']));
+        assert.ok(cheap.every(({ sentAtMs = Infinity }) => sentAtMs < 270));
+      }
+  });
+
+  test(`${kind}: cheap calls after slow ones that have timed out are served`, () => {
+    const phases = [
+      { count: 5, costMs: 1_000, cheapCalls: 300 },
+      { count: 18, costMs: 200, cheapCalls: 2_000 },
+      { count: 56, costMs: 100, cheapCalls: 300 },
+    ];
+    for (const { count, costMs, cheapCalls } of phases)
+      for (const roundTripMs of [0, 140]) {
+        const { clock, client } = start({ roundTripMs });
+        repeat(count, () => client.call({ kind, costMs, timeoutMs }));
+        clock.run(timeoutMs + 1);
+        const burst = repeat(cheapCalls, () => client.call({ kind, costMs: 0.1, timeoutMs }));
+        const stream = client.offer(100, 3_000, () => ({ kind, costMs: 0.1, timeoutMs }));
+        clock.run(2 * timeoutMs);
+        const what = JSON.stringify({ count, roundTripMs });
+        assert.equal(new Set(outcomesOf([...burst, ...stream])), new Set(['ok']), what);
+      }
+  });
+
+  test(`${kind}: cheap calls behind a long backlog are not ended for its cost`, () => {
+    const { clock, client } = start({ roundTripMs: 140 });
+    client.offer(20, 5_500, () => ({ kind, costMs: 100, timeoutMs }));
+    clock.run(5_500);
+    const cheap = client.offer(20, 8_000, () => ({ kind, costMs: 0.1, timeoutMs }));
+    clock.run(12_000);
+    // The slow commands run until 11 s. The replica skips the slow queries, which have all expired at 8.5 s.
+    const drainedAtMs = kind === 'command' ? 11_000 : 8_500;
+    const inTime = cheap.filter(({ calledAtMs }) => calledAtMs + timeoutMs > drainedAtMs + 800);
+    assert.equal(new Set(outcomesOf(inTime)), new Set(['ok']));
+  });
+
+  test(`${kind}: an overload ends with a short backlog, so a mixed burst behind it is served`, () => {
+    for (const roundTripMs of [0, 140]) {
+      const { clock, client } = start({ roundTripMs });
+      const callAll = (count: number, costMs: number) => repeat(count, () => client.call({ kind, costMs, timeoutMs }));
+      // A short overload precedes it. For queries, only one with the same timeout would make this one a relapse.
+      const earlierMs = kind === 'query' ? 800 : timeoutMs;
+      client.call({ kind, costMs: earlierMs, timeoutMs: earlierMs - 1 });
+      clock.run(earlierMs - 1);
+      client.offer(100, 500, () => ({ kind, costMs: 20, timeoutMs }));
+      clock.run(3_000);
+      callAll(4, 900);
+      clock.run(timeoutMs + 1);
+      const burst = [...callAll(5, 300), ...callAll(200, 0.1)];
+      clock.run(timeoutMs);
+      assert.equal(new Set(outcomesOf(burst)), new Set(['ok']));
+    }
+  });
+
+  test(`${kind}: an overload extends to patient calls once one of them has timed out`, () => {
+    const { clock, client } = start();
+    client.offer(5, 60_000, () => ({ kind, costMs: 1, timeoutMs: 200 }));
+    const calls = client.offer(20, 60_000, () => ({ kind, costMs: 100, timeoutMs }));
+    clock.run(60_000);
+    assertAtLeast(goodput(calls, 20_000, 60_000), 0.95, 'goodput');
   });
 
   test(`${kind}: rare slow calls are an overload too`, () => {
@@ -277,6 +348,36 @@ test('overloads that share a replica all get a part of it', () => {
     assertAtLeast(goodput(replica.calls, 30_000, 50_000), 0.95, name);
     for (const calls of offered) assertAtLeast(goodput(calls ?? [], 30_000, 50_000), 0.2, `a part of ${name}`);
   }
+});
+
+test('commands with a signal are held back only until the calls from before the last abort are answered', () => {
+  const { clock, client } = start({ roundTripMs: 140 });
+  const plan = { kind: 'command', costMs: 300, timeoutMs, abortAfterMs: 60_000 } as const;
+  client.call({ ...plan, abortAfterMs: 200 });
+  clock.run(201);
+  const burst = [...repeat(7, () => client.call(plan)), ...repeat(200, () => client.call({ ...plan, costMs: 0.1 }))];
+  clock.run(timeoutMs);
+  assert.equal(new Set(outcomesOf(burst)), new Set(['ok']));
+});
+
+test("a patient burst is not held back behind another process's calls", () => {
+  const { replica, clock, client } = start();
+  const plan = { kind: 'command', costMs: 100, timeoutMs } as const;
+  const others = new SimulatedClient(replica).offer(8, 4_000, () => plan);
+  clock.run(300);
+  client.call({ ...plan, costMs: 300, abortAfterMs: 100 });
+  clock.run(101);
+  const burst = repeat(18, () => client.call(plan));
+  clock.run(10_000);
+  assert.equal(new Set(outcomesOf([...burst, ...others])), new Set(['ok']));
+});
+
+test('bursts of queries are a lasting overload, although each backlog is short', () => {
+  const { replica, clock, client } = start({ roundTripMs: 200 });
+  const plan = { kind: 'query', costMs: 200, timeoutMs: 2_000 } as const;
+  for (let position = 0; position < 8; position += 1) client.offer(7.5 / 8, 70_000, () => plan);
+  clock.run(70_000);
+  assertAtLeast(goodput(replica.calls, 40_000, 70_000), 0.95, 'goodput');
 });
 
 test('an overload of commands outlasts a change of leader', () => {
