@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventually } from '../support/deadline.js';
@@ -24,7 +24,7 @@ import { runSideBySide } from '../support/runner/side-by-side.js';
 import { runTestFiles, summarizeFailure } from '../support/runner/test-process.js';
 import type { TestReport } from '../support/runner/test-process.js';
 import { watchSilence } from '../support/runner/silence.js';
-import { groupByProcess, type TestFile } from '../test-files.js';
+import { findTestFiles, groupByProcess, type TestFile } from '../test-files.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-runner-'));
 const opening = `import { suite } from '${import.meta.resolve('uvu')}';\nconst sample = suite('sample');\n`;
@@ -258,6 +258,28 @@ runner("a folder's short files are split evenly among processes, and so are its 
     groups.map(({ length }) => length),
     [1, 1, 5, 5, 18, 17, 18],
   );
+});
+
+runner('a mark in its opening comment gives a file a process of its own', () => {
+  const sources = mkdtempSync(join(folder, 'sources-'));
+  mkdirSync(join(sources, 'area'));
+  const texts = {
+    alone: '/** @long @alone */',
+    first: '/** @long @first */',
+    later: '/** @long */ /** @alone */',
+    long: '/** @long */',
+    proof: '/** @proof */',
+    short: '/** Short. */',
+  };
+  for (const [name, text] of Object.entries(texts)) writeFileSync(join(sources, `area/${name}.test.ts`), text);
+  const groups = groupByProcess(findTestFiles(pathToFileURL(`${sources}/`)));
+  assert.equal(Object.fromEntries([...groups].map(([name, { length }]) => [name, length])), {
+    'area/alone.test.ts': 1,
+    'area/first.test.ts': 1,
+    'area/ long': 2,
+    'area/proof.test.ts': 1,
+    'area/': 1,
+  });
 });
 
 runner('--watch builds and runs again after each change', async () => {

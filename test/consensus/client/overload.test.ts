@@ -389,6 +389,18 @@ test('an overload of commands outlasts a change of leader', () => {
   assertAtLeast(goodput(calls, 43_000, 50_000), 0.9, 'goodput');
 });
 
+test('an overload of impatient callers ends no patient command that has waited for a leader', () => {
+  const { clock, client } = start();
+  client.offer(20, 10_000, () => ({ kind: 'command', costMs: 200, timeoutMs: 1_000 }));
+  clock.run(10_000);
+  client.loseLeader();
+  const patient = repeat(50, () => client.call({ kind: 'command', costMs: 0.1, timeoutMs }));
+  clock.run(2_000);
+  client.changeLeader();
+  clock.run(1_000);
+  assert.equal(new Set(outcomesOf(patient)), new Set(['ok']));
+});
+
 test('a command that a former leader has received is never ended early', () => {
   const { clock, client } = start();
   const calls = client.offer(50, 3_100, () => ({ kind: 'command', costMs: 200, timeoutMs }));
