@@ -4,7 +4,7 @@
  * page. A comment after `console.log` must be what that call prints. Tests also pass when they run twice. Each npm
  * script of a `sh` block exists. A part of a recipe runs with its recipe instead, and `manual/pasted` runs the
  * `conclave` commands.
- * @long It runs every program of the pages.
+ * @long It runs the programs of the pages, and in full also those of `ONLY_IN_FULL`.
  */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -28,11 +28,10 @@ recipes('a lock service in uvu', async () => {
   assert.match(stdout, /Passed: +5\b/);
 });
 
-if (isInFull)
-  recipes("node's own test runner", async () => {
-    const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/node-test.test.js');
-    assert.match(stdout, /^# pass 2$/m);
-  });
+recipes("node's own test runner", async () => {
+  const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/node-test.test.js');
+  assert.match(stdout, /^# pass 2$/m);
+});
 
 recipes('Vitest, and its fake timers', async () => {
   const words = ['run', '--pool=threads', '--reporter=tap-flat', '--dir', 'test/recipes'];

@@ -29,8 +29,8 @@ export async function withCluster<T>(
 const shared = new Map<string, Cluster>();
 
 /**
- * As `withCluster`, but the tests of a file that give the same options share a cluster, with a reset between them. A
- * cluster on which a test has failed is stopped, so that later tests do not fail because of it.
+ * As `withCluster`, but the tests of a process that give the same options share a cluster, with a reset between them.
+ * A cluster on which a test has failed is stopped, so that later tests do not fail because of it.
  */
 export async function withSharedCluster<T>(
   name: string,

@@ -1,6 +1,6 @@
 /**
  * Services that stay connected live through each kind of leftover, with `clear()` between the tests.
- * @long It starts a JVM, and downloads the clients once.
+ * @long Each test starts a service. In full, it starts a JVM, and downloads the clients once.
  */
 import { suite } from 'uvu';
 import { isInFull } from '../../support/in-full.js';
