@@ -9,7 +9,6 @@ import type { DrillReport } from '../../../src/index.js';
 import { mainFile, runCommand } from '../../support/cli/command.js';
 import { runProgram } from '../../support/project/installed-package.js';
 import { repositoryRoot } from '../../support/project/repository.js';
-import { isInFull } from '../../support/in-full.js';
 import { inRepository } from '../programs.js';
 import { checkScenarios } from './expected-output.js';
 
@@ -39,28 +38,27 @@ test('a drill breaks a test, whose helpers read the cluster of the drill', async
   assert.match(output, /FAILED ack-lost:shop:orders\/0\n(.*\n)*.*written twice to orders/, output);
 });
 
-if (isInFull)
-  test('with --each-test each test is struck and named, and a replay strikes the same one', async () => {
-    const drill = async (...flags: string[]): Promise<DrillReport> => {
-      const words = [
-        'drill',
-        '--brokers=1',
-        '-o',
-        'json',
-        ...flags,
-        '--',
-        process.execPath,
-        inRepository(`${FOLDER}/each-drilled.js`),
-      ];
-      return JSON.parse((await runCommand(words)).stdout) as DrillReport;
-    };
-    const struck = ({ results }: DrillReport): unknown[] =>
-      results.map(({ test: name, outcome }) => [name?.replace(/^.*\.js /, ''), outcome]);
-    const each = await drill('--only=write-denied', '--each-test');
-    const careless = ['logs in with password=[hidden] and gives up', 'failed'];
-    assert.equal(struck(each), [['sends again', 'passed'], careless]);
-    assert.equal(struck(await drill(`--only=${each.results[1]?.id ?? ''}`)), [careless]);
-  });
+test('with --each-test each test is struck and named, and a replay strikes the same one', async () => {
+  const drill = async (...flags: string[]): Promise<DrillReport> => {
+    const words = [
+      'drill',
+      '--brokers=1',
+      '-o',
+      'json',
+      ...flags,
+      '--',
+      process.execPath,
+      inRepository(`${FOLDER}/each-drilled.js`),
+    ];
+    return JSON.parse((await runCommand(words)).stdout) as DrillReport;
+  };
+  const struck = ({ results }: DrillReport): unknown[] =>
+    results.map(({ test: name, outcome }) => [name?.replace(/^.*\.js /, ''), outcome]);
+  const each = await drill('--only=write-denied', '--each-test');
+  const careless = ['logs in with password=[hidden] and gives up', 'failed'];
+  assert.equal(struck(each), [['sends again', 'passed'], careless]);
+  assert.equal(struck(await drill(`--only=${each.results[1]?.id ?? ''}`)), [careless]);
+});
 
 test('a drill says that a test has started a cluster of its own', async () => {
   const script = `const { startCluster } = await import('${new URL('dist/src/index.js', repositoryRoot).href}');
