@@ -102,7 +102,8 @@ async function send(named: string, afterImport = ''): Promise<string> {
     console.log((await cluster.topic('a').send({ value: 'b' }))[0].offset);
     await cluster.stop();`;
   fs.writeFileSync(join(folder, 'send.mjs'), program);
-  const env = { CONCLAVE_CODE_CACHE: named };
+  // Node would pass its variable on, and no code is kept under coverage.
+  const env = { CONCLAVE_CODE_CACHE: named, NODE_V8_COVERAGE: '' };
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ['send.mjs'], { cwd: folder, env });
   return stdout + stderr;
 }
