@@ -255,7 +255,7 @@ test('options for a stored cluster need --data', () => {
   assert.is(complaint('up --durability os'), '--durability requires --data.');
   assert.is(complaint('up --wipe 2'), '--wipe requires --data.');
   assert.match(complaint('up --data d --durability memory'), /Allowed choices are fsync, os/);
-  assert.match(complaint('up --data d --wipe 0'), /the id of a node/);
+  assert.match(complaint('up --data d --wipe 0'), /a list of ids/);
 });
 
 test('the commands for the folder of a stopped cluster, and for files of other tools', () => {
