@@ -34,7 +34,7 @@ const bench = (path: string, ...flags: string[]): RunningCommand =>
 const benchInCommand = (path: string, ...flags: string[]): RunningCommand =>
   startCommand(['bench', path, ...BRIEF, ...flags]);
 
-for (const ending of ['a timeout', 'Ctrl-C']) {
+for (const ending of isInFull ? ['a timeout', 'Ctrl-C'] : ['Ctrl-C']) {
   test(`after ${ending}, finished rows are kept, loads are torn down, and the command ends`, async () => {
     const source = `setInterval(() => {}, 1000);
       export const teardown = ({ store }) => store.listBrokers().then(() => console.log('torn down'));
@@ -83,30 +83,33 @@ test("the checkout's instance of a load imports the checkout as conclave", async
   assert.not.match(stderr, 'Deprecation');
 });
 
-test('a second Ctrl-C skips the teardown, and removes the temporary folder', async () => {
-  const source = `process.env.TMPDIR = ${JSON.stringify(folder)};
+if (isInFull)
+  test('a second Ctrl-C skips the teardown, and removes the temporary folder', async () => {
+    const source = `process.env.TMPDIR = ${JSON.stringify(folder)};
     export const operation = () => new Promise(() => process.kill(process.pid, 'SIGINT')), teardown = operation;`;
-  const { exitCode, stderr } = await benchInCommand(save('twice.mjs', source), '--durability', 'os').ended;
-  assert.is(exitCode, 130);
-  assert.not.match(stderr, 'has not finished');
-  assert.not.match(readdirSync(folder).join(), 'conclave-bench-');
-});
+    const { exitCode, stderr } = await benchInCommand(save('twice.mjs', source), '--durability', 'os').ended;
+    assert.is(exitCode, 130);
+    assert.not.match(stderr, 'has not finished');
+    assert.not.match(readdirSync(folder).join(), 'conclave-bench-');
+  });
 
-test('a repeated SIGTERM does not cut the teardown short', async () => {
-  const source = `export const operation = () => new Promise(() => process.kill(process.pid, 'SIGTERM'));
+if (isInFull)
+  test('a repeated SIGTERM does not cut the teardown short', async () => {
+    const source = `export const operation = () => new Promise(() => process.kill(process.pid, 'SIGTERM'));
     export function teardown() {
       process.kill(process.pid, 'SIGTERM');
       console.log('torn down');
     }`;
-  assert.match((await benchInCommand(save('signals.mjs', source)).ended).stdout, 'torn down');
-});
+    assert.match((await benchInCommand(save('signals.mjs', source)).ended).stdout, 'torn down');
+  });
 
-test('loads beside an operation get a warning', async () => {
-  const source = `export const operation = ${READ}, loads = [{ name: 'small' }];`;
-  const { exitCode, stderr } = await bench(save('both.mjs', source)).ended;
-  assert.is(exitCode, 0);
-  assert.match(stderr, /warning: .*"loads" is ignored/);
-});
+if (isInFull)
+  test('loads beside an operation get a warning', async () => {
+    const source = `export const operation = ${READ}, loads = [{ name: 'small' }];`;
+    const { exitCode, stderr } = await bench(save('both.mjs', source)).ended;
+    assert.is(exitCode, 0);
+    assert.match(stderr, /warning: .*"loads" is ignored/);
+  });
 
 test('--only takes names with commas, and --json creates its folder', async () => {
   const source = `export const loads = ['1', '1,024', '2', '3'].map((name) => ({ name, operation: ${READ} }));`;
@@ -136,16 +139,18 @@ test('a forgotten await is named', async () => {
   assert.match(stderr, 'did not await');
 });
 
-test('an operation that waits for nothing gets a warning, although no call is rejected', async () => {
-  const source = `export async function operation({ store }, sequence) { if (sequence === 0) store.listBrokers(); }`;
-  assert.match((await bench(save('unawaited.mjs', source)).ended).stderr, 'has waited for nothing');
-});
+if (isInFull)
+  test('an operation that waits for nothing gets a warning, although no call is rejected', async () => {
+    const source = `export async function operation({ store }, sequence) { if (sequence === 0) store.listBrokers(); }`;
+    assert.match((await bench(save('unawaited.mjs', source)).ended).stderr, 'has waited for nothing');
+  });
 
-test('a flag before the load is refused with advice', async () => {
-  const { exitCode, stderr } = await startCommand(['bench', '--rate', '100', './load.mjs']).ended;
-  assert.is(exitCode, 2);
-  assert.match(stderr, 'conclave bench ./load.mjs [flags]');
-});
+if (isInFull)
+  test('a flag before the load is refused with advice', async () => {
+    const { exitCode, stderr } = await startCommand(['bench', '--rate', '100', './load.mjs']).ended;
+    assert.is(exitCode, 2);
+    assert.match(stderr, 'conclave bench ./load.mjs [flags]');
+  });
 
 test('--compare reads a byte order mark, warns of other settings and of failures, and refuses a damaged file', async () => {
   const path = save('reads.mjs', `export const operation = ${READ};`);
@@ -159,36 +164,44 @@ test('--compare reads a byte order mark, warns of other settings and of failures
   assert.match(await compare('{"figures":[null]}'), 'is not a file written by --json');
 });
 
-test('a saved run is long enough for recurring stalls, and a compared run takes the saved length', async () => {
-  const path = save('lengths.mjs', `export const maxOperations = 5, operation = ${READ};`);
-  const json = join(folder, 'lengths.json');
-  const savedLength = async (...flags: string[]): Promise<unknown> => {
-    await startProgram(programs.bench, [path, '--nodes=1', '--repeats=1', '--json', json, ...flags]).ended;
-    return /"runMs": (\d+)/.exec(readFileSync(json, 'utf8'))?.[1];
-  };
-  assert.is(await savedLength('--warm-up-ms=0'), '400');
-  assert.is(await savedLength(), '1500');
-  const earlier = save('earlier.json', readFileSync(json, 'utf8').replace('"runMs": 1500', '"runMs": 120'));
-  assert.is(await savedLength('--compare', earlier), '120');
-});
+if (isInFull)
+  test('a saved run is long enough for recurring stalls, and a compared run takes the saved length', async () => {
+    const path = save('lengths.mjs', `export const maxOperations = 5, operation = ${READ};`);
+    const json = join(folder, 'lengths.json');
+    const savedLength = async (...flags: string[]): Promise<unknown> => {
+      await startProgram(programs.bench, [path, '--nodes=1', '--repeats=1', '--json', json, ...flags]).ended;
+      return /"runMs": (\d+)/.exec(readFileSync(json, 'utf8'))?.[1];
+    };
+    assert.is(await savedLength('--warm-up-ms=0'), '400');
+    assert.is(await savedLength(), '1500');
+    const earlier = save('earlier.json', readFileSync(json, 'utf8').replace('"runMs": 1500', '"runMs": 120'));
+    assert.is(await savedLength('--compare', earlier), '120');
+  });
 
-test('the examples run, and a profile survives a killed leader', async () => {
-  const sizes = isInFull ? [] : ['--only', 'produce 16384 B'];
-  const produced = await bench(join(root, 'bench/examples/producer.mjs'), ...sizes, '--rate', '50', '--charts', folder)
-    .ended;
-  assert.is(produced.exitCode, 0, produced.stderr);
-  assert.match(readFileSync(join(folder, 'latency.svg'), 'utf8'), 'p99 of produce 16384 B');
-  const flags = ['--only', 'leader killed', '--nodes', '3', '--rate', '100', '--run-ms', '1000', '--profile'];
-  const { stdout } = await bench(join(root, 'bench/examples/leader-faults.mjs'), ...flags).ended;
-  assert.match(stdout, /\nleader killed +3 .*BUSY TIME/s);
-});
+if (isInFull)
+  test('the examples run, and a profile survives a killed leader', async () => {
+    const produced = await bench(
+      join(root, 'bench/examples/producer.mjs'),
 
-test("a load's beforeExit handler runs to its end, and only once", async () => {
-  const source = `export const operation = ${READ};
+      '--rate',
+      '50',
+      '--charts',
+      folder,
+    ).ended;
+    assert.is(produced.exitCode, 0, produced.stderr);
+    assert.match(readFileSync(join(folder, 'latency.svg'), 'utf8'), 'p99 of produce 16384 B');
+    const flags = ['--only', 'leader killed', '--nodes', '3', '--rate', '100', '--run-ms', '1000', '--profile'];
+    const { stdout } = await bench(join(root, 'bench/examples/leader-faults.mjs'), ...flags).ended;
+    assert.match(stdout, /\nleader killed +3 .*BUSY TIME/s);
+  });
+
+if (isInFull)
+  test("a load's beforeExit handler runs to its end, and only once", async () => {
+    const source = `export const operation = ${READ};
     process.on('beforeExit', () => setTimeout(() => console.log('flushed'), 10));`;
-  const { exitCode, stdout } = await bench(save('before-exit.mjs', source)).ended;
-  assert.is(exitCode, 0);
-  assert.equal(stdout.match(/flushed/g), ['flushed']);
-});
+    const { exitCode, stdout } = await bench(save('before-exit.mjs', source)).ended;
+    assert.is(exitCode, 0);
+    assert.equal(stdout.match(/flushed/g), ['flushed']);
+  });
 
 test.run();

@@ -54,24 +54,25 @@ test('a refused topic: one line with its name, code and reason, exit 1', async (
   );
 });
 
-test('several refused topics: one line, with the number of the others', async () => {
-  const topics = ['a', 'b', 'c'].flatMap((name) => [
-    '---',
-    'kind: KafkaTopic',
-    `metadata: {name: ${name}}`,
-    'spec: {replicas: 3}',
-  ]);
-  const result = await runCommand([
-    'up',
-    '--nodes',
-    '1',
-    '--brokers',
-    '2',
-    '--topics',
-    await writeTopics(folder, 'several', ...topics),
-  ]);
-  assertFailure(result, 1, /^conclave: Topic "a" was refused: NotEnoughBrokers: .+ \(and 2 other topics\)$/m);
-});
+if (isInFull)
+  test('several refused topics: one line, with the number of the others', async () => {
+    const topics = ['a', 'b', 'c'].flatMap((name) => [
+      '---',
+      'kind: KafkaTopic',
+      `metadata: {name: ${name}}`,
+      'spec: {replicas: 3}',
+    ]);
+    const result = await runCommand([
+      'up',
+      '--nodes',
+      '1',
+      '--brokers',
+      '2',
+      '--topics',
+      await writeTopics(folder, 'several', ...topics),
+    ]);
+    assertFailure(result, 1, /^conclave: Topic "a" was refused: NotEnoughBrokers: .+ \(and 2 other topics\)$/m);
+  });
 
 test('a time-out: one line, exit 124', async () => {
   assertFailure(
@@ -104,15 +105,16 @@ test('--check -o json on the sample: one JSON object and nothing else, equal on 
   assert.is.not(summary.leaderBefore, summary.leaderAfter);
 });
 
-test('--check as text: tables, then the summary; FORCE_COLOR adds colours to a pipe', async () => {
-  const { exitCode, stdout, stderr } = await runCommand(['up', '--check', '--nodes', '5', '--brokers', '3'], {
-    FORCE_COLOR: '1',
+if (isInFull)
+  test('--check as text: tables, then the summary; FORCE_COLOR adds colours to a pipe', async () => {
+    const { exitCode, stdout, stderr } = await runCommand(['up', '--check', '--nodes', '5', '--brokers', '3'], {
+      FORCE_COLOR: '1',
+    });
+    assert.is(exitCode, 0, stderr);
+    assert.match(stdout, /^orders\.placed +24 +3 +2 +14d/m);
+    assert.match(stdout, /^equal +yes, on all 5 nodes$/m);
+    assert.match(stdout, /\u001b\[/);
   });
-  assert.is(exitCode, 0, stderr);
-  assert.match(stdout, /^orders\.placed +24 +3 +2 +14d/m);
-  assert.match(stdout, /^equal +yes, on all 5 nodes$/m);
-  assert.match(stdout, /\u001b\[/);
-});
 
 if (isInFull)
   test('--check on the topics of a large file: 118 topics, 1643 partitions, equal', async () => {

@@ -24,7 +24,7 @@ test.after(async () => {
   await cluster.stop();
 });
 
-for (const [place, [name, find]] of casesOf(CLIENTS, 'kafkajs', 'confluent-kafka').entries()) {
+for (const [place, [name, find]] of casesOf(CLIENTS, 'kafkajs').entries()) {
   test(name, async () => {
     const client = await find(cluster.bootstrapServers.join(',')).catch(String);
     if (typeof client === 'string') console.log(`skipped: ${name}: ${client}`);

@@ -1,7 +1,7 @@
 /**
  * Kafka's clients as their users run them, with TLS and a password or a token, which they take from a file with
  * settings.
- * @long It starts a dozen programs, and fetches those that are missing.
+ * @proof It starts a dozen programs, and fetches those that are missing.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,6 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
 import type { Cluster } from '../../src/index.js';
-import { casesOf } from '../support/in-full.js';
 import { withCluster } from './clusters.js';
 import { CONFIGURED_CLIENTS } from './clients.js';
 import { endAll, startLines } from './line-process.js';
@@ -42,7 +41,7 @@ const TOKEN_SETTINGS: Readonly<Record<string, string>> = {
   "Apache Kafka's console": `sasl.jaas.config=${TOKEN_MODULE} required unsecuredLoginStringClaim_sub="alice";`,
 };
 
-for (const [name, find] of casesOf(CONFIGURED_CLIENTS, 'kcat')) {
+for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
   test(name, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'conclave-client-settings-'));
     const caFile = join(folder, 'ca.pem');

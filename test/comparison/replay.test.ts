@@ -1,6 +1,6 @@
 /**
  * Conclave responds to the recorded sequences as Apache Kafka did, apart from the listed departures.
- * @long It replays the recordings on real brokers: in CI, the kept scripts and two seeds of each scenario.
+ * @long It replays the recordings on real brokers: in CI, the kept scripts and one seed of each scenario.
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -12,7 +12,7 @@ import { loadScenarios } from './scenario.js';
 import { startConclave, type Side } from './sides.js';
 
 const scenarios = await loadScenarios();
-const lastSeed = isInFull ? Infinity : 2;
+const lastSeed = isInFull ? Infinity : 1;
 let conclave: Side;
 
 test.before(async () => {

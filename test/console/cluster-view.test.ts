@@ -12,6 +12,7 @@ import { startService, type Service } from '../../src/service/service.js';
 import { registerBrokers, startTestCluster } from '../support/clusters.js';
 import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.js';
 import { eventually } from '../support/deadline.js';
+import { isInFull } from '../support/in-full.js';
 
 const test = suite('page: the cluster');
 
@@ -40,29 +41,30 @@ async function leaderShown(page: Page): Promise<number> {
   return Number(/^node (\d+)$/.exec(text)?.[1] ?? 0);
 }
 
-inBrowser('names that others chose stay within their cells', async () => {
-  await onCluster(async (page) => {
-    const store = cluster.store();
-    const long = 'w'.repeat(200);
-    const stacked = `a${'\u0301'.repeat(60)}`;
-    await store.updateBroker(3, { rack: long });
-    await page.getByText(long).waitFor();
-    await store.updateBroker(1, { rack: 'a\u202eb' });
-    await page.getByText('a\\u{202e}b').waitFor();
-    const above = page.locator('.running tbody tr').first();
-    const lines = await page.evaluate<number>(`(() => {
+if (isInFull)
+  inBrowser('names that others chose stay within their cells', async () => {
+    await onCluster(async (page) => {
+      const store = cluster.store();
+      const long = 'w'.repeat(200);
+      const stacked = `a${'\u0301'.repeat(60)}`;
+      await store.updateBroker(3, { rack: long });
+      await page.getByText(long).waitFor();
+      await store.updateBroker(1, { rack: 'a\u202eb' });
+      await page.getByText('a\\u{202e}b').waitFor();
+      const above = page.locator('.running tbody tr').first();
+      const lines = await page.evaluate<number>(`(() => {
       const range = document.createRange();
       range.selectNodeContents(document.querySelector('.running tbody td:nth-child(4)'));
       return range.getClientRects().length;
     })()`);
-    assert.is(lines, 1, 'no word beside the long one is broken');
-    const before = await above.screenshot();
-    await store.updateBroker(2, { rack: stacked });
-    await page.getByText(stacked).waitFor();
-    assert.ok((await above.screenshot()).equals(before), 'the row above looks as before');
-    for (const id of [1, 2, 3]) await store.updateBroker(id, { rack: '' });
+      assert.is(lines, 1, 'no word beside the long one is broken');
+      const before = await above.screenshot();
+      await store.updateBroker(2, { rack: stacked });
+      await page.getByText(stacked).waitFor();
+      assert.ok((await above.screenshot()).equals(before), 'the row above looks as before');
+      for (const id of [1, 2, 3]) await store.updateBroker(id, { rack: '' });
+    });
   });
-});
 
 inBrowser('shows the nodes, the leader and the health', async () => {
   await onCluster(async (page) => {
@@ -148,60 +150,63 @@ inBrowser('cuts one direction of a link, makes both slow and lossy, and heals it
   }, /status of 400/);
 });
 
-inBrowser('partitions by the keyboard alone, and heals', async () => {
-  await onCluster(async (page) => {
-    await page.getByRole('radio', { name: 'Node 3 in group A' }).focus();
-    await page.keyboard.press('ArrowRight');
-    await page.getByText('Cuts 1–3, 2–3.').waitFor();
-    await page.keyboard.press('Tab');
-    assert.is(await focused(page), 'Partition');
-    await page.keyboard.press('Enter');
-    await page.getByText('2 links are not connected: 1-3, 2-3').first().waitFor();
-    await page.getByRole('button', { name: 'Heal all links' }).focus();
-    await page.keyboard.press('Space');
-    await page.getByText('✓ healthy').waitFor();
+if (isInFull)
+  inBrowser('partitions by the keyboard alone, and heals', async () => {
+    await onCluster(async (page) => {
+      await page.getByRole('radio', { name: 'Node 3 in group A' }).focus();
+      await page.keyboard.press('ArrowRight');
+      await page.getByText('Cuts 1–3, 2–3.').waitFor();
+      await page.keyboard.press('Tab');
+      assert.is(await focused(page), 'Partition');
+      await page.keyboard.press('Enter');
+      await page.getByText('2 links are not connected: 1-3, 2-3').first().waitFor();
+      await page.getByRole('button', { name: 'Heal all links' }).focus();
+      await page.keyboard.press('Space');
+      await page.getByText('✓ healthy').waitFor();
+    });
   });
-});
 
-inBrowser('groups nodes by a line drawn round them', async () => {
-  await onCluster(async (page) => {
-    // The lists above the ring move it when they arrive.
-    for (const name of ['brokers', 'partitions']) await page.getByRole('table', { name }).waitFor();
-    await page.getByText('No fault is in force.').waitFor();
-    await page.getByText('✓ healthy').waitFor();
-    await page.locator('.ring svg').scrollIntoViewIfNeeded();
-    const box = must(await page.locator('.ring svg').boundingBox(), 'the ring');
-    const { x, y } = must(placeNodes([1, 2, 3]).get(3), 'a place');
-    const at = (dx: number, dy: number): [number, number] => {
-      const scale = box.width / RING.width;
-      return [box.x + (x + dx) * scale, box.y + (y + dy) * scale];
-    };
-    await page.mouse.move(...at(-50, -50));
-    await page.mouse.down();
-    for (const corner of [at(50, -50), at(50, 50), at(-50, 50)]) await page.mouse.move(...corner, { steps: 4 });
-    await page.mouse.up();
-    assert.ok(await page.getByRole('radio', { name: 'Node 3 in group B' }).isChecked());
-    await page.getByText('Cuts 1–3, 2–3.').waitFor();
-    await press(page, 'Clear groups');
+if (isInFull)
+  inBrowser('groups nodes by a line drawn round them', async () => {
+    await onCluster(async (page) => {
+      // The lists above the ring move it when they arrive.
+      for (const name of ['brokers', 'partitions']) await page.getByRole('table', { name }).waitFor();
+      await page.getByText('No fault is in force.').waitFor();
+      await page.getByText('✓ healthy').waitFor();
+      await page.locator('.ring svg').scrollIntoViewIfNeeded();
+      const box = must(await page.locator('.ring svg').boundingBox(), 'the ring');
+      const { x, y } = must(placeNodes([1, 2, 3]).get(3), 'a place');
+      const at = (dx: number, dy: number): [number, number] => {
+        const scale = box.width / RING.width;
+        return [box.x + (x + dx) * scale, box.y + (y + dy) * scale];
+      };
+      await page.mouse.move(...at(-50, -50));
+      await page.mouse.down();
+      for (const corner of [at(50, -50), at(50, 50), at(-50, 50)]) await page.mouse.move(...corner, { steps: 4 });
+      await page.mouse.up();
+      assert.ok(await page.getByRole('radio', { name: 'Node 3 in group B' }).isChecked());
+      await page.getByText('Cuts 1–3, 2–3.').waitFor();
+      await press(page, 'Clear groups');
+    });
   });
-});
 
-inBrowser('a partition is one fault, its groups are in the form, and no banner covers a control', async () => {
-  await onCluster(async (page) => {
-    await cluster.partition([[1], [2], [3]]);
-    await faultNamed(page, 'the network is partitioned: 1 | 2 | 3');
-    await page.getByText('1 fault in force').waitFor();
-    assert.ok(await page.getByRole('radio', { name: 'Node 3 in group C' }).isChecked());
-    const covered = `[...document.querySelectorAll('.view :is(button, a, input)')].filter((control) =>
+if (isInFull)
+  inBrowser('a partition is one fault, its groups are in the form, and no banner covers a control', async () => {
+    await onCluster(async (page) => {
+      await cluster.partition([[1], [2], [3]]);
+      await faultNamed(page, 'the network is partitioned: 1 | 2 | 3');
+      await page.getByText('1 fault in force').waitFor();
+      assert.ok(await page.getByRole('radio', { name: 'Node 3 in group C' }).isChecked());
+      const covered = `[...document.querySelectorAll('.view :is(button, a, input)')].filter((control) =>
       control.getBoundingClientRect().bottom > document.querySelector('.banners').getBoundingClientRect().top).length`;
-    assert.is(await page.evaluate(covered), 0);
-    await page.getByRole('radio', { name: 'Node 2 in group A' }).check({ force: true });
-    await page.getByText('Heals 1–2.').waitFor();
-    await press(page, 'Partition');
-    await press(page, 'Heal: the network is partitioned: 1, 2 | 3');
-    await page.getByText('✓ healthy').waitFor();
+      assert.is(await page.evaluate(covered), 0);
+      await page.getByRole('radio', { name: 'Node 2 in group A' }).check({ force: true });
+      await page.getByText('Heals 1–2.').waitFor();
+      await press(page, 'Partition');
+      await press(page, 'Heal: the network is partitioned: 1, 2 | 3');
+      await page.getByText('✓ healthy').waitFor();
+    });
   });
-});
 
 inBrowser('registers a broker, and adds and removes a node', async () => {
   await onCluster(async (page) => {
@@ -234,39 +239,41 @@ inBrowser('pauses, resumes, and hands leadership over', async () => {
   });
 });
 
-inBrowser('the banner of a killed node moves no button under the pointer', async () => {
-  await onCluster(async (page) => {
-    const topOfRow = async () => (await page.getByRole('listitem', { name: 'Node 1', exact: true }).boundingBox())?.y;
-    await page.getByRole('button', { name: 'Kill node 1' }).hover();
-    const before = await topOfRow();
-    await press(page, 'Kill node 1');
-    await faultNamed(page, 'node 1');
-    const after = await topOfRow();
-    await cluster.node(1).restart();
-    assert.is(after, before);
+if (isInFull)
+  inBrowser('the banner of a killed node moves no button under the pointer', async () => {
+    await onCluster(async (page) => {
+      const topOfRow = async () => (await page.getByRole('listitem', { name: 'Node 1', exact: true }).boundingBox())?.y;
+      await page.getByRole('button', { name: 'Kill node 1' }).hover();
+      const before = await topOfRow();
+      await press(page, 'Kill node 1');
+      await faultNamed(page, 'node 1');
+      const after = await topOfRow();
+      await cluster.node(1).restart();
+      assert.is(after, before);
+    });
   });
-});
 
-inBrowser('kills, restarts, pauses, resumes and stops a broker that runs; the others are records', async () => {
-  const { id } = await cluster.addBroker();
-  await onCluster(async (page) => {
-    const row = page.getByRole('row').filter({ hasText: cluster.broker(id).address });
-    const steps = [
-      ['Kill', '! killed'],
-      ['Restart', 'running'],
-      ['Pause', '! paused'],
-      ['Resume', 'running'],
-      ['Stop', '! stopped'],
-    ] as const;
-    for (const [name, state] of steps) {
-      await press(page, `${name} broker ${id}`);
-      await row.getByText(state, { exact: true }).waitFor();
-    }
-    await page.getByText('! degraded').waitFor();
-    assert.is(await page.getByRole('cell', { name: 'record', exact: true }).count(), 3);
+if (isInFull)
+  inBrowser('kills, restarts, pauses, resumes and stops a broker that runs; the others are records', async () => {
+    const { id } = await cluster.addBroker();
+    await onCluster(async (page) => {
+      const row = page.getByRole('row').filter({ hasText: cluster.broker(id).address });
+      const steps = [
+        ['Kill', '! killed'],
+        ['Restart', 'running'],
+        ['Pause', '! paused'],
+        ['Resume', 'running'],
+        ['Stop', '! stopped'],
+      ] as const;
+      for (const [name, state] of steps) {
+        await press(page, `${name} broker ${id}`);
+        await row.getByText(state, { exact: true }).waitFor();
+      }
+      await page.getByText('! degraded').waitFor();
+      assert.is(await page.getByRole('cell', { name: 'record', exact: true }).count(), 3);
+    });
+    await cluster.store().unregisterBroker(id);
   });
-  await cluster.store().unregisterBroker(id);
-});
 
 inBrowser('asks once more before a kill that would leave no majority', async () => {
   await onCluster(async (page) => {
@@ -342,14 +349,15 @@ inBrowser('shows when the service is gone, and reconnects', async () => {
   }
 });
 
-inBrowser('fits a narrow screen in the dark colours, with the messages moving', async () => {
-  const viewport = { width: 360, height: 740 };
-  await onPage({ hash, viewport, reducedMotion: 'no-preference', colorScheme: 'dark' }, async (page) => {
-    await cellOf(page, 1, 2).click();
-    await page.getByRole('table', { name: 'partitions' }).waitFor();
-    await assertNoSidewaysScroll(page, 'the cluster');
+if (isInFull)
+  inBrowser('fits a narrow screen in the dark colours, with the messages moving', async () => {
+    const viewport = { width: 360, height: 740 };
+    await onPage({ hash, viewport, reducedMotion: 'no-preference', colorScheme: 'dark' }, async (page) => {
+      await cellOf(page, 1, 2).click();
+      await page.getByRole('table', { name: 'partitions' }).waitFor();
+      await assertNoSidewaysScroll(page, 'the cluster');
+    });
   });
-});
 
 /** This code runs in the browser, whose types are not available here. */
 const CONTROLS = `[...document.querySelectorAll('a, button, input')].filter((control) => !control.disabled)`;

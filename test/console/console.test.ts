@@ -11,6 +11,7 @@ import { changedSettingsOf, type Cluster } from '../../src/index.js';
 import { startTestCluster } from '../support/clusters.js';
 import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
 import { eventually } from '../support/deadline.js';
+import { isInFull } from '../support/in-full.js';
 
 const test = suite('page: topics, groups and clients');
 
@@ -66,48 +67,50 @@ inBrowser('creates a topic by the keyboard alone, and shows the error if that fa
   });
 });
 
-inBrowser('empties and deletes a topic, each only after a confirmation', async () => {
-  await fill('doomed');
-  await onPage({ hash: '#/topics/doomed/partitions', expected: /status of 404/ }, async (page) => {
-    await row(page, /^0 .* in sync 0 3$/).waitFor();
-    for (const verb of ['Empty', 'Delete']) {
-      await press(page, `${verb} topic doomed`);
-      await page.getByRole('alertdialog').waitFor();
-      await page.keyboard.press('Enter');
-      await page.getByRole('alertdialog').waitFor({ state: 'hidden' });
-    }
-    assert.is((await cluster.topic('doomed').messages()).length, 3, 'the key Enter cancels');
-    await press(page, 'Empty topic doomed');
-    await press(page, 'Empty');
-    await row(page, /^0 .* in sync 3 3$/).waitFor();
-    await press(page, 'Delete topic doomed');
-    await press(page, 'Delete');
-    await heading(page, 'Topics').waitFor();
-    assert.is(await cluster.store().getTopic('doomed'), undefined);
-    await page.goBack();
-    await page.getByText('There is no such topic.').waitFor();
+if (isInFull)
+  inBrowser('empties and deletes a topic, each only after a confirmation', async () => {
+    await fill('doomed');
+    await onPage({ hash: '#/topics/doomed/partitions', expected: /status of 404/ }, async (page) => {
+      await row(page, /^0 .* in sync 0 3$/).waitFor();
+      for (const verb of ['Empty', 'Delete']) {
+        await press(page, `${verb} topic doomed`);
+        await page.getByRole('alertdialog').waitFor();
+        await page.keyboard.press('Enter');
+        await page.getByRole('alertdialog').waitFor({ state: 'hidden' });
+      }
+      assert.is((await cluster.topic('doomed').messages()).length, 3, 'the key Enter cancels');
+      await press(page, 'Empty topic doomed');
+      await press(page, 'Empty');
+      await row(page, /^0 .* in sync 3 3$/).waitFor();
+      await press(page, 'Delete topic doomed');
+      await press(page, 'Delete');
+      await heading(page, 'Topics').waitFor();
+      assert.is(await cluster.store().getTopic('doomed'), undefined);
+      await page.goBack();
+      await page.getByText('There is no such topic.').waitFor();
+    });
   });
-});
 
-inBrowser('changes a setting, refuses a wrong value, and restores the default', async () => {
-  const changed = async (): Promise<object> =>
-    changedSettingsOf(must(await cluster.store().getTopic('orders'), 'a topic').config);
-  await onPage({ hash: '#/topics/orders/settings', expected: /status of 400/ }, async (page) => {
-    await press(page, 'Change retention.ms');
-    await page.getByLabel('Value').fill('soon');
-    await press(page, 'Save');
-    await page.getByRole('alert').filter({ hasText: 'InvalidArgument' }).waitFor();
-    await page.getByLabel('Value').fill('7200000');
-    await press(page, 'Save');
-    await row(page, /^retention.ms 7200000 2 hours set/).waitFor();
-    assert.equal(await changed(), { 'retention.ms': '7200000' });
-    await press(page, 'Change retention.ms');
-    await page.getByLabel('Restore the default').check();
-    await press(page, 'Save');
-    await row(page, /^retention.ms 604800000 7 days Kafka's default Change/).waitFor();
-    assert.equal(await changed(), {});
+if (isInFull)
+  inBrowser('changes a setting, refuses a wrong value, and restores the default', async () => {
+    const changed = async (): Promise<object> =>
+      changedSettingsOf(must(await cluster.store().getTopic('orders'), 'a topic').config);
+    await onPage({ hash: '#/topics/orders/settings', expected: /status of 400/ }, async (page) => {
+      await press(page, 'Change retention.ms');
+      await page.getByLabel('Value').fill('soon');
+      await press(page, 'Save');
+      await page.getByRole('alert').filter({ hasText: 'InvalidArgument' }).waitFor();
+      await page.getByLabel('Value').fill('7200000');
+      await press(page, 'Save');
+      await row(page, /^retention.ms 7200000 2 hours set/).waitFor();
+      assert.equal(await changed(), { 'retention.ms': '7200000' });
+      await press(page, 'Change retention.ms');
+      await page.getByLabel('Restore the default').check();
+      await press(page, 'Save');
+      await row(page, /^retention.ms 604800000 7 days Kafka's default Change/).waitFor();
+      assert.equal(await changed(), {});
+    });
   });
-});
 
 inBrowser('resets the offsets of a group after a preview, and deletes the group', async () => {
   await commit('rewound', 'orders', 2);
@@ -162,45 +165,47 @@ inBrowser('shows the members of a group, why it rebalanced, and its client', asy
   }
 });
 
-inBrowser('shows the errors and the findings of clients, and does not list its own reads', async () => {
-  const config = { extra: { 'max.message.bytes': '200' } };
-  await cluster.store().createTopic('small', { partitions: 1, replicationFactor: 1, config });
-  const producer = kafkaOf('shop\u202e').producer({ createPartitioner: Partitioners.DefaultPartitioner });
-  await producer.connect();
-  await producer.send({ topic: 'small', acks: 1, messages: [{ value: 'a' }] });
-  await producer.send({ topic: 'small', messages: [{ value: 'a'.repeat(300) }] }).catch(() => undefined);
-  await producer.disconnect();
-  await onPage({ hash: '#/topics/small' }, async (page) => {
-    await page.getByText('1 message.').waitFor();
-    await follow(page, 'Overview');
-    await follow(page, '1 finding →');
-    await row(page, /shop\\u\{202e\} MESSAGE_TOO_LARGE .*Produce, topic small, partition 0/).waitFor();
-    await row(page, /^weak-acks client shop\\u\{202e\}/).waitFor();
-    await page.getByText('0 connected').waitFor();
-    assert.is(await page.getByRole('table', { name: 'clients' }).getByRole('rowheader').count(), 2);
+if (isInFull)
+  inBrowser('shows the errors and the findings of clients, and does not list its own reads', async () => {
+    const config = { extra: { 'max.message.bytes': '200' } };
+    await cluster.store().createTopic('small', { partitions: 1, replicationFactor: 1, config });
+    const producer = kafkaOf('shop\u202e').producer({ createPartitioner: Partitioners.DefaultPartitioner });
+    await producer.connect();
+    await producer.send({ topic: 'small', acks: 1, messages: [{ value: 'a' }] });
+    await producer.send({ topic: 'small', messages: [{ value: 'a'.repeat(300) }] }).catch(() => undefined);
+    await producer.disconnect();
+    await onPage({ hash: '#/topics/small' }, async (page) => {
+      await page.getByText('1 message.').waitFor();
+      await follow(page, 'Overview');
+      await follow(page, '1 finding →');
+      await row(page, /shop\\u\{202e\} MESSAGE_TOO_LARGE .*Produce, topic small, partition 0/).waitFor();
+      await row(page, /^weak-acks client shop\\u\{202e\}/).waitFor();
+      await page.getByText('0 connected').waitFor();
+      assert.is(await page.getByRole('table', { name: 'clients' }).getByRole('rowheader').count(), 2);
+    });
   });
-});
 
 const ODD = 'a/b?c=d#e%f g+<b>&ü';
 
-inBrowser('each view has a URL that survives a reload, and back and forward work', async () => {
-  await commit(ODD, 'orders', 1);
-  await onPage({ hash: '#/groups' }, async (page) => {
-    await page.getByRole('link', { name: 'billing' }).waitFor();
-    await page.keyboard.press('/');
-    await page.keyboard.type('#e%f g+');
-    await page.getByText('1 group', { exact: true }).waitFor();
-    await follow(page, ODD);
-    await page.reload();
-    await row(page, 'orders 0 1 3 2 no member').waitFor();
-    assert.is(await page.title(), `${ODD} · Conclave`);
-    await page.goBack();
-    await page.getByText('1 group', { exact: true }).waitFor();
-    assert.is(await page.getByLabel('Find groups').inputValue(), '#e%f g+');
-    await page.goForward();
-    await heading(page, ODD).waitFor();
+if (isInFull)
+  inBrowser('each view has a URL that survives a reload, and back and forward work', async () => {
+    await commit(ODD, 'orders', 1);
+    await onPage({ hash: '#/groups' }, async (page) => {
+      await page.getByRole('link', { name: 'billing' }).waitFor();
+      await page.keyboard.press('/');
+      await page.keyboard.type('#e%f g+');
+      await page.getByText('1 group', { exact: true }).waitFor();
+      await follow(page, ODD);
+      await page.reload();
+      await row(page, 'orders 0 1 3 2 no member').waitFor();
+      assert.is(await page.title(), `${ODD} · Conclave`);
+      await page.goBack();
+      await page.getByText('1 group', { exact: true }).waitFor();
+      assert.is(await page.getByLabel('Find groups').inputValue(), '#e%f g+');
+      await page.goForward();
+      await heading(page, ODD).waitFor();
+    });
   });
-});
 
 const LONG_TOPIC = 'W'.repeat(249);
 const LONG_GROUP = `\u202e\u0007${'W'.repeat(200)}`;
@@ -229,20 +234,22 @@ async function visitAll(page: Page, look: (route: string) => Promise<void>): Pro
   }
 }
 
-inBrowser('every view fits a narrow screen with long names, and shows no control character', async () => {
-  await fill(LONG_TOPIC);
-  await commit(LONG_GROUP, LONG_TOPIC, 1);
-  await onPage({ viewport: { width: 360, height: 740 } }, (page) =>
-    visitAll(page, async (route) => {
-      await assertNoSidewaysScroll(page, route);
-      assert.not.match(await page.evaluate<string>('document.documentElement.textContent'), /(?!\n)\p{C}/u, route);
-    }),
-  );
-});
+if (isInFull)
+  inBrowser('every view fits a narrow screen with long names, and shows no control character', async () => {
+    await fill(LONG_TOPIC);
+    await commit(LONG_GROUP, LONG_TOPIC, 1);
+    await onPage({ viewport: { width: 360, height: 740 } }, (page) =>
+      visitAll(page, async (route) => {
+        await assertNoSidewaysScroll(page, route);
+        assert.not.match(await page.evaluate<string>('document.documentElement.textContent'), /(?!\n)\p{C}/u, route);
+      }),
+    );
+  });
 
-inBrowser('says when authorization is off', async () => {
-  await onPage({ hash: '#/cluster/acls' }, (page) => page.getByText('Authorization is off').waitFor());
-});
+if (isInFull)
+  inBrowser('says when authorization is off', async () => {
+    await onPage({ hash: '#/cluster/acls' }, (page) => page.getByText('Authorization is off').waitFor());
+  });
 
 inBrowser('read-only: no view has a button that changes something', async () => {
   await onPage({ service: { readOnly: true } }, (page) =>
@@ -254,23 +261,24 @@ inBrowser('read-only: no view has a button that changes something', async () => 
   );
 });
 
-inBrowser('with 5,000 topics, it loads only one page of them, and the service searches', async () => {
-  await cluster.reset();
-  const names = Array.from({ length: 5_000 }, (_, number) => `topic-${String(number).padStart(4, '0')}`);
-  // Topics without partitions cost the brokers nothing.
-  const topic = { partitions: 1, replicationFactor: 1, assignment: 'none' } as const;
-  await Promise.all(names.map((name) => cluster.store().createTopic(name, topic)));
-  await onPage({}, async (page) => {
-    await follow(page, '5,000 topics →');
-    await page.getByText('1 to 50 of 5,000').waitFor();
-    await press(page, 'Later topics');
-    await page.getByRole('link', { name: 'topic-0050' }).waitFor();
-    await page.getByLabel('Find topics').fill('499');
-    await eventually(async () => (await page.getByRole('rowheader').count()) === 15, 'the first page of the search');
-    const sizes = await page.evaluate<number[]>(`performance.getEntriesByType('resource')
+if (isInFull)
+  inBrowser('with 5,000 topics, it loads only one page of them, and the service searches', async () => {
+    await cluster.reset();
+    const names = Array.from({ length: 5_000 }, (_, number) => `topic-${String(number).padStart(4, '0')}`);
+    // Topics without partitions cost the brokers nothing.
+    const topic = { partitions: 1, replicationFactor: 1, assignment: 'none' } as const;
+    await Promise.all(names.map((name) => cluster.store().createTopic(name, topic)));
+    await onPage({}, async (page) => {
+      await follow(page, '5,000 topics →');
+      await page.getByText('1 to 50 of 5,000').waitFor();
+      await press(page, 'Later topics');
+      await page.getByRole('link', { name: 'topic-0050' }).waitFor();
+      await page.getByLabel('Find topics').fill('499');
+      await eventually(async () => (await page.getByRole('rowheader').count()) === 15, 'the first page of the search');
+      const sizes = await page.evaluate<number[]>(`performance.getEntriesByType('resource')
       .filter(({ name }) => name.includes('/v1/')).map(({ decodedBodySize }) => decodedBodySize)`);
-    assert.ok(Math.max(...sizes) > 1_000 && Math.max(...sizes) < 20_000, String(sizes));
+      assert.ok(Math.max(...sizes) > 1_000 && Math.max(...sizes) < 20_000, String(sizes));
+    });
   });
-});
 
 test.run();

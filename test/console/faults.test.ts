@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
 import { startTestCluster } from '../support/clusters.js';
 import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
+import { isInFull } from '../support/in-full.js';
 
 const test = suite('page: faults, settings and ACLs');
 
@@ -66,58 +67,61 @@ async function start(page: Page, effect: string, fields: Record<string, string>)
   await press(page, 'Start');
 }
 
-inBrowser('starts each kind of fault, shows why one is refused, and keeps names as text', async () => {
-  await onPage({ hash, viewport: { width: 360, height: 740 }, expected: /status of 400/ }, async (page) => {
-    await press(page, 'Disturb requests');
-    await start(page, 'error', { Error: 'NOT_ENOUGH_REPLICA' });
-    await page.getByRole('alert').filter({ hasText: 'NOT_ENOUGH_REPLICAS' }).waitFor();
-    await page.getByLabel('Broker', { exact: true }).selectOption('2');
-    await page.getByLabel('When').selectOption('true');
-    await start(page, 'disconnect', { 'Client id': '<b>\u202e', 'Transactional id': 't', 'Number of requests': '2' });
-    const whose = 'of client "<b>\\u{202e}" to broker 2 for transactional id "t"';
-    await named(page, `Produce requests ${whose} take effect, then lose their connection (2 left)`).waitFor();
-    await press(page, 'Disturb requests');
-    const slow = { 'Delay, ms': '20', 'Time from the first hit, ms': '900', 'From offset': '3' };
-    await start(page, 'delay', { ...slow, APIs: 'OffsetCommit, TxnOffsetCommit', Group: 'g' });
-    await press(page, 'Disturb requests');
-    await start(page, 'endFetchAt', { 'End before offset': '7', Topic: 'orders', Partition: '0' });
-    await named(page, 'Fetch requests for topic "orders" in partition 0 end before offset 7').waitFor();
-    const api = ['OffsetCommit', 'TxnOffsetCommit'];
-    const delay = { api, group: 'g', offset: 3, delayMs: 20, durationMs: 900, count: Infinity };
-    assert.equal(cluster.disturbances()[1]?.fault, delay);
-    await assertNoSidewaysScroll(page, 'the faults');
+if (isInFull)
+  inBrowser('starts each kind of fault, shows why one is refused, and keeps names as text', async () => {
+    await onPage({ hash, viewport: { width: 360, height: 740 }, expected: /status of 400/ }, async (page) => {
+      await press(page, 'Disturb requests');
+      await start(page, 'error', { Error: 'NOT_ENOUGH_REPLICA' });
+      await page.getByRole('alert').filter({ hasText: 'NOT_ENOUGH_REPLICAS' }).waitFor();
+      await page.getByLabel('Broker', { exact: true }).selectOption('2');
+      await page.getByLabel('When').selectOption('true');
+      await start(page, 'disconnect', { 'Client id': '<b>\u202e', 'Transactional id': 't', 'Number of requests': '2' });
+      const whose = 'of client "<b>\\u{202e}" to broker 2 for transactional id "t"';
+      await named(page, `Produce requests ${whose} take effect, then lose their connection (2 left)`).waitFor();
+      await press(page, 'Disturb requests');
+      const slow = { 'Delay, ms': '20', 'Time from the first hit, ms': '900', 'From offset': '3' };
+      await start(page, 'delay', { ...slow, APIs: 'OffsetCommit, TxnOffsetCommit', Group: 'g' });
+      await press(page, 'Disturb requests');
+      await start(page, 'endFetchAt', { 'End before offset': '7', Topic: 'orders', Partition: '0' });
+      await named(page, 'Fetch requests for topic "orders" in partition 0 end before offset 7').waitFor();
+      const api = ['OffsetCommit', 'TxnOffsetCommit'];
+      const delay = { api, group: 'g', offset: 3, delayMs: 20, durationMs: 900, count: Infinity };
+      assert.equal(cluster.disturbances()[1]?.fault, delay);
+      await assertNoSidewaysScroll(page, 'the faults');
+    });
   });
-});
 
-inBrowser('cuts, slows and heals a link between brokers, and names a paused broker', async () => {
-  await onPage({ hash }, async (page) => {
-    const link = 'the link between brokers 1 and 2';
-    await press(page, `Slow ${link}`);
-    await press(page, 'Slow');
-    await named(page, `${link} is slowed by 500 ms`).waitFor();
-    await press(page, `Cut ${link}`);
-    await named(page, `${link} is cut`).waitFor();
-    assert.ok(cluster.brokerLink(1, 2).status().isCut);
-    await press(page, `Heal ${link}`);
-    await press(page, 'Pause broker 2');
-    await named(page, 'broker 2 is paused').waitFor();
-    await press(page, 'Resume: broker 2 is paused');
-    await page.getByText('✓ healthy').waitFor();
+if (isInFull)
+  inBrowser('cuts, slows and heals a link between brokers, and names a paused broker', async () => {
+    await onPage({ hash }, async (page) => {
+      const link = 'the link between brokers 1 and 2';
+      await press(page, `Slow ${link}`);
+      await press(page, 'Slow');
+      await named(page, `${link} is slowed by 500 ms`).waitFor();
+      await press(page, `Cut ${link}`);
+      await named(page, `${link} is cut`).waitFor();
+      assert.ok(cluster.brokerLink(1, 2).status().isCut);
+      await press(page, `Heal ${link}`);
+      await press(page, 'Pause broker 2');
+      await named(page, 'broker 2 is paused').waitFor();
+      await press(page, 'Resume: broker 2 is paused');
+      await page.getByText('✓ healthy').waitFor();
+    });
   });
-});
 
-inBrowser('read-only with a token: it names the first faults, lists all, and offers no change', async () => {
-  for (const error of [1, 2, 3, 4, 5]) await cluster.disturbRequests({ api: 'EndTxn', error });
-  await onPage({ hash, service: { readOnly: true, token: 'key' }, expected: /status of 401/ }, async (page) => {
-    await page.getByLabel('Token').fill('key');
-    await press(page, 'Connect');
-    await page.getByText('and 1 more').waitFor();
-    await row(page, 'EndTxn requests get the error 5 (1 left) 0').waitFor();
-    await row(page, '1 ↔ 2 no fault').waitFor();
-    assert.is(await page.getByRole('button', { name: /^(Disturb|End|Slow|Cut|Heal)/ }).count(), 0);
+if (isInFull)
+  inBrowser('read-only with a token: it names the first faults, lists all, and offers no change', async () => {
+    for (const error of [1, 2, 3, 4, 5]) await cluster.disturbRequests({ api: 'EndTxn', error });
+    await onPage({ hash, service: { readOnly: true, token: 'key' }, expected: /status of 401/ }, async (page) => {
+      await page.getByLabel('Token').fill('key');
+      await press(page, 'Connect');
+      await page.getByText('and 1 more').waitFor();
+      await row(page, 'EndTxn requests get the error 5 (1 left) 0').waitFor();
+      await row(page, '1 ↔ 2 no fault').waitFor();
+      assert.is(await page.getByRole('button', { name: /^(Disturb|End|Slow|Cut|Heal)/ }).count(), 0);
+    });
+    for (const fault of cluster.disturbances()) fault.end();
   });
-  for (const fault of cluster.disturbances()) fault.end();
-});
 
 inBrowser('shows the ACLs, and the settings of each broker with their sources but no secret', async () => {
   const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;

@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
 import { startTestCluster } from '../support/clusters.js';
 import { browsing, press } from '../support/service/browser.js';
+import { isInFull } from '../support/in-full.js';
 
 const test = suite('page: what is shown holds');
 
@@ -55,31 +56,32 @@ inBrowser('a new topic has the defaults of the brokers, and a group its waiting 
   });
 });
 
-inBrowser(
-  'the list of messages can be continued, begins again in a new topic, and survives a lost leader',
-  async () => {
-    const create = (): Promise<unknown> =>
-      cluster.store().createTopic('news', { partitions: 2, replicationFactor: 1, assignment: [[1], [2]] });
-    await create();
-    await cluster.topic('news').send(numbered(5, 'old'));
-    await onPage({ hash: '#/topics/news?from=offset&offset=2&count=2', expected: /status of 404/ }, async (page) => {
-      await page.getByText('The first 2 messages. There are more.').waitFor();
-      await press(page, 'Later messages');
-      await row(page, /old 4$/).waitFor();
-      assert.is(await page.getByText('There are more.').count(), 0);
-
-      await cluster.store().deleteTopic('news');
+if (isInFull)
+  inBrowser(
+    'the list of messages can be continued, begins again in a new topic, and survives a lost leader',
+    async () => {
+      const create = (): Promise<unknown> =>
+        cluster.store().createTopic('news', { partitions: 2, replicationFactor: 1, assignment: [[1], [2]] });
       await create();
-      await cluster.topic('news').send([...numbered(1, 'new'), ...numbered(1, 'other', 1)]);
-      await page.getByText('This is a new topic.').waitFor();
-      await row(page, /new 0$/).waitFor();
-      await row(page, /other 0$/).waitFor();
+      await cluster.topic('news').send(numbered(5, 'old'));
+      await onPage({ hash: '#/topics/news?from=offset&offset=2&count=2', expected: /status of 404/ }, async (page) => {
+        await page.getByText('The first 2 messages. There are more.').waitFor();
+        await press(page, 'Later messages');
+        await row(page, /old 4$/).waitFor();
+        assert.is(await page.getByText('There are more.').count(), 0);
 
-      await cluster.broker(2).kill();
-      await page.getByText('Partition 1 has no leader, so its messages are missing here.').waitFor();
-      assert.equal([await row(page, /new 0$/).count(), await row(page, /other 0$/).count()], [1, 0]);
-    });
-  },
-);
+        await cluster.store().deleteTopic('news');
+        await create();
+        await cluster.topic('news').send([...numbered(1, 'new'), ...numbered(1, 'other', 1)]);
+        await page.getByText('This is a new topic.').waitFor();
+        await row(page, /new 0$/).waitFor();
+        await row(page, /other 0$/).waitFor();
+
+        await cluster.broker(2).kill();
+        await page.getByText('Partition 1 has no leader, so its messages are missing here.').waitFor();
+        assert.equal([await row(page, /new 0$/).count(), await row(page, /other 0$/).count()], [1, 0]);
+      });
+    },
+  );
 
 test.run();

@@ -46,32 +46,33 @@ test('a broken test gives 1 and a command that breaks it again, and a mended one
   assert.match(mended.stdout, /1 passed[^]*proves nothing beyond/);
 });
 
-test('known failures pass once they are written, a report lasts without passwords, and mended ones are named', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
-  const known = join(folder, 'known.txt');
-  const reports = join(folder, 'reports');
-  const read = (path: string): string => readFileSync(path, 'utf8');
-  const words = [...DRILL, '--brokers', '1', '--token', 'the-token', '--known', known, '--report', reports];
-  const broken = shop("console.log('first', process.env.CONCLAVE_TOKEN, '\\nmore'.repeat(30)); throw error");
-  writeFileSync(known, '\ufeff# ours\r\nwrite-denied:shop:renamed\r\n');
-  assert.is((await runCommand([...words, '--update-known', '--', ...broken])).exitCode, 0);
-  assert.is(read(known), '# ours\nwrite-denied:shop:orders\n');
-  const [result] = (JSON.parse(read(join(reports, 'report.json'))) as DrillReport).results;
-  assert.match(read(result?.outputFile ?? ''), /^first \[hidden\]/);
-  assert.match(read(join(reports, 'junit.xml')), 'tests="1" failures="1" errors="0"');
-  for (const name of readdirSync(reports)) assert.not.match(read(join(reports, name)), 'the-token');
+if (isInFull)
+  test('known failures pass once they are written, a report lasts without passwords, and mended ones are named', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
+    const known = join(folder, 'known.txt');
+    const reports = join(folder, 'reports');
+    const read = (path: string): string => readFileSync(path, 'utf8');
+    const words = [...DRILL, '--brokers', '1', '--token', 'the-token', '--known', known, '--report', reports];
+    const broken = shop("console.log('first', process.env.CONCLAVE_TOKEN, '\\nmore'.repeat(30)); throw error");
+    writeFileSync(known, '\ufeff# ours\r\nwrite-denied:shop:renamed\r\n');
+    assert.is((await runCommand([...words, '--update-known', '--', ...broken])).exitCode, 0);
+    assert.is(read(known), '# ours\nwrite-denied:shop:orders\n');
+    const [result] = (JSON.parse(read(join(reports, 'report.json'))) as DrillReport).results;
+    assert.match(read(result?.outputFile ?? ''), /^first \[hidden\]/);
+    assert.match(read(join(reports, 'junit.xml')), 'tests="1" failures="1" errors="0"');
+    for (const name of readdirSync(reports)) assert.not.match(read(join(reports, name)), 'the-token');
 
-  const again = await runCommand([...words, '--', ...broken]);
-  const mended = await runCommand([...words, '--', ...shop('return send()')]);
-  assert.equal([again.exitCode, mended.exitCode], [0, 0]);
-  assert.match(again.stdout, /failed +write-denied:shop:orders +\(a known failure\)/);
-  assert.match(mended.stdout, 'Known failures that are gone\n  write-denied:shop:orders');
-  assert.equal(
-    readdirSync(reports).filter((name) => name.includes('write-denied')),
-    ['run-003-write-denied-shop-orders.log'],
-  );
-  rmSync(folder, { recursive: true });
-});
+    const again = await runCommand([...words, '--', ...broken]);
+    const mended = await runCommand([...words, '--', ...shop('return send()')]);
+    assert.equal([again.exitCode, mended.exitCode], [0, 0]);
+    assert.match(again.stdout, /failed +write-denied:shop:orders +\(a known failure\)/);
+    assert.match(mended.stdout, 'Known failures that are gone\n  write-denied:shop:orders');
+    assert.equal(
+      readdirSync(reports).filter((name) => name.includes('write-denied')),
+      ['run-003-write-denied-shop-orders.log'],
+    );
+    rmSync(folder, { recursive: true });
+  });
 
 if (isInFull)
   test('an acknowledged and lost message fails --fail-on harm and its replay, although the test passes', async () => {
@@ -124,45 +125,47 @@ if (isInFull)
     rmSync(folder, { recursive: true });
   });
 
-test('after SIGTERM the results so far are printed and kept', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
-  const flags = ['--brokers', '1', '--only', 'outage', '--outage', '9m', '--report', folder, '-o', 'json'];
-  const running = startCommand([
-    ...DRILL,
-    ...flags,
-    '--',
-    ...shop('return send().catch(() => new Promise(() => setInterval(String, 99)))'),
-  ]);
-  await running.waitForOutput('the first result', (_, stderr) => /passed +write-denied/.test(stderr));
-  running.child.kill('SIGTERM');
-  const report = JSON.parse((await running.ended).stdout) as DrillReport;
-  assert.equal(
-    [report.ok, report.isComplete, report.results.length, report.leftOut],
-    [false, false, 1, ['outage:shop:orders']],
-  );
-  assert.equal(JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8')), report);
-  assert.match(readFileSync(join(folder, 'junit.xml'), 'utf8'), '<error message="The drill was interrupted');
-  rmSync(folder, { recursive: true });
-});
+if (isInFull)
+  test('after SIGTERM the results so far are printed and kept', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
+    const flags = ['--brokers', '1', '--only', 'outage', '--outage', '9m', '--report', folder, '-o', 'json'];
+    const running = startCommand([
+      ...DRILL,
+      ...flags,
+      '--',
+      ...shop('return send().catch(() => new Promise(() => setInterval(String, 99)))'),
+    ]);
+    await running.waitForOutput('the first result', (_, stderr) => /passed +write-denied/.test(stderr));
+    running.child.kill('SIGTERM');
+    const report = JSON.parse((await running.ended).stdout) as DrillReport;
+    assert.equal(
+      [report.ok, report.isComplete, report.results.length, report.leftOut],
+      [false, false, 1, ['outage:shop:orders']],
+    );
+    assert.equal(JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8')), report);
+    assert.match(readFileSync(join(folder, 'junit.xml'), 'utf8'), '<error message="The drill was interrupted');
+    rmSync(folder, { recursive: true });
+  });
 
-test('a drill that cannot be run has another exit code than 0 and 1', async () => {
-  const cases: [string[], number, RegExp][] = [
-    [['--only', 'outages', '--', 'true'], 2, /Did you mean "outage"/],
-    [['--data', 'folder', '--', 'true'], 2, /Remove --data/],
-    [[], 2, /drill needs a command/],
-    [['--shard', '3/2', '--', 'true'], 2, /like 2\/4/],
-    [['--jobs', '2', '--port', '9092', '--', 'true'], 2, /cannot share a port/],
-    [['--known', 'no-such-file', '--', 'true'], 2, /--update-known to write it/],
-    [['--brokers', '1', '--', 'sh', '-c', 'echo broken; exit 1'], 3, /\| broken\n.*failed without any fault/],
-    [['--brokers', '1', '--', 'true'], 3, /No Kafka client connected.*--env.*--port/],
-    [['--brokers', '1', '--', 'no-such-program'], 127, /Command not found/],
-  ];
-  for (const [words, code, message] of cases) {
-    const { exitCode, stdout, stderr } = await runCommand(['drill', ...words]);
-    assert.equal([exitCode, stdout], [code, ''], stderr);
-    assert.match(stderr, message);
-  }
-});
+if (isInFull)
+  test('a drill that cannot be run has another exit code than 0 and 1', async () => {
+    const cases: [string[], number, RegExp][] = [
+      [['--only', 'outages', '--', 'true'], 2, /Did you mean "outage"/],
+      [['--data', 'folder', '--', 'true'], 2, /Remove --data/],
+      [[], 2, /drill needs a command/],
+      [['--shard', '3/2', '--', 'true'], 2, /like 2\/4/],
+      [['--jobs', '2', '--port', '9092', '--', 'true'], 2, /cannot share a port/],
+      [['--known', 'no-such-file', '--', 'true'], 2, /--update-known to write it/],
+      [['--brokers', '1', '--', 'sh', '-c', 'echo broken; exit 1'], 3, /\| broken\n.*failed without any fault/],
+      [['--brokers', '1', '--', 'true'], 3, /No Kafka client connected.*--env.*--port/],
+      [['--brokers', '1', '--', 'no-such-program'], 127, /Command not found/],
+    ];
+    for (const [words, code, message] of cases) {
+      const { exitCode, stdout, stderr } = await runCommand(['drill', ...words]);
+      assert.equal([exitCode, stdout], [code, ''], stderr);
+      assert.match(stderr, message);
+    }
+  });
 
 test('Ctrl-C ends the test and the drill', async () => {
   const name = `drilled-${process.pid}`;

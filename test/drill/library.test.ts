@@ -16,6 +16,7 @@ import {
 } from '../../src/index.js';
 import * as kafka from '../support/kafka/kafka-client.js';
 import { register } from '../support/registry/registry.js';
+import { isInFull } from '../support/in-full.js';
 
 const test = suite('drill()');
 /** No run may time out because the machine is slow. */
@@ -43,19 +44,20 @@ async function refusalOf(drilled: DrilledTest, options?: DrillOptions): Promise<
   return error instanceof ClusterError ? `${error.code}: ${error.message}` : 'no refusal';
 }
 
-test('its brokers are eager, unless the options say otherwise', async () => {
-  const delays: unknown[] = [];
-  const drilled: DrilledTest = async (cluster) => {
-    delays.push(
-      (await cluster.broker(1).settings()).find(({ key }) => key === 'group.initial.rebalance.delay.ms')?.value,
-    );
-    await send(cluster, 'orders');
-  };
-  for (const brokers of [{ count: 1 }, { count: 1, eager: false }]) {
-    await drill(drilled, { ...PATIENT, plan: true, cluster: { brokers: { strict: true, ...brokers } } });
-  }
-  assert.equal([delays[0], delays.at(-1) === '0'], ['0', false]);
-});
+if (isInFull)
+  test('its brokers are eager, unless the options say otherwise', async () => {
+    const delays: unknown[] = [];
+    const drilled: DrilledTest = async (cluster) => {
+      delays.push(
+        (await cluster.broker(1).settings()).find(({ key }) => key === 'group.initial.rebalance.delay.ms')?.value,
+      );
+      await send(cluster, 'orders');
+    };
+    for (const brokers of [{ count: 1 }, { count: 1, eager: false }]) {
+      await drill(drilled, { ...PATIENT, plan: true, cluster: { brokers: { strict: true, ...brokers } } });
+    }
+    assert.equal([delays[0], delays.at(-1) === '0'], ['0', false]);
+  });
 
 test('it finds a duplicate in a test that resets the cluster and makes up its names, and repeats it by its id', async () => {
   const drilled: DrilledTest = async (cluster) => {
@@ -117,18 +119,22 @@ test('a tombstone comes with the first messages, and an uncaught error of the se
   assert.match(report.results[0]?.output ?? '', 'no price for item-9');
 });
 
-test('a test that fails once by itself is flaky, and a drill in which nothing strikes is not ok', async () => {
-  const options = { ...PATIENT, only: 'write-refused', cluster: { brokers: 1 } };
-  let runs = 0;
-  const flaky = await drill(async (cluster) => {
-    await send(cluster, 'orders');
-    assert.is.not((runs += 1), 3, 'the printer was not ready');
-  }, options);
-  assert.equal([flaky.ok, outcomesOf(flaky), flaky.results[0]?.runs], [true, ['write-refused:shop-*:orders flaky'], 3]);
-  runs = 0;
-  const missed = await drill((cluster) => send(cluster, (runs += 1) <= 2 ? 'today' : 'tomorrow'), options);
-  assert.equal([missed.ok, outcomesOf(missed)], [false, ['write-refused:shop-*:today not-reached']]);
-});
+if (isInFull)
+  test('a test that fails once by itself is flaky, and a drill in which nothing strikes is not ok', async () => {
+    const options = { ...PATIENT, only: 'write-refused', cluster: { brokers: 1 } };
+    let runs = 0;
+    const flaky = await drill(async (cluster) => {
+      await send(cluster, 'orders');
+      assert.is.not((runs += 1), 3, 'the printer was not ready');
+    }, options);
+    assert.equal(
+      [flaky.ok, outcomesOf(flaky), flaky.results[0]?.runs],
+      [true, ['write-refused:shop-*:orders flaky'], 3],
+    );
+    runs = 0;
+    const missed = await drill((cluster) => send(cluster, (runs += 1) <= 2 ? 'today' : 'tomorrow'), options);
+    assert.equal([missed.ok, outcomesOf(missed)], [false, ['write-refused:shop-*:today not-reached']]);
+  });
 
 test('jobs have a cluster each, later moments strike later messages, and a plan or an empty shard runs no fault', async () => {
   const clusters = new Set<Cluster>();
@@ -155,22 +161,24 @@ test('jobs have a cluster each, later moments strike later messages, and a plan 
   assert.equal([planned.ok, empty.ok, empty.plan, repeated], [true, true, [], []]);
 });
 
-test('a budget leaves out what does not fit, and names it', async () => {
-  const options = { only: ['ack-lost', 'outage'], outageMs: 600_000, budgetMs: 300_000, cluster: { brokers: 1 } };
-  const report = await drill((cluster) => send(cluster, 'orders'), { ...PATIENT, ...options });
-  assert.equal(
-    [report.ok, outcomesOf(report), report.leftOut],
-    [true, ['ack-lost:shop-*:orders passed'], ['outage:shop-*:orders']],
-  );
-  assert.match(report.text, /Not tried\n {2}outage:shop-\*:orders \(beyond the budget\)[^]*--all tries them/);
-  assert.match(report.text, /1 passed[^]*\n {2}write-denied: these faults do not run by default/);
-});
+if (isInFull)
+  test('a budget leaves out what does not fit, and names it', async () => {
+    const options = { only: ['ack-lost', 'outage'], outageMs: 600_000, budgetMs: 300_000, cluster: { brokers: 1 } };
+    const report = await drill((cluster) => send(cluster, 'orders'), { ...PATIENT, ...options });
+    assert.equal(
+      [report.ok, outcomesOf(report), report.leftOut],
+      [true, ['ack-lost:shop-*:orders passed'], ['outage:shop-*:orders']],
+    );
+    assert.match(report.text, /Not tried\n {2}outage:shop-\*:orders \(beyond the budget\)[^]*--all tries them/);
+    assert.match(report.text, /1 passed[^]*\n {2}write-denied: these faults do not run by default/);
+  });
 
-test('the shortest budget still lets one fault run', async () => {
-  const options = { only: ['ack-lost', 'outage'], budgetMs: 1, cluster: { brokers: 1 } };
-  const report = await drill((cluster) => send(cluster, 'orders'), { ...PATIENT, ...options });
-  assert.equal([outcomesOf(report), report.leftOut], [['ack-lost:shop-*:orders passed'], ['outage:shop-*:orders']]);
-});
+if (isInFull)
+  test('the shortest budget still lets one fault run', async () => {
+    const options = { only: ['ack-lost', 'outage'], budgetMs: 1, cluster: { brokers: 1 } };
+    const report = await drill((cluster) => send(cluster, 'orders'), { ...PATIENT, ...options });
+    assert.equal([outcomesOf(report), report.leftOut], [['ack-lost:shop-*:orders passed'], ['outage:shop-*:orders']]);
+  });
 
 test('the evidence shows an Avro key decoded', async () => {
   const drilled: DrilledTest = async (cluster) => {

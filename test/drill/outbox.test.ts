@@ -85,34 +85,40 @@ test('the test begins once the URL answers, also after a reset, and whatever pro
   assert.equal([exitCode, proxy.asked], [0, []], stderr);
 });
 
-test('a check that cannot work says what to do', async () => {
-  await using other = await fakeService({});
-  const idle = ['--service', 'sleep 600'];
-  const cases: [string[], number, RegExp][] = [
-    [['run', ...idle, '--ready', new URL(other.url).host], 1, /Something responds at 127\S+ before the service has/],
-    [['drill', ...idle, '--timeout', '2s', '--ready', other.url], 3, /not ready at .*: it responded with 404\. Check/],
-    [['run', '--ready', '8080'], 2, /--ready needs a service/],
-    [['drill', ...idle, '--jobs', '2', '--ready', '8080'], 2, /cannot share a port.*808\{job\}/],
-  ];
-  for (const [words, code, message] of cases) {
-    const { exitCode, stdout, stderr } = await runCommand([...words, '--brokers', '1', '--', 'echo', 'ran']);
-    assert.equal([exitCode, stdout], [code, ''], stderr);
-    assert.match(stderr, message);
-  }
-});
+if (isInFull)
+  test('a check that cannot work says what to do', async () => {
+    await using other = await fakeService({});
+    const idle = ['--service', 'sleep 600'];
+    const cases: [string[], number, RegExp][] = [
+      [['run', ...idle, '--ready', new URL(other.url).host], 1, /Something responds at 127\S+ before the service has/],
+      [
+        ['drill', ...idle, '--timeout', '2s', '--ready', other.url],
+        3,
+        /not ready at .*: it responded with 404\. Check/,
+      ],
+      [['run', '--ready', '8080'], 2, /--ready needs a service/],
+      [['drill', ...idle, '--jobs', '2', '--ready', '8080'], 2, /cannot share a port.*808\{job\}/],
+    ];
+    for (const [words, code, message] of cases) {
+      const { exitCode, stdout, stderr } = await runCommand([...words, '--brokers', '1', '--', 'echo', 'ran']);
+      assert.equal([exitCode, stdout], [code, ''], stderr);
+      assert.match(stderr, message);
+    }
+  });
 
-test('a relay that deletes its row last recovers, and writes twice only after a write that took effect', async () => {
-  const { results } = await drill('careful', '--only', 'service-*', '--skip', 'service-stopped-at-write');
-  const ran = results.filter(({ runs }) => runs > 0);
-  assert.equal(
-    ran.map(({ id, outcome, permitted }) => [id, outcome, permitted]),
-    [
-      ['service-killed-before-write:relay:events', 'passed', null],
-      ['service-killed-after-write:relay:events', 'failed', 'duplicates'],
-    ],
-  );
-  assert.match(ran[1]?.replay ?? '', /--ready localhost:\d+\/health /);
-});
+if (isInFull)
+  test('a relay that deletes its row last recovers, and writes twice only after a write that took effect', async () => {
+    const { results } = await drill('careful', '--only', 'service-*', '--skip', 'service-stopped-at-write');
+    const ran = results.filter(({ runs }) => runs > 0);
+    assert.equal(
+      ran.map(({ id, outcome, permitted }) => [id, outcome, permitted]),
+      [
+        ['service-killed-before-write:relay:events', 'passed', null],
+        ['service-killed-after-write:relay:events', 'failed', 'duplicates'],
+      ],
+    );
+    assert.match(ran[1]?.replay ?? '', /--ready localhost:\d+\/health /);
+  });
 
 if (isInFull)
   test('a relay that deletes its row first loses it at a kill', async () => {

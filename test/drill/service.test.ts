@@ -163,20 +163,21 @@ test('a drill disturbs only the service, restarts it after a crash, and says why
   assert.not.match(stdout, 'her-secret');
 });
 
-test('a service that ends or never connects is an error with its output', async () => {
-  const cases: [string[], number, RegExp][] = [
-    [['run', '--service', 'echo oops; exit 4'], 1, /^\[service\] oops\n.*exited with 4 before it had connected/],
-    [['drill', '--service', 'echo oops; exit 4'], 3, /\| \[service\] oops\n.*exited with 4 before it had connected/],
-    [['drill', '--timeout', '1s', '--service', 'sleep 600'], 3, /did not connect to the brokers within .*--env/],
-    [['drill', '--only', 'service-killed'], 2, /service-killed needs the command that starts the service/],
-    [['run', '--service', ' '], 2, /--service needs a command/],
-  ];
-  for (const [words, code, message] of cases) {
-    const { exitCode, stdout, stderr } = await runCommand([...words, '--brokers', '1', '--', 'echo', 'ran']);
-    assert.equal([exitCode, stdout], [code, ''], stderr);
-    assert.match(stderr, message);
-  }
-});
+if (isInFull)
+  test('a service that ends or never connects is an error with its output', async () => {
+    const cases: [string[], number, RegExp][] = [
+      [['run', '--service', 'echo oops; exit 4'], 1, /^\[service\] oops\n.*exited with 4 before it had connected/],
+      [['drill', '--service', 'echo oops; exit 4'], 3, /\| \[service\] oops\n.*exited with 4 before it had connected/],
+      [['drill', '--timeout', '1s', '--service', 'sleep 600'], 3, /did not connect to the brokers within .*--env/],
+      [['drill', '--only', 'service-killed'], 2, /service-killed needs the command that starts the service/],
+      [['run', '--service', ' '], 2, /--service needs a command/],
+    ];
+    for (const [words, code, message] of cases) {
+      const { exitCode, stdout, stderr } = await runCommand([...words, '--brokers', '1', '--', 'echo', 'ran']);
+      assert.equal([exitCode, stdout], [code, ''], stderr);
+      assert.match(stderr, message);
+    }
+  });
 
 if (isInFull)
   test('with listeners of the user, a test with a client of its own needs --client', async () => {

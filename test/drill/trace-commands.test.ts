@@ -34,29 +34,30 @@ const shop = (code: string): string[] => [
   (async () => { ${code} })();`,
 ];
 
-test('run keeps the requests from before a reset and after it if a signal ends the command, and none if it passes', async () => {
-  const run = ['run', '--brokers', '1', '--token', 'open-s3same', '--report', folder];
-  const reset = `const headers = { Authorization: 'Bearer open-s3same', 'Content-Type': 'application/json' };
+if (isInFull)
+  test('run keeps the requests from before a reset and after it if a signal ends the command, and none if it passes', async () => {
+    const run = ['run', '--brokers', '1', '--token', 'open-s3same', '--report', folder];
+    const reset = `const headers = { Authorization: 'Bearer open-s3same', 'Content-Type': 'application/json' };
     if (!(await fetch(process.env.CONCLAVE_URL + '/v1/reset', { method: 'POST', headers, body: '{}' })).ok) process.exit(9);`;
-  writeFileSync(join(folder, 'junit.xml'), "the tests' own");
-  const failed = await runCommand([
-    ...run,
-    ...shop(`await send('early'); ${reset} await send('open-s3same'); process.kill(process.pid);`),
-  ]);
-  assert.equal([failed.exitCode, failed.stdout], [143, ''], failed.stderr);
-  assert.match(failed.stderr, `requests is in ${join(folder, 'trace.html')}`);
-  const trace = traceIn(readFileSync(join(folder, 'trace.html'), 'utf8'));
-  const writes = trace.events.filter(({ kind }) => kind === 'write');
-  assert.equal(
-    writes.map(({ lane, text }) => `${trace.lanes[lane]?.client ?? ''} ${text}`),
-    ['early orders:0 at 0', '[hidden] orders:0 at 0'],
-  );
-  assert.equal([trace.outcome, trace.fault, trace.difference, trace.output], ['ended by SIGTERM', null, null, null]);
-  assert.not.match(JSON.stringify(trace), 's3same');
+    writeFileSync(join(folder, 'junit.xml'), "the tests' own");
+    const failed = await runCommand([
+      ...run,
+      ...shop(`await send('early'); ${reset} await send('open-s3same'); process.kill(process.pid);`),
+    ]);
+    assert.equal([failed.exitCode, failed.stdout], [143, ''], failed.stderr);
+    assert.match(failed.stderr, `requests is in ${join(folder, 'trace.html')}`);
+    const trace = traceIn(readFileSync(join(folder, 'trace.html'), 'utf8'));
+    const writes = trace.events.filter(({ kind }) => kind === 'write');
+    assert.equal(
+      writes.map(({ lane, text }) => `${trace.lanes[lane]?.client ?? ''} ${text}`),
+      ['early orders:0 at 0', '[hidden] orders:0 at 0'],
+    );
+    assert.equal([trace.outcome, trace.fault, trace.difference, trace.output], ['ended by SIGTERM', null, null, null]);
+    assert.not.match(JSON.stringify(trace), 's3same');
 
-  const passed = await runCommand([...run, '--', 'true']);
-  assert.equal([passed.exitCode, readdirSync(folder)], [0, ['junit.xml']]);
-});
+    const passed = await runCommand([...run, '--', 'true']);
+    assert.equal([passed.exitCode, readdirSync(folder)], [0, ['junit.xml']]);
+  });
 
 test('a trace has keys, the sends and waits of the test, resets, and the starts of the service', async () => {
   const service =

@@ -20,6 +20,7 @@ import type { RunRequest } from '../../src/cli/run/run-command.js';
 import { mainFile } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
 import { ask } from '../support/service/service.js';
+import { isInFull } from '../support/in-full.js';
 
 const test = suite('the contract of the launchers');
 
@@ -85,19 +86,21 @@ test('CONCLAVE_URL alone is left alone; an own cluster outlives Ctrl-C, and ends
     assert.is(await own.leave(), 0);
   }));
 
-test('the timers of a preloaded agent do not keep the command alive', async () => {
-  const agent = encodeURIComponent('setInterval(() => undefined, 1000)');
-  const { child } = await launch({ NODE_OPTIONS: `--import=data:text/javascript,${agent}` }, { brokers: 1 });
-  child.stdin.end();
-  await eventually(() => child.exitCode === 0, 'it has ended').finally(() => child.kill('SIGKILL'));
-});
+if (isInFull)
+  test('the timers of a preloaded agent do not keep the command alive', async () => {
+    const agent = encodeURIComponent('setInterval(() => undefined, 1000)');
+    const { child } = await launch({ NODE_OPTIONS: `--import=data:text/javascript,${agent}` }, { brokers: 1 });
+    child.stdin.end();
+    await eventually(() => child.exitCode === 0, 'it has ended').finally(() => child.kill('SIGKILL'));
+  });
 
-test('--from-stdin refuses other flags, and a line that lacks a member', async () => {
-  assert.throws(() => parse('launch', '--from-stdin', '--brokers=1'), /cannot be combined with other flags/);
-  const child = spawn(process.execPath, [mainFile, 'launch', '--from-stdin']);
-  child.stdin.write('{"options":{},"secret":"a"}\n');
-  assert.match(await text(child.stderr), 'requires one line of JSON with the fields options, port and secret');
-});
+if (isInFull)
+  test('--from-stdin refuses other flags, and a line that lacks a member', async () => {
+    assert.throws(() => parse('launch', '--from-stdin', '--brokers=1'), /cannot be combined with other flags/);
+    const child = spawn(process.execPath, [mainFile, 'launch', '--from-stdin']);
+    child.stdin.write('{"options":{},"secret":"a"}\n');
+    assert.match(await text(child.stderr), 'requires one line of JSON with the fields options, port and secret');
+  });
 
 test('the trace of a test has only its requests, and no secret', async () => {
   const own = await launch({ SHOP_PASSWORD: 'open-sesame' }, { brokers: 1, traces: 'unused' });
@@ -154,33 +157,41 @@ test('options that a given cluster does not meet are refused with the flags that
     assert.match(refusals[2] ?? '', 'Pass --nodes to that command');
   }));
 
-test('a given cluster decides how many partitions a topic has by default, and tells the launcher', () =>
-  withGiven('--set=num.partitions=4', null, async ({ variables }) => {
-    const given = await launch(variables, { topics: ['a'], arguments: ['--prefer=num.partitions=2'] });
-    assert.equal([given.partitions, await topicsAt(given)], [4, ['a:4']]);
-    await given.leave();
-  }));
-
-test("a drop-in's number of partitions holds on a given cluster until its loan ends", () =>
-  withGiven('--set=num.partitions=4', null, async ({ variables, cluster }) => {
-    for (const [words, count] of [
-      [['--partitions=2'], 2],
-      [[], 4],
-    ] as const) {
-      const given = await launch(variables, { topics: ['a'], arguments: words });
-      await cluster.topic('b').send('tea');
-      assert.equal([given.partitions, await topicsAt(given)], [count, [`a:${count}`, `b:${count}`]]);
+if (isInFull)
+  test('a given cluster decides how many partitions a topic has by default, and tells the launcher', () =>
+    withGiven('--set=num.partitions=4', null, async ({ variables }) => {
+      const given = await launch(variables, { topics: ['a'], arguments: ['--prefer=num.partitions=2'] });
+      assert.equal([given.partitions, await topicsAt(given)], [4, ['a:4']]);
       await given.leave();
-    }
-  }));
+    }));
 
-test('a cluster in the place of an image has its default for timestamps', () => {
-  const allowsAnyTime = (image: string): boolean =>
-    JSON.stringify((parse('launch', `--like=${image}`) as LaunchRequest).cluster.kafka).includes('timestamp.after');
-  const older = ['apache/kafka:3.9.2', 'confluentinc/cp-kafka:7.6.1', 'kafka:7.9.0-ccs', 'mirror:5000/cp-kafka:5.4.3'];
-  const newer = ['apache/kafka:4.0.0', 'confluentinc/cp-kafka:8.0.0', 'apache/kafka:latest', 'mirror:2/kafka'];
-  assert.equal([...older, ...newer].filter(allowsAnyTime), older);
-});
+if (isInFull)
+  test("a drop-in's number of partitions holds on a given cluster until its loan ends", () =>
+    withGiven('--set=num.partitions=4', null, async ({ variables, cluster }) => {
+      for (const [words, count] of [
+        [['--partitions=2'], 2],
+        [[], 4],
+      ] as const) {
+        const given = await launch(variables, { topics: ['a'], arguments: words });
+        await cluster.topic('b').send('tea');
+        assert.equal([given.partitions, await topicsAt(given)], [count, [`a:${count}`, `b:${count}`]]);
+        await given.leave();
+      }
+    }));
+
+if (isInFull)
+  test('a cluster in the place of an image has its default for timestamps', () => {
+    const allowsAnyTime = (image: string): boolean =>
+      JSON.stringify((parse('launch', `--like=${image}`) as LaunchRequest).cluster.kafka).includes('timestamp.after');
+    const older = [
+      'apache/kafka:3.9.2',
+      'confluentinc/cp-kafka:7.6.1',
+      'kafka:7.9.0-ccs',
+      'mirror:5000/cp-kafka:5.4.3',
+    ];
+    const newer = ['apache/kafka:4.0.0', 'confluentinc/cp-kafka:8.0.0', 'apache/kafka:latest', 'mirror:2/kafka'];
+    assert.equal([...older, ...newer].filter(allowsAnyTime), older);
+  });
 
 test('under run, a second worker gets a second cluster with the same options, which ends with the first', async () => {
   let second: Awaited<ReturnType<typeof launch>> | undefined;
@@ -196,58 +207,61 @@ test('under run, a second worker gets a second cluster with the same options, wh
   await eventually(() => second?.child.exitCode === 0, 'the launcher ends with its cluster');
 });
 
-test('where there can be no second cluster, a second worker is refused and empties nothing', () =>
-  withGiven('--topic=a', 'a drill watches only one', async (given) => {
-    const first = await launch(given.variables);
-    await given.cluster.topic('a').send('mine');
-    assert.match(await refusalOf(given.variables), /a drill watches only one\. Run one test process at a time/);
-    assert.is((await given.cluster.topic('a').messages()).length, 1);
-    await first.leave();
-  }));
+if (isInFull)
+  test('where there can be no second cluster, a second worker is refused and empties nothing', () =>
+    withGiven('--topic=a', 'a drill watches only one', async (given) => {
+      const first = await launch(given.variables);
+      await given.cluster.topic('a').send('mine');
+      assert.match(await refusalOf(given.variables), /a drill watches only one\. Run one test process at a time/);
+      assert.is((await given.cluster.topic('a').messages()).length, 1);
+      await first.leave();
+    }));
 
-test('a process borrows the only cluster again once its tests have ended, and the first loan gets its topics back', () =>
-  withGiven('--topic=a', 'a drill watches only one', async (given) => {
-    const mark = (name: string, hasEnded: boolean): Promise<unknown> =>
-      ask(given, 'POST /v1/tests/marks', { body: { name, hasEnded } });
-    const first = await launch(given.variables, { topics: ['first:1'] });
-    await mark('one', false);
-    assert.match(await refusalOf(given.variables), 'Another test is using the cluster');
-    await mark('one', true);
-    const stranger = await ask(given, 'POST /v1/loans', { body: {}, headers: { 'Conclave-Borrower': 'another' } });
-    assert.match(stranger.text, 'Another test is using the cluster');
-    const second = await launch(given.variables, { topics: ['second:1'] });
-    assert.equal(await topicsAt(second), ['a:1', 'second:1']);
-    await second.leave();
-    await eventually(async () => (await topicsAt(first)).join() === 'a:1,first:1', 'the topics of the first loan');
-    await first.leave();
-  }));
+if (isInFull)
+  test('a process borrows the only cluster again once its tests have ended, and the first loan gets its topics back', () =>
+    withGiven('--topic=a', 'a drill watches only one', async (given) => {
+      const mark = (name: string, hasEnded: boolean): Promise<unknown> =>
+        ask(given, 'POST /v1/tests/marks', { body: { name, hasEnded } });
+      const first = await launch(given.variables, { topics: ['first:1'] });
+      await mark('one', false);
+      assert.match(await refusalOf(given.variables), 'Another test is using the cluster');
+      await mark('one', true);
+      const stranger = await ask(given, 'POST /v1/loans', { body: {}, headers: { 'Conclave-Borrower': 'another' } });
+      assert.match(stranger.text, 'Another test is using the cluster');
+      const second = await launch(given.variables, { topics: ['second:1'] });
+      assert.equal(await topicsAt(second), ['a:1', 'second:1']);
+      await second.leave();
+      await eventually(async () => (await topicsAt(first)).join() === 'a:1,first:1', 'the topics of the first loan');
+      await first.leave();
+    }));
 
-test('the quiet time and the kept topics hold on an own cluster, and on a given one until its loan ends', () =>
-  withGiven('--topic=prices', 'a drill watches only one', async (given) => {
-    const options = { topics: ['prices'], keptTopics: ['pri*'], quietMs: 700 };
-    const keeps = async (service: { url: string }): Promise<boolean> => {
-      await ask(service, 'POST /v1/topics/prices/messages', { body: { messages: [{ value: 'tea' }] } });
-      const start = performance.now();
-      await ask(service, 'POST /v1/tests', { body: { betweenTests: 'clear' } });
-      await ask(service, 'POST /v1/idle/wait');
-      const { text: read } = await ask(service, 'GET /v1/topics/prices/messages');
-      const isKept = /tea|dGVh/.test(read);
-      assert.ok(!isKept || performance.now() - start >= options.quietMs);
-      return isKept;
-    };
-    const own = await launch({}, { ...options, brokers: 1 });
-    assert.ok(await keeps(own).finally(own.leave));
-    assert.match(await refusalOf(given.variables, { keptTopics: ['a b'] }), 'keptTopics must be an array');
-    const first = await launch(given.variables, options);
-    assert.ok(await keeps(first));
-    for (const hasEnded of [false, true]) await ask(given, 'POST /v1/tests/marks', { body: { name: 'a', hasEnded } });
-    const second = await launch(given.variables);
-    assert.not.ok(await keeps(second), 'a later loan has its own options');
-    await second.leave();
-    await eventually(() => keeps(first), 'the first loan has its options back');
-    await first.leave();
-    await eventually(async () => !(await keeps(given)), 'the options end with the loan');
-  }));
+if (isInFull)
+  test('the quiet time and the kept topics hold on an own cluster, and on a given one until its loan ends', () =>
+    withGiven('--topic=prices', 'a drill watches only one', async (given) => {
+      const options = { topics: ['prices'], keptTopics: ['pri*'], quietMs: 700 };
+      const keeps = async (service: { url: string }): Promise<boolean> => {
+        await ask(service, 'POST /v1/topics/prices/messages', { body: { messages: [{ value: 'tea' }] } });
+        const start = performance.now();
+        await ask(service, 'POST /v1/tests', { body: { betweenTests: 'clear' } });
+        await ask(service, 'POST /v1/idle/wait');
+        const { text: read } = await ask(service, 'GET /v1/topics/prices/messages');
+        const isKept = /tea|dGVh/.test(read);
+        assert.ok(!isKept || performance.now() - start >= options.quietMs);
+        return isKept;
+      };
+      const own = await launch({}, { ...options, brokers: 1 });
+      assert.ok(await keeps(own).finally(own.leave));
+      assert.match(await refusalOf(given.variables, { keptTopics: ['a b'] }), 'keptTopics must be an array');
+      const first = await launch(given.variables, options);
+      assert.ok(await keeps(first));
+      for (const hasEnded of [false, true]) await ask(given, 'POST /v1/tests/marks', { body: { name: 'a', hasEnded } });
+      const second = await launch(given.variables);
+      assert.not.ok(await keeps(second), 'a later loan has its own options');
+      await second.leave();
+      await eventually(() => keeps(first), 'the first loan has its options back');
+      await first.leave();
+      await eventually(async () => !(await keeps(given)), 'the options end with the loan');
+    }));
 
 test('a given cluster with a data folder is never emptied', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-given-'));

@@ -1,6 +1,6 @@
 /**
  * The launchers for Python and Go mark their tests on a given cluster.
- * @long Each runner is a process.
+ * @proof Each runner is a process.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

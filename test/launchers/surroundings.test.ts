@@ -129,7 +129,7 @@ test.before(async () => {
   writeProgram(at('bin/node'), `${NODE} "$@"`);
   writeProgram(at('wrapped/node'), `${NODE} '${sourceOf('wrapper.js')}' "$@"`);
   writeProgram(at('wrapped/conclave'), `${NODE} '${sourceOf('wrapper.js')}' '${mainFile}' "$@"`);
-  const preparations = { python3: preparePython, ...(isInFull && { javac: prepareJava, go: prepareGo }) };
+  const preparations = isInFull ? { python3: preparePython, javac: prepareJava, go: prepareGo } : {};
   for (const [program, prepare] of Object.entries(preparations)) {
     if (findProgram(program) !== null) await prepare(folder);
   }
@@ -139,9 +139,10 @@ test.after(() => {
   fs.rmSync(folder, { recursive: true, force: true });
 });
 
-testWith('python3', 'Python survives a wrapper, a proxy and foreign variables', () =>
-  survives([...python(), 'start.py']),
-);
+if (isInFull)
+  testWith('python3', 'Python survives a wrapper, a proxy and foreign variables', () =>
+    survives([...python(), 'start.py']),
+  );
 
 if (isInFull)
   testWith('javac', 'the JVM survives a wrapper, a proxy and foreign variables', () => {
@@ -169,12 +170,13 @@ if (isInFull)
     assert.match(await run([at('start.exe')], { PATH: at('older') }), READ);
   });
 
-testWith('python3', "the wheel's command hides foreign variables from its Node, but not from a command", async () => {
-  const words = [...python(), '-c', 'from conclave.runtime import main; main()', ...PRINT_OPTIONS];
-  assert.match(await run(words, FOREIGN), `<${FOREIGN.NODE_OPTIONS}|net|>`);
-  assert.match(await run(words, { CONCLAVE_NODE_OPTIONS: '--no-such-flag' }), '--no-such-flag is not allowed');
-  assert.match(await run(words, { CONCLAVE_NODE_OPTIONS: '--no-warnings' }), '<||>');
-});
+if (isInFull)
+  testWith('python3', "the wheel's command hides foreign variables from its Node, but not from a command", async () => {
+    const words = [...python(), '-c', 'from conclave.runtime import main; main()', ...PRINT_OPTIONS];
+    assert.match(await run(words, FOREIGN), `<${FOREIGN.NODE_OPTIONS}|net|>`);
+    assert.match(await run(words, { CONCLAVE_NODE_OPTIONS: '--no-such-flag' }), '--no-such-flag is not allowed');
+    assert.match(await run(words, { CONCLAVE_NODE_OPTIONS: '--no-warnings' }), '<||>');
+  });
 
 test("the archive's command does so too, and takes the Node on PATH if its own does not run", async () => {
   const script = fs.readFileSync(inRepository('src/build/package/conclave.sh'), 'utf8');

@@ -13,6 +13,7 @@ import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/cano
 import { anyHistory } from './arbitrary-operations.js';
 import type { MetadataTester } from './metadata-tester.js';
 import { createTester, encodeJson } from './metadata-tester.js';
+import { runsOf } from '../support/in-full.js';
 
 const test = suite('metadata: changes');
 
@@ -148,7 +149,7 @@ test('applying the reported changes one by one gives the same state, in any batc
         assert.is(rest.version, version, 'an operation that moves the version has a change, and no other has');
       }
     }),
-    { numRuns: 60, seed: 4 },
+    { numRuns: runsOf(60), seed: 4 },
   );
 });
 
@@ -166,7 +167,7 @@ test('an event contains the same record objects as the images', () => {
         }
       }
     }),
-    { numRuns: 20, seed: 5 },
+    { numRuns: runsOf(20), seed: 5 },
   );
 });
 

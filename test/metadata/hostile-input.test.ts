@@ -7,6 +7,7 @@ import * as assert from 'uvu/assert';
 import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { createMetadataMachine, createMetadataStateMachine } from '../../src/metadata/metadata-state-machine.js';
 import { createTester, encodeJson, TIME } from './metadata-tester.js';
+import { runsOf } from '../support/in-full.js';
 
 const test = suite('metadata: hostile input');
 
@@ -172,7 +173,7 @@ test('data of any shape is answered, and an error changes nothing', () => {
       else accepted += 1;
       structuredClone(answer);
     }),
-    { numRuns: 2_000, seed: 7 },
+    { numRuns: runsOf(2_000), seed: 7 },
   );
   assert.ok(accepted > 0, 'some were in shape after all');
 });
@@ -187,7 +188,7 @@ test('queries of any shape are answered', () => {
       structuredClone(tester.machine.query(query));
       structuredClone(tester.machine.query(encodeJson(query)));
     }),
-    { numRuns: 1_000, seed: 7 },
+    { numRuns: runsOf(1_000), seed: 7 },
   );
 });
 

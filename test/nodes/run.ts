@@ -11,7 +11,6 @@ import { isInFull } from '../support/in-full.js';
 const SHORT = [
   'test/runtime/actor-system',
   'test/runtime/thread-flags',
-  'test/runtime/reuse',
   'test/cluster/replicas/debugging',
   'test/definitions/typescript',
   'test/cluster/kafka/brokers/start-cost',
@@ -20,6 +19,7 @@ const SHORT = [
   'test/cli/remote/remote-verbs',
 ];
 const FURTHER = [
+  'test/runtime/reuse',
   'test/consensus/raft/turn',
   'test/consensus/storage/',
   'test/metadata/snapshot',

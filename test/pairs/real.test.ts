@@ -1,7 +1,7 @@
 /**
  * Pairs of tests on threads, with kafkajs.
  *
- * @long It starts clusters, and its clients wait for real.
+ * @proof It starts clusters, and its clients wait for real.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -57,27 +57,29 @@ for (const [name, seed, numbers] of FOUND) {
   });
 }
 
-test('a seed gives the same run, to the millisecond', async () => {
-  const runOf = async (seed: number) => {
-    let endedAt = 0;
-    const timed: OnStage = (plan, work) =>
-      onSimulatedStage(plan, (stage) => work(stage).finally(() => (endedAt = stage.network.unixMs())));
-    const { results } = await runAfterFirst(timed, drawPlan(seed));
-    return JSON.stringify([endedAt, ...results]);
-  };
-  for (const seed of [2, 3, 4, 5]) assert.is(await runOf(seed), await runOf(seed));
-});
+if (isInFull)
+  test('a seed gives the same run, to the millisecond', async () => {
+    const runOf = async (seed: number) => {
+      let endedAt = 0;
+      const timed: OnStage = (plan, work) =>
+        onSimulatedStage(plan, (stage) => work(stage).finally(() => (endedAt = stage.network.unixMs())));
+      const { results } = await runAfterFirst(timed, drawPlan(seed));
+      return JSON.stringify([endedAt, ...results]);
+    };
+    for (const seed of [2, 3, 4, 5]) assert.is(await runOf(seed), await runOf(seed));
+  });
 
-test('a clear that does nothing is found, and shrunk to one step', async () => {
-  const withoutClear: OnStage = (plan, work) =>
-    onSimulatedStage(plan, (stage) =>
-      work({ ...stage, cluster: { ...stage.cluster, clear: () => Promise.resolve({ busy: [] }) } }),
-    );
-  const whole = { ...drawPlan(2), between: 'clear' } as const;
-  const difference = await checkSafely(withoutClear, whole);
-  assert.ok(difference);
-  const { plan } = await shrink(withoutClear, whole, difference);
-  assert.equal([plan.first.length, plan.second.length], [1, 0]);
-});
+if (isInFull)
+  test('a clear that does nothing is found, and shrunk to one step', async () => {
+    const withoutClear: OnStage = (plan, work) =>
+      onSimulatedStage(plan, (stage) =>
+        work({ ...stage, cluster: { ...stage.cluster, clear: () => Promise.resolve({ busy: [] }) } }),
+      );
+    const whole = { ...drawPlan(2), between: 'clear' } as const;
+    const difference = await checkSafely(withoutClear, whole);
+    assert.ok(difference);
+    const { plan } = await shrink(withoutClear, whole, difference);
+    assert.equal([plan.first.length, plan.second.length], [1, 0]);
+  });
 
 test.run();

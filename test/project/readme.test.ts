@@ -33,8 +33,9 @@ const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   'src/docs/start/store.md': ['ts'],
 };
 
-/** CI runs the programs for Kafka's brokers on the other pages. */
-const ONLY_IN_FULL = /guides\/(between-tests|concepts|drills|launchers|messages|retries)\.md$/;
+/** Further pages about Kafka's brokers, its metadata and the benchmark. */
+const ONLY_IN_FULL =
+  /\/(benchmarks|between-tests|concepts|drill.*|embed|groups|launchers|messages|metadata|retries|formats\/README)\.md$/;
 
 const DECLARES_TEST = /^test\(/m;
 const NAMED_FILE = /^\/\/ ([\w-]+\.m?js)\n/;

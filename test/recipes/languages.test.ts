@@ -1,7 +1,7 @@
 /**
  * The recipes that are projects of their own. Each is copied out of the installed package, and run as its page says.
- * CI takes that for pytest. In full, the launchers' own tests run too, since they need the same packages.
- * @long npm packs and installs the package, and Python, Go, Maven and Jest run one after the other.
+ * The launchers' own tests run here too, since they need the same packages.
+ * @proof npm packs and installs the package, and Python, Go, Maven and Jest run one after the other.
  * @first Together they take minutes.
  */
 import { spawn } from 'node:child_process';
@@ -18,7 +18,6 @@ import { findProgram } from '../../bench/peers/availability.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { must } from '../../src/base/errors/assert.js';
 import { download, installWithPip } from '../support/project/downloads.js';
-import { isInFull } from '../support/in-full.js';
 import {
   installPackage,
   packed,
@@ -71,7 +70,7 @@ function lacks(program: string, debianPackage: string): boolean {
   return true;
 }
 
-test('pytest: the last step of the CI job, the README, and in full the launcher, also under conclave run', async () => {
+test('pytest: the last step of the CI job, the README, the launcher, and two workers under conclave run', async () => {
   if (lacks('python3', 'python3-pip')) return;
   const folder = copyOf('pytest');
   const own = testsOf('python');
@@ -84,61 +83,57 @@ test('pytest: the last step of the CI job, the README, and in full the launcher,
   const readme = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'README.md'));
   const example = readme.find(({ language }) => language === 'python')?.code ?? '';
   writeFileSync(join(folder, 'test_readme.py'), example + example.replaceAll('def test_', 'def test_again_'));
-  const cases = [
+  for (const [place, line, count] of [
     [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 7],
     [own, 'pytest test_helpers.py test_isolation.py test_event_loop.py test_container.py test_reports.py', 30],
     [own, 'pytest test_manual.py', 8],
     [own, 'conclave run --nodes 1 --brokers 2 -- pytest test_borrowing.py', 1],
     [own, 'conclave run --nodes 1 --brokers 1 -- pytest -n 2 --dist each test_workers.py', 2],
-  ] as const;
-  for (const [place, line, count] of isInFull ? cases : cases.slice(0, 1)) {
+  ] as const) {
     assert.match((await shell(place, line, ...variables)).stdout, ` ${count} passed in `);
   }
 });
 
-if (isInFull)
-  test('Go: the recipe and the launcher', async () => {
-    if (lacks('go', 'golang-go')) return;
-    const page = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'src/docs/start/go.md'));
-    const install = must(
-      page.find(({ code }) => code.includes('go mod edit')),
-      'the page installs the module',
-    ).code;
-    // The package counts as installed globally.
-    symlinkSync('.', join(here().folder, 'lib'));
-    for (const folder of [copyOf('go'), testsOf('go')]) {
-      const { stdout } = await shell(folder, `${install}go test -count=1 ./...`, `npm_config_prefix=${here().folder}`);
-      assert.match(stdout, /^ok\s+\w+\s+[\d.]+s$/m);
-      assert.not.match(read(folder, 'go.mod'), here().folder);
-    }
-  });
+test('Go: the recipe and the launcher', async () => {
+  if (lacks('go', 'golang-go')) return;
+  const page = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'src/docs/start/go.md'));
+  const install = must(
+    page.find(({ code }) => code.includes('go mod edit')),
+    'the page installs the module',
+  ).code;
+  // The package counts as installed globally.
+  symlinkSync('.', join(here().folder, 'lib'));
+  for (const folder of [copyOf('go'), testsOf('go')]) {
+    const { stdout } = await shell(folder, `${install}go test -count=1 ./...`, `npm_config_prefix=${here().folder}`);
+    assert.match(stdout, /^ok\s+\w+\s+[\d.]+s$/m);
+    assert.not.match(read(folder, 'go.mod'), here().folder);
+  }
+});
 
-if (isInFull)
-  test('the JVM: the recipes for JUnit and Spring Boot, and the launcher with two forks', async () => {
-    if (lacks('mvn', 'maven')) return;
-    const install = `org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=${await packed('jar')}`;
-    const variables = [
-      `XDG_CACHE_HOME=${here().folder}/cache`,
-      'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
-    ];
-    for (const [folder, line, count] of [
-      [copyOf('junit'), `mvn ${install} test`, 1],
-      [copyOf('java'), 'mvn test', 2],
-      [testsOf('jvm'), 'mvn test -DforkCount=2', 19],
-    ] as const) {
-      const { stdout } = await shell(folder, line, ...variables);
-      assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0\\S*$`, 'm'));
-    }
-  });
+test('the JVM: the recipe for JUnit, the launcher with two forks, and the recipe for Spring Boot', async () => {
+  if (lacks('mvn', 'maven')) return;
+  const install = `org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=${await packed('jar')}`;
+  const variables = [
+    `XDG_CACHE_HOME=${here().folder}/cache`,
+    'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+  ];
+  for (const [folder, line, count] of [
+    [copyOf('junit'), `mvn ${install} test`, 1],
+    [copyOf('java'), 'mvn test', 2],
+    [testsOf('jvm'), 'mvn test -DforkCount=2', 19],
+  ] as const) {
+    const { stdout } = await shell(folder, line, ...variables);
+    assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0\\S*$`, 'm'));
+  }
+});
 
-if (isInFull)
-  test('NestJS, whose Jest loads the package as CommonJS', async () => {
-    const folder = copyOf('nestjs');
-    const install = ['npm', 'install', '--no-audit', '--no-fund', '--ignore-scripts'] as const;
-    symlinkSync(join(await packagesOf(folder, 'package.json', install), 'node_modules'), join(folder, 'node_modules'));
-    const { stderr } = await shell(folder, 'npm test', `TMPDIR=${folder}`);
-    assert.match(stderr, /^Tests: +2 passed, 2 total$/m);
-  });
+test('NestJS, whose Jest loads the package as CommonJS', async () => {
+  const folder = copyOf('nestjs');
+  const install = ['npm', 'install', '--no-audit', '--no-fund', '--ignore-scripts'] as const;
+  symlinkSync(join(await packagesOf(folder, 'package.json', install), 'node_modules'), join(folder, 'node_modules'));
+  const { stderr } = await shell(folder, 'npm test', `TMPDIR=${folder}`);
+  assert.match(stderr, /^Tests: +2 passed, 2 total$/m);
+});
 
 interface ComposeService {
   command: [string, ...string[]];
@@ -147,43 +142,41 @@ interface ComposeService {
 }
 
 /** There is no container: this machine stands for it, with free ports. */
-if (isInFull)
-  test('the command, the variables and the health check of the compose file', async () => {
-    const folder = copyOf('compose');
-    const [internal = 0, host = 0, http = 0] = await findFreePorts(3);
-    const ports: Record<string, number> = { 29092: internal, 9092: host, 7400: http };
-    const text = read(folder, 'compose.yaml')
-      .replace(/\b(?:29092|9092|7400)\b/g, (port) => String(ports[port]))
-      .replaceAll(/(?<=\/\/)kafka|0\.0\.0\.0/g, '127.0.0.1');
-    const { command, environment, healthcheck } = (parse(text) as { services: { kafka: ComposeService } }).services
-      .kafka;
-    cpSync(here().tarball, join(folder, 'conclave.tgz'));
-    const variables = Object.entries({
-      ...environment,
-      PATH: pathWith(join(folder, 'bin')),
-      npm_config_prefix: folder,
-      npm_config_prefer_offline: 'true',
-    }).map(([name, value]) => `${name}=${value}`);
-    const service = spawn('env', [...variables, ...command], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
-    const exited = once(service, 'exit');
-    try {
-      const check = healthcheck.test.slice(1).join(' ');
-      const waiting = shell(folder, `${check} --exit-when-healthy --timeout 4m`, ...variables);
-      await Promise.race([waiting, exited.then(() => assert.unreachable('the service has ended'))]);
-      for (const [name, port] of [
-        ['127.0.0.1', internal],
-        ['localhost', host],
-      ] as const) {
-        const admin = new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING }).admin();
-        const { brokers } = await admin.describeCluster();
-        const topics = await admin.listTopics();
-        await admin.disconnect();
-        assert.equal([brokers, topics], [[{ nodeId: 1, host: name, port }], ['orders']]);
-      }
-    } finally {
-      service.kill();
-      await exited;
+test('the command, the variables and the health check of the compose file', async () => {
+  const folder = copyOf('compose');
+  const [internal = 0, host = 0, http = 0] = await findFreePorts(3);
+  const ports: Record<string, number> = { 29092: internal, 9092: host, 7400: http };
+  const text = read(folder, 'compose.yaml')
+    .replace(/\b(?:29092|9092|7400)\b/g, (port) => String(ports[port]))
+    .replaceAll(/(?<=\/\/)kafka|0\.0\.0\.0/g, '127.0.0.1');
+  const { command, environment, healthcheck } = (parse(text) as { services: { kafka: ComposeService } }).services.kafka;
+  cpSync(here().tarball, join(folder, 'conclave.tgz'));
+  const variables = Object.entries({
+    ...environment,
+    PATH: pathWith(join(folder, 'bin')),
+    npm_config_prefix: folder,
+    npm_config_prefer_offline: 'true',
+  }).map(([name, value]) => `${name}=${value}`);
+  const service = spawn('env', [...variables, ...command], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
+  const exited = once(service, 'exit');
+  try {
+    const check = healthcheck.test.slice(1).join(' ');
+    const waiting = shell(folder, `${check} --exit-when-healthy --timeout 4m`, ...variables);
+    await Promise.race([waiting, exited.then(() => assert.unreachable('the service has ended'))]);
+    for (const [name, port] of [
+      ['127.0.0.1', internal],
+      ['localhost', host],
+    ] as const) {
+      const admin = new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING }).admin();
+      const { brokers } = await admin.describeCluster();
+      const topics = await admin.listTopics();
+      await admin.disconnect();
+      assert.equal([brokers, topics], [[{ nodeId: 1, host: name, port }], ['orders']]);
     }
-  });
+  } finally {
+    service.kill();
+    await exited;
+  }
+});
 
 test.run();

@@ -18,7 +18,7 @@ const FOLDER = inRepository('test/recipes/manual');
 const test = suite('the examples of the guides');
 
 const files = readdirSync(FOLDER).filter((name) => name.endsWith('.test.js'));
-for (const file of isInFull ? files : ['faults.test.js', 'library.test.js']) {
+for (const file of isInFull ? files : ['library.test.js']) {
   test(file, async () => {
     const { stdout } = await runProgram(FOLDER, process.execPath, ['--test-reporter=tap', file]);
     assert.match(stdout, /^# pass [1-9]\d*\n# fail 0\n# cancelled 0\n# skipped 0$/m);

@@ -33,11 +33,12 @@ recipes("node's own test runner", async () => {
   assert.match(stdout, /^# pass 2$/m);
 });
 
-recipes('Vitest, and its fake timers', async () => {
-  const words = ['run', '--pool=threads', '--reporter=tap-flat', '--dir', 'test/recipes'];
-  const { stdout } = await node('node_modules/vitest/vitest.mjs', ...words, 'vitest.test.js', 'fake-timers.test.js');
-  assert.is(stdout.match(/^ok /gm)?.length, 5);
-});
+if (isInFull)
+  recipes('Vitest, and its fake timers', async () => {
+    const words = ['run', '--pool=threads', '--reporter=tap-flat', '--dir', 'test/recipes'];
+    const { stdout } = await node('node_modules/vitest/vitest.mjs', ...words, 'vitest.test.js', 'fake-timers.test.js');
+    assert.is(stdout.match(/^ok /gm)?.length, 5);
+  });
 
 recipes('the first test of the start page', async () => {
   const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/orders.test.js');
@@ -89,11 +90,12 @@ recipes('chaos for a state machine of your own', async () => {
   assert.match(stdout, /^# pass 2$/m);
 });
 
-const folder = mkdtempSync(join(tmpdir(), 'conclave-recipes-'));
+let folder: string;
 const kafka = suite('kafka-admin');
 const admin = async (...words: string[]): Promise<string> =>
   (await node('test/recipes/kafka-admin.js', join(folder, 'data'), ...words)).stdout;
 
+kafka.before(() => void (folder = mkdtempSync(join(tmpdir(), 'conclave-recipes-'))));
 kafka.after(() => rmSync(folder, { recursive: true }));
 
 kafka('topics are created, described, and their settings altered', async () => {
@@ -109,26 +111,24 @@ kafka('topics are created, described, and their settings altered', async () => {
   }
 });
 
-if (isInFull)
-  kafka('the move of a partition is started, and seen in progress', async () => {
-    const file = join(folder, 'moves.json');
-    const move = { topic: 'orders', partition: 0, replicas: [3, 2, 1] };
-    writeFileSync(file, JSON.stringify({ version: 1, partitions: [move] }));
-    const words = ['--reassignment-json-file', file];
-    assert.match(
-      await admin('kafka-reassign-partitions', '--execute', ...words),
-      /\nSuccessfully started .* orders-0\n$/,
-    );
-    assert.match(await admin('kafka-reassign-partitions', '--verify', ...words), 'orders-0 is still in progress.');
-  });
+kafka('the move of a partition is started, and seen in progress', async () => {
+  const file = join(folder, 'moves.json');
+  const move = { topic: 'orders', partition: 0, replicas: [3, 2, 1] };
+  writeFileSync(file, JSON.stringify({ version: 1, partitions: [move] }));
+  const words = ['--reassignment-json-file', file];
+  assert.match(
+    await admin('kafka-reassign-partitions', '--execute', ...words),
+    /\nSuccessfully started .* orders-0\n$/,
+  );
+  assert.match(await admin('kafka-reassign-partitions', '--verify', ...words), 'orders-0 is still in progress.');
+});
 
-if (isInFull)
-  kafka('offsets of a group are set and printed', async () => {
-    const group = ['--group', 'billing'];
-    await admin('kafka-consumer-groups', '--reset-offsets', ...group, '--topic', 'orders', '--to-offset', '42');
-    const told = await admin('kafka-consumer-groups', '--describe', ...group);
-    assert.is(told, 'GROUP\tTOPIC\tPARTITION\tCURRENT-OFFSET\nbilling\torders\t0\t42\nbilling\torders\t1\t42\n');
-  });
+kafka('offsets of a group are set and printed', async () => {
+  const group = ['--group', 'billing'];
+  await admin('kafka-consumer-groups', '--reset-offsets', ...group, '--topic', 'orders', '--to-offset', '42');
+  const told = await admin('kafka-consumer-groups', '--describe', ...group);
+  assert.is(told, 'GROUP\tTOPIC\tPARTITION\tCURRENT-OFFSET\nbilling\torders\t0\t42\nbilling\torders\t1\t42\n');
+});
 
 kafka('what is refused is one line and exit code 1', async () => {
   const failure: unknown = await admin('kafka-topics', '--delete', '--topic', 'nothing').catch(
@@ -139,4 +139,4 @@ kafka('what is refused is one line and exit code 1', async () => {
 });
 
 recipes.run();
-kafka.run();
+if (isInFull) kafka.run();

@@ -11,6 +11,7 @@ import { runCommand, startCommand } from '../../support/cli/command.js';
 import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { incarnationOf } from '../../support/storage/data-dirs.js';
 import { assertFailure, ONE_BROKER, summaryOf, writeTopics, type Summary } from '../command-runs.js';
+import { isInFull } from '../../support/in-full.js';
 
 const test = suite('command on data folders');
 
@@ -43,39 +44,41 @@ test('--data: the next start finds what a killed one created, and creates nothin
   );
 });
 
-test('--data: a cluster with topics of its own gets no sample, and keeps them as they are', async () => {
-  const data = dataFolder('own');
-  const topic = (partitions: number): string[] => [
-    'kind: KafkaTopic',
-    'metadata: {name: own}',
-    `spec: {partitions: ${partitions}, replicas: 1}`,
-  ];
-  const words = ['up', '--data', data, '--durability', 'os', '--brokers', '1', '--check', '-o', 'json'];
-  const first = summaryOf(await runInProcess([...words, '--topics', await writeTopics(folder, 'own', ...topic(2))]));
-  assert.equal([first.topics, first.partitions], [1, 2]);
-  const second = await runInProcess(words);
-  assert.equal([summaryOf(second).topics, summaryOf(second).partitions], [1, 2]);
-  const third = await runInProcess([...words, '--topics', await writeTopics(folder, 'more', ...topic(4))]);
-  assert.is(third.stderr, 'conclave: topic "own" keeps its 2 partitions; the file says 4\n');
-  assert.is(summaryOf({ ...third, stderr: '' }).partitions, 2);
-});
+if (isInFull)
+  test('--data: a cluster with topics of its own gets no sample, and keeps them as they are', async () => {
+    const data = dataFolder('own');
+    const topic = (partitions: number): string[] => [
+      'kind: KafkaTopic',
+      'metadata: {name: own}',
+      `spec: {partitions: ${partitions}, replicas: 1}`,
+    ];
+    const words = ['up', '--data', data, '--durability', 'os', '--brokers', '1', '--check', '-o', 'json'];
+    const first = summaryOf(await runInProcess([...words, '--topics', await writeTopics(folder, 'own', ...topic(2))]));
+    assert.equal([first.topics, first.partitions], [1, 2]);
+    const second = await runInProcess(words);
+    assert.equal([summaryOf(second).topics, summaryOf(second).partitions], [1, 2]);
+    const third = await runInProcess([...words, '--topics', await writeTopics(folder, 'more', ...topic(4))]);
+    assert.is(third.stderr, 'conclave: topic "own" keeps its 2 partitions; the file says 4\n');
+    assert.is(summaryOf({ ...third, stderr: '' }).partitions, 2);
+  });
 
-test('a restart adds no default brokers or sample topics, and fits a new topic to the stored brokers', async () => {
-  const up = ['up', '--data', dataFolder('shape'), '--port', '0', '--listen', '127.0.0.1:0', '-o', 'json'];
-  const startAndStop = async (...flags: string[]) => {
-    const command = startCommand([...up, ...flags]);
-    await command.waitForOutput('the state', (stdout) => stdout.endsWith('}\n'));
-    command.child.kill('SIGTERM');
-    const { stdout, stderr } = await command.ended;
-    const { bootstrapServers, topics } = JSON.parse(stdout) as { bootstrapServers: string[]; topics: unknown[] };
-    return { counts: [bootstrapServers.length, topics.length], stderr };
-  };
-  assert.equal((await startAndStop('--nodes', '1', '--brokers', '2', '--empty')).counts, [2, 0]);
-  assert.equal((await startAndStop()).counts, [2, 0]);
-  assert.equal((await startAndStop('--topic', 'orders')).counts, [2, 1]);
-  assert.match((await startAndStop('--brokers', '1')).stderr, 'keeps its 2 brokers; --brokers says 1');
-  assert.equal((await startAndStop('--brokers', '3')).counts, [3, 1]);
-});
+if (isInFull)
+  test('a restart adds no default brokers or sample topics, and fits a new topic to the stored brokers', async () => {
+    const up = ['up', '--data', dataFolder('shape'), '--port', '0', '--listen', '127.0.0.1:0', '-o', 'json'];
+    const startAndStop = async (...flags: string[]) => {
+      const command = startCommand([...up, ...flags]);
+      await command.waitForOutput('the state', (stdout) => stdout.endsWith('}\n'));
+      command.child.kill('SIGTERM');
+      const { stdout, stderr } = await command.ended;
+      const { bootstrapServers, topics } = JSON.parse(stdout) as { bootstrapServers: string[]; topics: unknown[] };
+      return { counts: [bootstrapServers.length, topics.length], stderr };
+    };
+    assert.equal((await startAndStop('--nodes', '1', '--brokers', '2', '--empty')).counts, [2, 0]);
+    assert.equal((await startAndStop()).counts, [2, 0]);
+    assert.equal((await startAndStop('--topic', 'orders')).counts, [2, 1]);
+    assert.match((await startAndStop('--brokers', '1')).stderr, 'keeps its 2 brokers; --brokers says 1');
+    assert.equal((await startAndStop('--brokers', '3')).counts, [3, 1]);
+  });
 
 test('--wipe: a node that refuses its files is reported, and filled again from the others', async () => {
   const data = dataFolder('wiped');

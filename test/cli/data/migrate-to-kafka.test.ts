@@ -18,6 +18,7 @@ import { startCommand } from '../../support/cli/command.js';
 import { runInProcess } from '../../support/cli/in-process.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
+import { isInFull } from '../../support/in-full.js';
 
 const test = suite('migration to Kafka from the command line');
 
@@ -102,42 +103,44 @@ async function withServer(serve: (socket: Socket) => void, use: (address: string
   }
 }
 
-test('a cluster before Kafka 2.8 is refused at once', () => {
-  const apiKeys = KAFKA_2_7.split(/\s+/).map((range) => {
-    const [apiKey, minVersion, maxVersion] = range.split(/[:-]/).map(Number);
-    return { apiKey, minVersion, maxVersion };
-  });
-  const serve = (socket: Socket): void => {
-    const frames = new FrameAssembler();
-    socket.on('data', (chunk) => {
-      frames.add(chunk);
-      const frame = frames.take();
-      if (frame !== null)
-        socket.write(Buffer.concat(writeResponse(readRequest(frame, APIS), { errorCode: 0, apiKeys })));
+if (isInFull)
+  test('a cluster before Kafka 2.8 is refused at once', () => {
+    const apiKeys = KAFKA_2_7.split(/\s+/).map((range) => {
+      const [apiKey, minVersion, maxVersion] = range.split(/[:-]/).map(Number);
+      return { apiKey, minVersion, maxVersion };
     });
-  };
-  return withServer(serve, async (address) => {
-    const message = await refusal(['migrate', '--to', 'kafka', '--data', 'none', '--bootstrap', address]);
-    assert.match(
-      message,
-      /does not support Produce in version 9\. The cluster must support the protocol of Kafka 2.8 or later/,
-    );
+    const serve = (socket: Socket): void => {
+      const frames = new FrameAssembler();
+      socket.on('data', (chunk) => {
+        frames.add(chunk);
+        const frame = frames.take();
+        if (frame !== null)
+          socket.write(Buffer.concat(writeResponse(readRequest(frame, APIS), { errorCode: 0, apiKeys })));
+      });
+    };
+    return withServer(serve, async (address) => {
+      const message = await refusal(['migrate', '--to', 'kafka', '--data', 'none', '--bootstrap', address]);
+      assert.match(
+        message,
+        /does not support Produce in version 9\. The cluster must support the protocol of Kafka 2.8 or later/,
+      );
+    });
   });
-});
 
-test('Ctrl-C ends the command although the target does not answer', () => {
-  let asked = false;
-  const serve = (socket: Socket): void => {
-    socket.on('data', () => (asked = true));
-  };
-  return withServer(serve, async (address) => {
-    const words = ['migrate', '--to', 'kafka', '--data', 'none', '--bootstrap', address];
-    const { child, ended } = startCommand(words, {}, 40_000);
-    await eventually(() => asked, 'a request', 30_000);
-    child.kill('SIGINT');
-    assert.match((await ended).stderr, /stopped; the same command continues/);
+if (isInFull)
+  test('Ctrl-C ends the command although the target does not answer', () => {
+    let asked = false;
+    const serve = (socket: Socket): void => {
+      socket.on('data', () => (asked = true));
+    };
+    return withServer(serve, async (address) => {
+      const words = ['migrate', '--to', 'kafka', '--data', 'none', '--bootstrap', address];
+      const { child, ended } = startCommand(words, {}, 40_000);
+      await eventually(() => asked, 'a request', 30_000);
+      child.kill('SIGINT');
+      assert.match((await ended).stderr, /stopped; the same command continues/);
+    });
   });
-});
 
 async function movesWithPassword(target: Cluster, data: string, folder: string): Promise<void> {
   const words = ['migrate', '--to', 'kafka', '--data', data, '--bootstrap', target.bootstrapServers.join(',')];
@@ -193,24 +196,25 @@ test('topics with other content are refused, and then nothing is written', () =>
     });
   }));
 
-test('a target that allows only smaller messages is named with what to do', () =>
-  withDataDir(async (folder) => {
-    const data = join(folder, 'cluster');
-    await fillFolder(data);
-    await withCluster('target', { ...TERMS, brokers: 1 }, async (target) => {
-      const words = ['migrate', '--to', 'kafka', '--data', data, '--bootstrap', target.bootstrapServers.join(',')];
-      assert.is((await runInProcess(words)).exitCode, 0);
-      await target.store().updateTopic('orders', { config: { extra: { 'max.message.bytes': '100' } } });
-      {
-        await using source = await startCluster({ ...TERMS, dataDir: data, brokers: 1, reuseThreads: true });
-        await source.topic('orders').send({ value: 'x'.repeat(1_000) });
-      }
-      const advice = 'Raise max.message.bytes for this topic in the target, and repeat the command.';
-      const reason = `Partition 0 of topic orders: MESSAGE_TOO_LARGE. ${advice}`;
-      const missing = ['offsets 1 to 1 of partition 0 of topic orders', 'the offsets of consumer groups'];
-      const lines = [...missing.map((what) => `${what} are not copied`), reason];
-      assert.is(await refusal(words), lines.map((line) => `conclave: ${line}\n`).join(''));
-    });
-  }));
+if (isInFull)
+  test('a target that allows only smaller messages is named with what to do', () =>
+    withDataDir(async (folder) => {
+      const data = join(folder, 'cluster');
+      await fillFolder(data);
+      await withCluster('target', { ...TERMS, brokers: 1 }, async (target) => {
+        const words = ['migrate', '--to', 'kafka', '--data', data, '--bootstrap', target.bootstrapServers.join(',')];
+        assert.is((await runInProcess(words)).exitCode, 0);
+        await target.store().updateTopic('orders', { config: { extra: { 'max.message.bytes': '100' } } });
+        {
+          await using source = await startCluster({ ...TERMS, dataDir: data, brokers: 1, reuseThreads: true });
+          await source.topic('orders').send({ value: 'x'.repeat(1_000) });
+        }
+        const advice = 'Raise max.message.bytes for this topic in the target, and repeat the command.';
+        const reason = `Partition 0 of topic orders: MESSAGE_TOO_LARGE. ${advice}`;
+        const missing = ['offsets 1 to 1 of partition 0 of topic orders', 'the offsets of consumer groups'];
+        const lines = [...missing.map((what) => `${what} are not copied`), reason];
+        assert.is(await refusal(words), lines.map((line) => `conclave: ${line}\n`).join(''));
+      });
+    }));
 
 test.run();

@@ -18,6 +18,7 @@ import { describeError, exitCodeOf } from '../../../src/cli/errors.js';
 import type { RunRequest } from '../../../src/cli/run/run-command.js';
 import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
 import { eventually } from '../../support/deadline.js';
+import { isInFull } from '../../support/in-full.js';
 
 const test = suite('conclave run');
 
@@ -47,10 +48,11 @@ test('the words after the program are its own, and mistakes are refused', () => 
   assert.throws(() => parse('run --strcit -- go'), /Did you mean --strict/);
 });
 
-test('the timers of a preloaded agent do not keep it alive', async () => {
-  const NODE_OPTIONS = `--import=data:text/javascript,${encodeURIComponent('setInterval(() => undefined, 1000)')}`;
-  assert.is((await runCommand([...SMALL, 'false'], { NODE_OPTIONS })).exitCode, 1);
-});
+if (isInFull)
+  test('the timers of a preloaded agent do not keep it alive', async () => {
+    const NODE_OPTIONS = `--import=data:text/javascript,${encodeURIComponent('setInterval(() => undefined, 1000)')}`;
+    assert.is((await runCommand([...SMALL, 'false'], { NODE_OPTIONS })).exitCode, 1);
+  });
 
 test('only a drill has eager brokers by default, and its replays keep the choice', () => {
   const lines = ['run -- go', 'drill -- go', 'drill --eager -- go', 'drill --no-eager -- go'];
@@ -100,8 +102,9 @@ test('two runs side by side get empty clusters of three brokers, and end with th
   assert.is(ports.size, 6);
 });
 
-test('at the end, it prints the findings, each kind once', async () => {
-  const code = `
+if (isInFull)
+  test('at the end, it prints the findings, each kind once', async () => {
+    const code = `
     const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))});
     const brokers = process.env.KAFKA_BOOTSTRAP_SERVERS.split(',');
     const send = async (clientId) => {
@@ -110,12 +113,12 @@ test('at the end, it prints the findings, each kind once', async () => {
       await producer.send({ topic: clientId, acks: 1, messages: [{ value: 'first' }] });
     };
     send('shop').then(() => send('stock')).then(() => process.exit());`;
-  const { exitCode, stderr } = await runCommand(['run', '--nodes', '1', '--', ...node(code)]);
-  assert.is(exitCode, 0, stderr);
-  assert.match(stderr, /^conclave: .*shop.*acks=1.*and 1 more finding of this kind/m);
-  assert.not.match(stderr, 'stock');
-  assert.not.match(stderr, 'no Kafka client');
-});
+    const { exitCode, stderr } = await runCommand(['run', '--nodes', '1', '--', ...node(code)]);
+    assert.is(exitCode, 0, stderr);
+    assert.match(stderr, /^conclave: .*shop.*acks=1.*and 1 more finding of this kind/m);
+    assert.not.match(stderr, 'stock');
+    assert.not.match(stderr, 'no Kafka client');
+  });
 
 test('the command has stdin, and what it leaves running is ended', async () => {
   const script = 'cat; (trap "" TERM; exec sleep 600) >/dev/null 2>&1 & echo $!';
@@ -128,17 +131,18 @@ test('the command has stdin, and what it leaves running is ended', async () => {
   await eventually(() => !isRunning(pid), 'the end of the background process');
 });
 
-test('processes in groups and sessions of their own end with the command, but not a detached cluster', async () => {
-  const escapes = ['timeout 600', 'setsid', 'env -i timeout 600', 'setsid sh -c \'trap "" TERM; exec "$@"\' -'];
-  const started = escapes.map((way) => `(${way} sh -c 'echo $$; exec sleep 600 >/dev/null' 2>/dev/null &) | head -1`);
-  const detach = `"${process.execPath}" "${mainFile}" up -d --nodes 1 --brokers 1 --empty --port 0 --listen 0 -o json`;
-  const { stdout, exitCode } = await runCommand([...SMALL, 'sh', '-c', [...started, detach].join('\n')]);
-  const pids = stdout.trim().split('\n');
-  const { url } = JSON.parse(pids.pop() ?? '') as { url: string };
-  const { status } = await fetch(`${url}/readyz`);
-  await runCommand(['down', '--url', url]);
-  assert.equal([exitCode, status, pids.map(isRunning)], [0, 200, escapes.map(() => false)]);
-});
+if (isInFull)
+  test('processes in groups and sessions of their own end with the command, but not a detached cluster', async () => {
+    const escapes = ['timeout 600', 'setsid', 'env -i timeout 600', 'setsid sh -c \'trap "" TERM; exec "$@"\' -'];
+    const started = escapes.map((way) => `(${way} sh -c 'echo $$; exec sleep 600 >/dev/null' 2>/dev/null &) | head -1`);
+    const detach = `"${process.execPath}" "${mainFile}" up -d --nodes 1 --brokers 1 --empty --port 0 --listen 0 -o json`;
+    const { stdout, exitCode } = await runCommand([...SMALL, 'sh', '-c', [...started, detach].join('\n')]);
+    const pids = stdout.trim().split('\n');
+    const { url } = JSON.parse(pids.pop() ?? '') as { url: string };
+    const { status } = await fetch(`${url}/readyz`);
+    await runCommand(['down', '--url', url]);
+    assert.equal([exitCode, status, pids.map(isRunning)], [0, 200, escapes.map(() => false)]);
+  });
 
 test('it ends the command and fails when its cluster dies, but not when the command kills it', async () => {
   const killing = `fetch(process.env.CONCLAVE_URL + '/v1/nodes/1/kill', { method: 'POST' }).then(({ ok }) => console.log(ok))`;
@@ -164,17 +168,18 @@ test('the command gets signals, and the cluster serves until it has cleaned up',
   assert.equal(await command.ended, { exitCode: 143, signal: null, stdout: 'ready\n200\n', stderr: '' });
 });
 
-test('the command does not outlive a kill -9 of conclave', async () => {
-  const code = `
+if (isInFull)
+  test('the command does not outlive a kill -9 of conclave', async () => {
+    const code = `
     const { pid } = require('node:child_process').spawn('sleep', ['150'], { detached: true, stdio: 'ignore' });
     fetch(process.env.CONCLAVE_URL + '/livez').then(() => console.log(process.pid + ' ' + pid));
     setTimeout(() => {}, 150_000);`;
-  const command = startCommand([...SMALL, ...node(code)]);
-  await command.waitForOutput('its start', (stdout) => stdout.endsWith('\n'));
-  command.child.kill('SIGKILL');
-  const { stdout } = await command.ended;
-  await eventually(() => !stdout.trim().split(' ').some(isRunning), 'the end of the command and its child');
-});
+    const command = startCommand([...SMALL, ...node(code)]);
+    await command.waitForOutput('its start', (stdout) => stdout.endsWith('\n'));
+    command.child.kill('SIGKILL');
+    const { stdout } = await command.ended;
+    await eventually(() => !stdout.trim().split(' ').some(isRunning), 'the end of the command and its child');
+  });
 
 test('on a terminal, the command can open it, and gets Ctrl-C and kill once each', async () => {
   if (findProgram('python3') === null) {

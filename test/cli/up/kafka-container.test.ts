@@ -86,29 +86,30 @@ test("Confluent's image with ZooKeeper: a name for containers, and localhost", a
   assert.match(stderr, /other machines can reach the listener PLAINTEXT_HOST on .* without a password/);
 });
 
-test("Apache's image with a controller: localhost on a mapped port, and a volume that keeps the topics", async () => {
-  for (const kept of [[], ['HOST:3:1']]) {
-    const mapped = await openPort();
-    const environment = {
-      CLUSTER_ID: 'AAAAAAAAAAAAAAAAAAAAAg',
-      KAFKA_NODE_ID: '1',
-      KAFKA_PROCESS_ROLES: 'broker,controller',
-      KAFKA_CONTROLLER_QUORUM_VOTERS: '1@kafka.invalid:9093',
-      KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
-      KAFKA_LISTENERS: 'HOST://0.0.0.0:0,CONTROLLER://kafka.invalid:9093',
-      KAFKA_ADVERTISED_LISTENERS: `HOST://localhost:${mapped.port}`,
-      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:PLAINTEXT,HOST:PLAINTEXT',
-      KAFKA_SOCKET_REQUEST_MAX_BYTES: '200000000',
-      KAFKA_LOG_DIRS: join(folder, 'volume'),
-    };
-    await withUp(['--config-from-env'], environment, async (state) => {
-      assert.equal([state.bootstrapServers, shapesOf(state)], [[`localhost:${mapped.port}`], kept]);
-      mapped.forwardTo(parseAddress(state.listeners[0]?.boundAddress ?? '').port);
-      if (kept.length === 0) await useAll(state, { HOST: 'localhost' });
-    });
-    mapped.close();
-  }
-});
+if (isInFull)
+  test("Apache's image with a controller: localhost on a mapped port, and a volume that keeps the topics", async () => {
+    for (const kept of [[], ['HOST:3:1']]) {
+      const mapped = await openPort();
+      const environment = {
+        CLUSTER_ID: 'AAAAAAAAAAAAAAAAAAAAAg',
+        KAFKA_NODE_ID: '1',
+        KAFKA_PROCESS_ROLES: 'broker,controller',
+        KAFKA_CONTROLLER_QUORUM_VOTERS: '1@kafka.invalid:9093',
+        KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+        KAFKA_LISTENERS: 'HOST://0.0.0.0:0,CONTROLLER://kafka.invalid:9093',
+        KAFKA_ADVERTISED_LISTENERS: `HOST://localhost:${mapped.port}`,
+        KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:PLAINTEXT,HOST:PLAINTEXT',
+        KAFKA_SOCKET_REQUEST_MAX_BYTES: '200000000',
+        KAFKA_LOG_DIRS: join(folder, 'volume'),
+      };
+      await withUp(['--config-from-env'], environment, async (state) => {
+        assert.equal([state.bootstrapServers, shapesOf(state)], [[`localhost:${mapped.port}`], kept]);
+        mapped.forwardTo(parseAddress(state.listeners[0]?.boundAddress ?? '').port);
+        if (kept.length === 0) await useAll(state, { HOST: 'localhost' });
+      });
+      mapped.close();
+    }
+  });
 
 if (isInFull)
   test("Bitnami's image: only a name for containers, node 0, and passwords", async () => {
@@ -184,46 +185,49 @@ test('three brokers, with a file for each, and their users in the JAAS file of K
   });
 });
 
-test('the sample fits one broker, and the brokers of a kcat file serve its topics', async () => {
-  await withUp(['--brokers', '1', '--port', '0'], {}, async ({ topics }) => {
-    assert.equal([...new Set(topics.map(({ replicationFactor }) => replicationFactor))], [1]);
+if (isInFull)
+  test('the sample fits one broker, and the brokers of a kcat file serve its topics', async () => {
+    await withUp(['--brokers', '1', '--port', '0'], {}, async ({ topics }) => {
+      assert.equal([...new Set(topics.map(({ replicationFactor }) => replicationFactor))], [1]);
+    });
+    const partitions = [{ partition: 0, leader: 1001, replicas: [{ id: 1001 }], isrs: [{ id: 1001 }] }];
+    const brokers = [1001, 100_002].map((id) => ({ id, name: `kafka-${id}.invalid:9092` }));
+    const listing = file('kcat.json', JSON.stringify({ brokers, topics: [{ topic: 'orders', partitions }] }));
+    await withUp(['--topics', listing, '--port', '0'], {}, async (state) => {
+      assert.equal([state.bootstrapServers.length, shapesOf(state)], [2, ['orders:1:1']]);
+      assert.equal(await roundTrip(state.bootstrapServers[0] ?? '', 'new'), state.bootstrapServers.sort());
+    });
   });
-  const partitions = [{ partition: 0, leader: 1001, replicas: [{ id: 1001 }], isrs: [{ id: 1001 }] }];
-  const brokers = [1001, 100_002].map((id) => ({ id, name: `kafka-${id}.invalid:9092` }));
-  const listing = file('kcat.json', JSON.stringify({ brokers, topics: [{ topic: 'orders', partitions }] }));
-  await withUp(['--topics', listing, '--port', '0'], {}, async (state) => {
-    assert.equal([state.bootstrapServers.length, shapesOf(state)], [2, ['orders:1:1']]);
-    assert.equal(await roundTrip(state.bootstrapServers[0] ?? '', 'new'), state.bootstrapServers.sort());
-  });
-});
 
-test('a port that is in use and a wrong setting end the start with the reason', async () => {
-  const taken = await openPort();
-  const cases = [
-    [
-      ['--brokers', '1', '--empty', '--port', String(taken.port)],
-      1,
-      /^conclave: Cannot listen on \S+ for broker 1: the port is in use/,
-    ],
-    [['--set', 'num.partition=3'], 2, /Did you mean "num\.partitions"/],
-    [['--config', file('topics.yaml', 'kind: KafkaTopic')], 2, /contains no Kafka broker setting/],
-    [['--topic', 'orders:many'], 2, /must be NAME\[:PARTITIONS\[:REPLICAS\]\]/],
-  ] as const;
-  for (const [words, code, reason] of cases) {
-    const { exitCode, stderr } = await runCommand([...UP, ...words]);
-    assert.match(stderr, reason, stderr);
-    assert.is(exitCode, code);
-  }
-  taken.close();
-});
-
-test("further brokers from Kafka's variables warn of their replicas, unless those are set", async () => {
-  const words = ['run', '--config-from-env', '--brokers', '2', '--', process.execPath, '--version'];
-  const runs = [{ KAFKA_NUM_PARTITIONS: '2' }, { KAFKA_DEFAULT_REPLICATION_FACTOR: '1' }].map(async (variables) => {
-    const { exitCode, stderr } = await runCommand(words, variables);
-    return [exitCode, stderr.includes('new topics get 2 replicas, but one in Apache Kafka')];
+if (isInFull)
+  test('a port that is in use and a wrong setting end the start with the reason', async () => {
+    const taken = await openPort();
+    const cases = [
+      [
+        ['--brokers', '1', '--empty', '--port', String(taken.port)],
+        1,
+        /^conclave: Cannot listen on \S+ for broker 1: the port is in use/,
+      ],
+      [['--set', 'num.partition=3'], 2, /Did you mean "num\.partitions"/],
+      [['--config', file('topics.yaml', 'kind: KafkaTopic')], 2, /contains no Kafka broker setting/],
+      [['--topic', 'orders:many'], 2, /must be NAME\[:PARTITIONS\[:REPLICAS\]\]/],
+    ] as const;
+    for (const [words, code, reason] of cases) {
+      const { exitCode, stderr } = await runCommand([...UP, ...words]);
+      assert.match(stderr, reason, stderr);
+      assert.is(exitCode, code);
+    }
+    taken.close();
   });
-  assert.equal((await Promise.all(runs)).flat(), [0, true, 0, false]);
-});
+
+if (isInFull)
+  test("further brokers from Kafka's variables warn of their replicas, unless those are set", async () => {
+    const words = ['run', '--config-from-env', '--brokers', '2', '--', process.execPath, '--version'];
+    const runs = [{ KAFKA_NUM_PARTITIONS: '2' }, { KAFKA_DEFAULT_REPLICATION_FACTOR: '1' }].map(async (variables) => {
+      const { exitCode, stderr } = await runCommand(words, variables);
+      return [exitCode, stderr.includes('new topics get 2 replicas, but one in Apache Kafka')];
+    });
+    assert.equal((await Promise.all(runs)).flat(), [0, true, 0, false]);
+  });
 
 test.run();

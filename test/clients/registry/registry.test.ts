@@ -2,7 +2,7 @@
  * Four clients of Confluent's registry write Avro, Protobuf and JSON with references, and read what all have written:
  * at first, with the leader of `_schemas` killed, and after a restart. Each is a program that takes the lines
  * `write FORMAT TOPIC ITEM` and `read FORMAT TOPIC COUNT`, and knows no schema from an earlier line.
- * @long It fetches and runs programs in three languages.
+ * @proof It fetches and runs programs in three languages.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -16,7 +16,6 @@ import { buildWithGo, installNode, installWithNpm } from '../../support/project/
 import { repositoryRoot } from '../../support/project/repository.js';
 import { FRANZ_GO, installFromPypi } from '../clients.js';
 import { endAll, startLines, type LineProcess, type Words } from '../line-process.js';
-import { casesOf } from '../../support/in-full.js';
 
 const FORMATS = ['AVRO', 'PROTOBUF', 'JSON'];
 const pathOf = (name: string): string => fileURLToPath(new URL(`test/clients/registry/${name}`, repositoryRoot));
@@ -99,7 +98,7 @@ test.after.each(endAll);
 
 test("each writes and reads every format, across a broker's end and a restart", async () => {
   const programs = new Map<string, Words>();
-  for (const [name, find] of casesOf(CLIENTS, 'python')) {
+  for (const [name, find] of Object.entries(CLIENTS)) {
     await find().then(
       (words) => programs.set(name, words),
       (error: unknown) => console.log(`skipped: the registry client ${name}: ${String(error)}`),

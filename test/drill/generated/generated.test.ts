@@ -64,24 +64,26 @@ test('a result that the stopped service still owed may be called lost only if it
   assert.equal(truthOf(plan, ledger).abandoned, dutiesOf(outputsOf(plan, ORDERS.slice(0, 1))));
 });
 
-test('the report of each mistake has only true statements, and shows the mistake', async () => {
-  const all = await checkMistakes({ from: 0, runs: Object.keys(MISTAKES).length, atOnce: 2 });
-  assertTrue(all);
-  assert.ok(all.filter(({ kind }) => kind === 'mistake visible').length >= 12, all.map(textOf).join('\n'));
-});
+if (isInFull)
+  test('the report of each mistake has only true statements, and shows the mistake', async () => {
+    const all = await checkMistakes({ from: 0, runs: Object.keys(MISTAKES).length, atOnce: 2 });
+    assertTrue(all);
+    assert.ok(all.filter(({ kind }) => kind === 'mistake visible').length >= 12, all.map(textOf).join('\n'));
+  });
 
-test('drills permit no harm, fail no harmless pass, and say only what is true', async () => {
-  const seeds = [14, 15, 16, 58];
-  assert.equal(
-    seeds.map(planOf).map(({ errors, isStrict }) => `${errors}, ${isStrict ? 'strict' : 'lax'}`),
-    ['drop, lax', 'drop, strict', 'idempotent, strict', 'dead-letter, lax'],
-  );
-  const drills = await Promise.all(
-    seeds.map((seed) => checkService(seed, seed === 16 ? ['ack-lost', 'evicted'] : ['write-refused'])),
-  );
-  assertTrue(drills.flat());
-  assert.ok(drills.every((runs) => runs.some(({ checked }) => checked > 0)));
-});
+if (isInFull)
+  test('drills permit no harm, fail no harmless pass, and say only what is true', async () => {
+    const seeds = [14, 15, 16, 58];
+    assert.equal(
+      seeds.map(planOf).map(({ errors, isStrict }) => `${errors}, ${isStrict ? 'strict' : 'lax'}`),
+      ['drop, lax', 'drop, strict', 'idempotent, strict', 'dead-letter, lax'],
+    );
+    const drills = await Promise.all(
+      seeds.map((seed) => checkService(seed, seed === 16 ? ['ack-lost', 'evicted'] : ['write-refused'])),
+    );
+    assertTrue(drills.flat());
+    assert.ok(drills.every((runs) => runs.some(({ checked }) => checked > 0)));
+  });
 
 if (isInFull)
   test('a consumer that skips or retries all that it cannot decode fails under one fault, and a careful one under none', async () => {

@@ -1,7 +1,7 @@
 /**
  * Apache Avro for Java judges generated pairs of schemas: whether they are valid and compatible, and their texts.
  * `AVRO_PAIRS=20000` searches longer.
- * @long It needs the jars of Apache Avro, which Maven downloads once, and a JDK.
+ * @proof It needs the jars of Apache Avro, which Maven downloads once, and a JDK.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,12 +13,11 @@ import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { parseAvro } from '../../../src/kafka/registry/formats/avro/parse.js';
 import { InvalidSchema } from '../../../src/kafka/registry/formats/format.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
-import { isInFull } from '../../support/in-full.js';
 import { runProgram } from '../../support/project/installed-package.js';
 import { findAvroJars } from '../../support/kafka/kafka-jars.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 
-const PAIRS = Number(process.env['AVRO_PAIRS'] ?? (isInFull ? 2_000 : 500));
+const PAIRS = Number(process.env['AVRO_PAIRS'] ?? 2_000);
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];
 const DEFAULTS: Readonly<Record<string, unknown>> = {
   null: null,

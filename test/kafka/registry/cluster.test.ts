@@ -13,6 +13,7 @@ import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import { askRegistry, register } from '../../support/registry/registry.js';
 import { countWorkerThreads } from '../../support/runtime/threads.js';
+import { isInFull } from '../../support/in-full.js';
 
 const OPTIONS = { nodes: 1, brokers: 3, schemaRegistry: true, proposalTimeoutMs: 60_000 } as const;
 const fixed = (size: number): object => ({ type: 'fixed', name: 'F', size });
@@ -59,24 +60,25 @@ test('schemas that are registered while brokers die get their own ids, and outli
   });
 });
 
-test('without brokers it still reads, and a write that timed out never shares its id', async () => {
-  await withCluster('outage', { ...OPTIONS, proposalTimeoutMs: 2_000 }, async (cluster) => {
-    const attempt = (size: number): Promise<number> => register(cluster, `s${size}`, fixed(size)).catch(() => 0);
-    await eventually(() => attempt(1), 'the first schema');
-    const [partition] = await cluster.store().listPartitions('_schemas');
-    const followers = cluster.brokerIds.filter((id) => id !== partition?.leader);
-    for (const id of followers) await cluster.brokerLink(partition?.leader ?? 0, id).cut();
-    // The leader has the record, but cannot commit it.
-    assert.match(await register(cluster, 's2', fixed(2)).then(String, String), '50002');
-    assert.is(await attempt(3), 0);
-    assert.equal(await schemaOf(cluster, 1), fixed(1));
-    await cluster.heal();
-    const ids = [await eventually(() => attempt(2), 'the second'), await eventually(() => attempt(3), 'the third')];
-    assert.equal(await Promise.all(ids.map((id) => schemaOf(cluster, id))), [fixed(2), fixed(3)]);
-    for (const id of cluster.brokerIds) await cluster.broker(id).kill();
-    assert.equal([await schemaOf(cluster, 1), await attempt(1)], [fixed(1), 1]);
+if (isInFull)
+  test('without brokers it still reads, and a write that timed out never shares its id', async () => {
+    await withCluster('outage', { ...OPTIONS, proposalTimeoutMs: 2_000 }, async (cluster) => {
+      const attempt = (size: number): Promise<number> => register(cluster, `s${size}`, fixed(size)).catch(() => 0);
+      await eventually(() => attempt(1), 'the first schema');
+      const [partition] = await cluster.store().listPartitions('_schemas');
+      const followers = cluster.brokerIds.filter((id) => id !== partition?.leader);
+      for (const id of followers) await cluster.brokerLink(partition?.leader ?? 0, id).cut();
+      // The leader has the record, but cannot commit it.
+      assert.match(await register(cluster, 's2', fixed(2)).then(String, String), '50002');
+      assert.is(await attempt(3), 0);
+      assert.equal(await schemaOf(cluster, 1), fixed(1));
+      await cluster.heal();
+      const ids = [await eventually(() => attempt(2), 'the second'), await eventually(() => attempt(3), 'the third')];
+      assert.equal(await Promise.all(ids.map((id) => schemaOf(cluster, id))), [fixed(2), fixed(3)]);
+      for (const id of cluster.brokerIds) await cluster.broker(id).kill();
+      assert.equal([await schemaOf(cluster, 1), await attempt(1)], [fixed(1), 1]);
+    });
   });
-});
 
 test('a reset ends the subjects but not the ids, even after a restart', async () => {
   await withDataDir(async (dataDir) => {
@@ -115,30 +117,32 @@ test('it follows what others do to its topic', async () => {
   });
 });
 
-test('a write ends in time if its topic has no partition', async () => {
-  await withCluster(
-    'unplaced',
-    { ...OPTIONS, brokers: 1, proposalTimeoutMs: 2_000 },
-    async (cluster) => {
-      const store = cluster.store();
-      const wait = { timeoutMs: 60_000 };
-      await store.deleteTopic('_schemas', wait);
-      await store.createTopic('_schemas', { partitions: 1, replicationFactor: 1, assignment: 'none' }, wait);
-      assert.match(await register(cluster, 'a', fixed(1)).then(String, String), '50002');
-    },
-    60_000,
-  );
-});
-
-test('it takes a schema while the thread of its host is blocked', async () => {
-  await withCluster('blocked', { ...OPTIONS, brokers: 1 }, async (cluster) => {
-    const posted = `{ method: 'POST', body: new Blob([JSON.stringify({ schema: '"int"' })]) }`;
-    execFileSync(process.execPath, ['-e', `fetch('${cluster.schemaRegistryUrl}/subjects/a/versions', ${posted})`], {
-      timeout: 60_000,
-    });
-    assert.is(await schemaOf(cluster, 1), 'int');
+if (isInFull)
+  test('a write ends in time if its topic has no partition', async () => {
+    await withCluster(
+      'unplaced',
+      { ...OPTIONS, brokers: 1, proposalTimeoutMs: 2_000 },
+      async (cluster) => {
+        const store = cluster.store();
+        const wait = { timeoutMs: 60_000 };
+        await store.deleteTopic('_schemas', wait);
+        await store.createTopic('_schemas', { partitions: 1, replicationFactor: 1, assignment: 'none' }, wait);
+        assert.match(await register(cluster, 'a', fixed(1)).then(String, String), '50002');
+      },
+      60_000,
+    );
   });
-});
+
+if (isInFull)
+  test('it takes a schema while the thread of its host is blocked', async () => {
+    await withCluster('blocked', { ...OPTIONS, brokers: 1 }, async (cluster) => {
+      const posted = `{ method: 'POST', body: new Blob([JSON.stringify({ schema: '"int"' })]) }`;
+      execFileSync(process.execPath, ['-e', `fetch('${cluster.schemaRegistryUrl}/subjects/a/versions', ${posted})`], {
+        timeout: 60_000,
+      });
+      assert.is(await schemaOf(cluster, 1), 'int');
+    });
+  });
 
 test('migrate moves its schemas, which a registry of the target then serves', async () => {
   await withDataDir(async (dataDir) => {
@@ -189,49 +193,52 @@ test('web pages, foreign names and malformed bodies are refused', async () => {
   });
 });
 
-test('on another address it warns, and takes the names of containers', async () => {
-  const warnings: string[] = [];
-  const brokers = { count: 1, onWarning: (line: string) => warnings.push(line) };
-  await withCluster(
-    'open',
-    { nodes: 1, brokers, schemaRegistry: { host: '0.0.0.0' } },
-    async ({ schemaRegistryUrl }) => {
-      assert.match(warnings.join(), /^the schema registry listens on 0\.0\.0\.0:\d+: anyone/);
-      const hosts = ['schema-registry:8081', 'host.docker.internal', 'a.example'];
-      assert.equal(await Promise.all(hosts.map((Host) => statusOf(schemaRegistryUrl, { Host }))), [200, 200, 403]);
-    },
-  );
-});
-
-test('passwords and access lists of the brokers do not keep it out', async () => {
-  const brokers = { count: 1, strict: true, sasl: { users: { a: 'secret' } }, authorization: { superUsers: ['a'] } };
-  await withCluster('secured', { ...OPTIONS, brokers }, async (cluster) => {
-    assert.is(await register(cluster, 'a', fixed(1)), 1);
-    assert.equal(cluster.findings(), []);
-  });
-});
-
-test('no request sees a part of a dump, and a reset fits small messages', async () => {
-  const brokers = { count: 1, config: { 'message.max.bytes': 20_000 } };
-  await withCluster('dump', { ...OPTIONS, brokers }, async (cluster) => {
-    const count = 3_000;
-    const records = Array.from({ length: count }, (_, at) => {
-      const subject = `s${at}`;
-      const schema = JSON.stringify(fixed(at));
-      const key = JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 });
-      return { key, value: JSON.stringify({ subject, version: 1, id: at + 1, schema }) };
-    });
-    for (let at = 0; at < count; at += 50) await cluster.topic('_schemas').send(records.slice(at, at + 50));
-    await cluster.disturbRequests({ api: ['Fetch'], topic: '_schemas', delayMs: 600 });
-    assert.is(((await askRegistry(cluster, 'GET /subjects')) as unknown[]).length, count);
-    await cluster.reset();
-    assert.equal(
-      [await schemaOf(cluster, count), await register(cluster, 'new', '"int"')],
-      [fixed(count - 1), count + 1],
+if (isInFull)
+  test('on another address it warns, and takes the names of containers', async () => {
+    const warnings: string[] = [];
+    const brokers = { count: 1, onWarning: (line: string) => warnings.push(line) };
+    await withCluster(
+      'open',
+      { nodes: 1, brokers, schemaRegistry: { host: '0.0.0.0' } },
+      async ({ schemaRegistryUrl }) => {
+        assert.match(warnings.join(), /^the schema registry listens on 0\.0\.0\.0:\d+: anyone/);
+        const hosts = ['schema-registry:8081', 'host.docker.internal', 'a.example'];
+        assert.equal(await Promise.all(hosts.map((Host) => statusOf(schemaRegistryUrl, { Host }))), [200, 200, 403]);
+      },
     );
-    assert.ok((await cluster.topic('_schemas').messages()).length > count, 'the old schemas are stored');
   });
-});
+
+if (isInFull)
+  test('passwords and access lists of the brokers do not keep it out', async () => {
+    const brokers = { count: 1, strict: true, sasl: { users: { a: 'secret' } }, authorization: { superUsers: ['a'] } };
+    await withCluster('secured', { ...OPTIONS, brokers }, async (cluster) => {
+      assert.is(await register(cluster, 'a', fixed(1)), 1);
+      assert.equal(cluster.findings(), []);
+    });
+  });
+
+if (isInFull)
+  test('no request sees a part of a dump, and a reset fits small messages', async () => {
+    const brokers = { count: 1, config: { 'message.max.bytes': 20_000 } };
+    await withCluster('dump', { ...OPTIONS, brokers }, async (cluster) => {
+      const count = 3_000;
+      const records = Array.from({ length: count }, (_, at) => {
+        const subject = `s${at}`;
+        const schema = JSON.stringify(fixed(at));
+        const key = JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 });
+        return { key, value: JSON.stringify({ subject, version: 1, id: at + 1, schema }) };
+      });
+      for (let at = 0; at < count; at += 50) await cluster.topic('_schemas').send(records.slice(at, at + 50));
+      await cluster.disturbRequests({ api: ['Fetch'], topic: '_schemas', delayMs: 600 });
+      assert.is(((await askRegistry(cluster, 'GET /subjects')) as unknown[]).length, count);
+      await cluster.reset();
+      assert.equal(
+        [await schemaOf(cluster, count), await register(cluster, 'new', '"int"')],
+        [fixed(count - 1), count + 1],
+      );
+      assert.ok((await cluster.topic('_schemas').messages()).length > count, 'the old schemas are stored');
+    });
+  });
 
 test('a message is decoded in the context of its topic, and findings are there with the response', async () => {
   await withCluster('contexts', { ...OPTIONS, brokers: 1 }, async (cluster) => {

@@ -3,7 +3,7 @@
  * the writer accepts. The validator judges that from the original schemas. Confluent is lenient in two rules, which are
  * left out here: a newly required property with a `default`, and a value that fits several branches of the reader's
  * `oneOf`.
- * @long It tries many generated cases.
+ * @proof It tries many generated cases.
  */
 import { Validator, type Schema } from '@cfworker/json-schema';
 import fc from 'fast-check';
@@ -12,10 +12,9 @@ import * as assert from 'uvu/assert';
 import { compile } from '../../../src/kafka/registry/formats/json/compile.js';
 import { isIncluded } from '../../../src/kafka/registry/formats/json/inclusion.js';
 import type { Rule } from '../../../src/kafka/registry/formats/json/rule.js';
-import { isInFull } from '../../support/in-full.js';
 
 const test = suite('JSON Schema soundness');
-const PAIRS = isInFull ? 1_500 : 400;
+const PAIRS = 1_500;
 const name = fc.constantFrom('a', 'b', 'ab');
 const count = fc.nat(2);
 const primitive = fc.constantFrom(null, true, 0, 1, 2, 1.5, '', 'a', 'ab');

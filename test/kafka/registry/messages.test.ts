@@ -12,6 +12,7 @@ import { mainFile, printed, runCommand } from '../../support/cli/command.js';
 import { runProgram } from '../../support/project/installed-package.js';
 import { askRegistry, register } from '../../support/registry/registry.js';
 import { ask, codeIn, withService } from '../../support/service/service.js';
+import { isInFull } from '../../support/in-full.js';
 
 const MONEY = { type: 'record', name: 'Money', fields: [{ name: 'cents', type: 'long' }] };
 const ORDER = {
@@ -165,8 +166,9 @@ test('topic produce encodes, and topic consume prints JSON, or bytes with the re
   });
 });
 
-test('run and drill give their command the address, in each of its runs', async () => {
-  const script = `
+if (isInFull)
+  test('run and drill give their command the address, in each of its runs', async () => {
+    const script = `
     const url = process.env.SCHEMA_REGISTRY_URL;
     const body = JSON.stringify({ schema: '"int"' });
     const headers = { 'Content-Type': 'application/json' };
@@ -178,14 +180,14 @@ test('run and drill give their command the address, in each of its runs', async 
     await producer.connect();
     await producer.send({ topic: 'orders', messages: [{ value: 'a' }] });
     await producer.disconnect();`;
-  const options = ['--schema-registry', '--nodes', '1', '--brokers', '1'];
-  const words = ['--', process.execPath, '--input-type=module', '-e', script];
-  const ran = await runCommand(['run', ...options, ...words]);
-  assert.equal([ran.exitCode, ran.stdout], [0, '[] 1\n']);
-  const drilled = await runCommand(['drill', ...options, '--only', 'write-refused', '-o', 'json', ...words]);
-  assert.is(drilled.exitCode, 0, drilled.stderr);
-  assert.match(drilled.stderr, /passed +write-refused/);
-  assert.match(drilled.stdout, 'conclave drill --schema-registry --nodes 1 ');
-});
+    const options = ['--schema-registry', '--nodes', '1', '--brokers', '1'];
+    const words = ['--', process.execPath, '--input-type=module', '-e', script];
+    const ran = await runCommand(['run', ...options, ...words]);
+    assert.equal([ran.exitCode, ran.stdout], [0, '[] 1\n']);
+    const drilled = await runCommand(['drill', ...options, '--only', 'write-refused', '-o', 'json', ...words]);
+    assert.is(drilled.exitCode, 0, drilled.stderr);
+    assert.match(drilled.stderr, /passed +write-refused/);
+    assert.match(drilled.stdout, 'conclave drill --schema-registry --nodes 1 ');
+  });
 
 test.run();

@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { Fixture } from '../../../src/launchers/node/fixture.js';
 import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.js';
 import { findFreePorts } from '../../../bench/peers/free-ports.js';
+import { isInFull } from '../../support/in-full.js';
 
 const test = suite('KafkaContainer');
 const refusalOf = (call: PromiseLike<unknown>): PromiseLike<string> => call.then(() => 'it was not refused', String);
@@ -96,41 +97,43 @@ test('messages have the forms of the library, also if they need several requests
   assert.match(await refusalOf(cluster.call('POST /v1/clear', { quietMs: () => 1 })), /quietMs cannot be sent/);
 });
 
-test('kafkajs subscribes to a missing topic where the container would have ZooKeeper, and fails with KRaft', async () => {
-  const subscribeAt = (started: StartedKafkaContainer): Promise<void> => {
-    const consumer = new Kafka({ brokers: [addressOf(started)], logLevel: logLevel.NOTHING }).consumer({
-      groupId: 'g',
-    });
-    return consumer.subscribe({ topic: 'new' }).finally(() => consumer.disconnect());
-  };
-  assert.match(await refusalOf(subscribeAt(container)), /does not host this topic/);
-  const older = await new KafkaContainer('confluentinc/cp-kafka:7.6.1').start();
-  await subscribeAt(older).finally(() => older.stop());
-});
+if (isInFull)
+  test('kafkajs subscribes to a missing topic where the container would have ZooKeeper, and fails with KRaft', async () => {
+    const subscribeAt = (started: StartedKafkaContainer): Promise<void> => {
+      const consumer = new Kafka({ brokers: [addressOf(started)], logLevel: logLevel.NOTHING }).consumer({
+        groupId: 'g',
+      });
+      return consumer.subscribe({ topic: 'new' }).finally(() => consumer.disconnect());
+    };
+    assert.match(await refusalOf(subscribeAt(container)), /does not host this topic/);
+    const older = await new KafkaContainer('confluentinc/cp-kafka:7.6.1').start();
+    await subscribeAt(older).finally(() => older.stop());
+  });
 
-test('a fixed port and SASL', async () => {
-  const [host = 0] = await findFreePorts(1);
-  const secured = await new KafkaContainer()
-    .withExposedPorts({ container: 9093, host })
-    .withEnvironment({
-      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'BROKER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT',
-      KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN',
-      KAFKA_LISTENER_NAME_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG:
-        'org.apache.kafka.common.security.plain.PlainLoginModule required user_shop="tea-time";',
-    })
-    .start();
-  const connectWith = (password: string): Promise<void> => {
-    const sasl = { mechanism: 'plain', username: 'shop', password } as const;
-    const admin = new Kafka({ brokers: [`127.0.0.1:${host}`], logLevel: logLevel.NOTHING, sasl }).admin();
-    return admin.connect().finally(() => admin.disconnect());
-  };
-  try {
-    await connectWith('tea-time');
-    assert.match(await refusalOf(connectWith('wrong')), /SASL.*authentication failed/i);
-  } finally {
-    await secured.stop();
-  }
-});
+if (isInFull)
+  test('a fixed port and SASL', async () => {
+    const [host = 0] = await findFreePorts(1);
+    const secured = await new KafkaContainer()
+      .withExposedPorts({ container: 9093, host })
+      .withEnvironment({
+        KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'BROKER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT',
+        KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN',
+        KAFKA_LISTENER_NAME_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG:
+          'org.apache.kafka.common.security.plain.PlainLoginModule required user_shop="tea-time";',
+      })
+      .start();
+    const connectWith = (password: string): Promise<void> => {
+      const sasl = { mechanism: 'plain', username: 'shop', password } as const;
+      const admin = new Kafka({ brokers: [`127.0.0.1:${host}`], logLevel: logLevel.NOTHING, sasl }).admin();
+      return admin.connect().finally(() => admin.disconnect());
+    };
+    try {
+      await connectWith('tea-time');
+      assert.match(await refusalOf(connectWith('wrong')), /SASL.*authentication failed/i);
+    } finally {
+      await secured.stop();
+    }
+  });
 
 test('a fixture refuses wrong options by name, and says when its addresses are read too early', async () => {
   const start = (options: object): Fixture['cluster'] => new Fixture(options, () => undefined).cluster;
@@ -140,23 +143,24 @@ test('a fixture refuses wrong options by name, and says when its addresses are r
   assert.throws(() => start({}).bootstrapServers, /has not started yet/);
 });
 
-test('with keep, messages stay; with reset, offsets begin again; the variables end with the fixture', async () => {
-  const offsets: unknown[] = [];
-  for (const betweenTests of ['keep', 'reset'] as const) {
-    const fixture = new Fixture({ brokers: 1, topics: ['a'], betweenTests }, () => undefined);
-    try {
-      for (const each of [{}, {}]) {
-        await fixture.beginTest(each, 'a test', 'suite', Infinity);
-        await fixture.cluster.topic('a').send('tea');
-        offsets.push((await fixture.cluster.topic('a').messages()).map(({ offset }) => offset));
-        await fixture.endTest(each);
+if (isInFull)
+  test('with keep, messages stay; with reset, offsets begin again; the variables end with the fixture', async () => {
+    const offsets: unknown[] = [];
+    for (const betweenTests of ['keep', 'reset'] as const) {
+      const fixture = new Fixture({ brokers: 1, topics: ['a'], betweenTests }, () => undefined);
+      try {
+        for (const each of [{}, {}]) {
+          await fixture.beginTest(each, 'a test', 'suite', Infinity);
+          await fixture.cluster.topic('a').send('tea');
+          offsets.push((await fixture.cluster.topic('a').messages()).map(({ offset }) => offset));
+          await fixture.endTest(each);
+        }
+      } finally {
+        await fixture.stop();
       }
-    } finally {
-      await fixture.stop();
     }
-  }
-  assert.equal(offsets, [[0], [0, 1], [0], [0]]);
-  assert.is(process.env['KAFKA_BOOTSTRAP_SERVERS'], undefined);
-});
+    assert.equal(offsets, [[0], [0, 1], [0], [0]]);
+    assert.is(process.env['KAFKA_BOOTSTRAP_SERVERS'], undefined);
+  });
 
 test.run();

@@ -11,32 +11,36 @@ import { runProgram } from '../../support/project/installed-package.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { inRepository } from '../programs.js';
 import { checkScenarios } from './expected-output.js';
+import { isInFull } from '../../support/in-full.js';
 
 const test = suite("Node's launcher");
 const FOLDER = 'test/launchers/node';
 
-test('Vitest', () =>
-  checkScenarios(
-    ['node_modules/vitest/vitest.mjs', 'run', `--config=${FOLDER}/vitest.config.js`],
-    /Tests +2 failed \| 3 passed/,
-  ));
+if (isInFull)
+  test('Vitest', () =>
+    checkScenarios(
+      ['node_modules/vitest/vitest.mjs', 'run', `--config=${FOLDER}/vitest.config.js`],
+      /Tests +2 failed \| 3 passed/,
+    ));
 
 test("Node's own runner", () =>
   checkScenarios(['--test', '--test-reporter=spec', `${FOLDER}/in-node-test.js`], /pass 5\n. fail 1\n. cancelled 1\n/));
 
-test('kept topics outlast the clears, and are refused beside a reset', async () => {
-  const words = ['--test-reporter=spec', `${FOLDER}/kept-topics.js`];
-  const output = await runProgram(fileURLToPath(repositoryRoot), process.execPath, words).then(() => '', String);
-  assert.match(output, /pass 2\n/, output);
-  assert.match(output, 'A reset also empties keptTopics');
-});
+if (isInFull)
+  test('kept topics outlast the clears, and are refused beside a reset', async () => {
+    const words = ['--test-reporter=spec', `${FOLDER}/kept-topics.js`];
+    const output = await runProgram(fileURLToPath(repositoryRoot), process.execPath, words).then(() => '', String);
+    assert.match(output, /pass 2\n/, output);
+    assert.match(output, 'A reset also empties keptTopics');
+  });
 
-test('a drill breaks a test, whose helpers read the cluster of the drill', async () => {
-  const words = [mainFile, 'drill', '--nodes=1', '--brokers=1', '--only=ack-lost:shop:orders/0', '--'];
-  const command = [...words, process.execPath, '--test', `${FOLDER}/drilled.js`];
-  const output = await runProgram(fileURLToPath(repositoryRoot), process.execPath, command).then(() => '', String);
-  assert.match(output, /FAILED ack-lost:shop:orders\/0\n(.*\n)*.*written twice to orders/, output);
-});
+if (isInFull)
+  test('a drill breaks a test, whose helpers read the cluster of the drill', async () => {
+    const words = [mainFile, 'drill', '--nodes=1', '--brokers=1', '--only=ack-lost:shop:orders/0', '--'];
+    const command = [...words, process.execPath, '--test', `${FOLDER}/drilled.js`];
+    const output = await runProgram(fileURLToPath(repositoryRoot), process.execPath, command).then(() => '', String);
+    assert.match(output, /FAILED ack-lost:shop:orders\/0\n(.*\n)*.*written twice to orders/, output);
+  });
 
 test('with --each-test each test is struck and named, and a replay strikes the same one', async () => {
   const drill = async (...flags: string[]): Promise<DrillReport> => {
@@ -60,21 +64,22 @@ test('with --each-test each test is struck and named, and a replay strikes the s
   assert.equal(struck(await drill(`--only=${each.results[1]?.id ?? ''}`)), [careless]);
 });
 
-test('a drill says that a test has started a cluster of its own', async () => {
-  const script = `const { startCluster } = await import('${new URL('dist/src/index.js', repositoryRoot).href}');
+if (isInFull)
+  test('a drill says that a test has started a cluster of its own', async () => {
+    const script = `const { startCluster } = await import('${new URL('dist/src/index.js', repositoryRoot).href}');
     await (await startCluster({ nodes: 1 })).stop();`;
-  const { exitCode, stderr } = await runCommand([
-    'drill',
-    '--brokers=1',
-    '--',
-    process.execPath,
-    '--input-type=module',
-    '-e',
-    script,
-  ]);
-  assert.is(exitCode, 3);
-  assert.match(stderr, /started its own cluster.*testCluster\(\)/);
-});
+    const { exitCode, stderr } = await runCommand([
+      'drill',
+      '--brokers=1',
+      '--',
+      process.execPath,
+      '--input-type=module',
+      '-e',
+      script,
+    ]);
+    assert.is(exitCode, 3);
+    assert.match(stderr, /started its own cluster.*testCluster\(\)/);
+  });
 
 test('conclave/node-test warns in another runner, but not if its own tests are skipped', async () => {
   const warns = async (before: string, after: string): Promise<boolean> => {

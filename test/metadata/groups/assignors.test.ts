@@ -5,6 +5,7 @@ import * as assert from 'uvu/assert';
 import type { Assignment, Subscriber } from '../../../src/metadata/groups/assignors.js';
 import { assignRange, assignUniform } from '../../../src/metadata/groups/assignors.js';
 import { createGroupTester } from './group-tester.js';
+import { runsOf } from '../../support/in-full.js';
 
 const sizesOf = (sizes: Readonly<Record<string, number>>) => (topic: string) => sizes[topic];
 const shown = (assigned: ReadonlyMap<string, Assignment>): Record<string, Assignment> => Object.fromEntries(assigned);
@@ -125,7 +126,7 @@ uniform('with both assignors, each subscribed partition has one owner, which sub
         );
       }
     }),
-    { numRuns: 300, seed: 3 },
+    { numRuns: runsOf(300), seed: 3 },
   );
 });
 
@@ -152,7 +153,7 @@ uniform('loads differ by one at most where all subscribe alike, and nothing move
       const kept = present.reduce((sum, memberId) => sum + keptOf(first.get(memberId), second.get(memberId)), 0);
       assert.is(kept, best);
     }),
-    { numRuns: 300, seed: 4 },
+    { numRuns: runsOf(300), seed: 4 },
   );
 });
 
@@ -169,7 +170,7 @@ uniform('no partition could move to make two of its subscribers more equal, wher
         }
       }
     }),
-    { numRuns: 300, seed: 5 },
+    { numRuns: runsOf(300), seed: 5 },
   );
 });
 

@@ -1,7 +1,7 @@
 /**
  * The cost of a large group. The test does everything that a node does for it: the metadata, the delayed answers and
  * the controller.
- * @long It builds large states.
+ * @proof It builds large states.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -14,6 +14,7 @@ import { createTester, encodeJson } from '../metadata-tester.js';
 import type { ResolvedOperation } from './arbitrary-groups.js';
 import { anyGroupHistory, resolve, TOPICS } from './arbitrary-groups.js';
 import { NaiveGroups, type GroupOperation, type NaiveAnswer } from './naive-groups.js';
+import { runsOf } from '../../support/in-full.js';
 
 const test = suite('groups: model');
 
@@ -105,7 +106,7 @@ test('each operation answers and changes what Kafka would', () => {
         for (const { state } of Object.values(model.groups)) note(state);
       }
     }),
-    { numRuns: 50, seed: 1, includeErrorInReport: true },
+    { numRuns: runsOf(50), seed: 1, includeErrorInReport: true },
   );
   const expected = [
     ...['join_group', 'sync_group', 'leave_group', 'commit_offsets', 'delete_offsets', 'delete_group'].map(
@@ -156,7 +157,7 @@ test('the same operations in other batches, and through a snapshot, give the sam
       assert.is(batched.digest(), singly.digest());
       assert.equal(joinBytes(batched.capture().serialize()), joinBytes(singly.capture().serialize()));
     }),
-    { numRuns: 30, seed: 2 },
+    { numRuns: runsOf(30), seed: 2 },
   );
 });
 

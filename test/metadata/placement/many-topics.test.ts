@@ -1,7 +1,7 @@
 /**
  * The topics of a large file on six brokers in three racks. Each strategy places them under many seeds, and preferred
  * replicas lead again after every broker was away.
- * @long It places every topic many times.
+ * @proof It places every topic many times.
  */
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';

@@ -18,6 +18,7 @@ import { must } from '../../../../src/base/errors/assert.js';
 import { eventually } from '../../../support/deadline.js';
 import { MANY_TOPICS } from '../../../support/kafka/many-topics.js';
 import { codeOf, equalState, leaderAndFollowers, withCluster } from '../../../support/clusters.js';
+import { isInFull } from '../../../support/in-full.js';
 
 const test = suite('cluster: broker lifecycle');
 
@@ -90,19 +91,20 @@ test('a broker that falls silent is fenced, and its leaderships move; the others
     await fallsSilent(store, brokers, ['t']);
   }));
 
-test('a silent broker is fenced among all topics of a large file, and its leaderships move', () =>
-  withCluster('topics', ON_ONE_NODE, async (cluster) => {
-    const store = cluster.store();
-    const brokers = await register(store, 6);
-    await Promise.all(brokers.map(({ id }) => store.updateBroker(id, { rack: `rack-${Math.ceil(id / 2)}` })));
-    const topics = await readKafkaTopics(readFileSync(MANY_TOPICS, 'utf8'));
-    for (const { name, partitions, replicationFactor = 3 } of topics) {
-      await store.createTopic(name, { partitions, replicationFactor });
-    }
-    const names = topics.map(({ name }) => name);
-    const { moved, tookMs } = await fallsSilent(store, brokers, names);
-    console.log(`${moved} leaderships moved after ${(tookMs / SESSION_MS).toFixed(2)} sessions`);
-  }));
+if (isInFull)
+  test('a silent broker is fenced among all topics of a large file, and its leaderships move', () =>
+    withCluster('topics', ON_ONE_NODE, async (cluster) => {
+      const store = cluster.store();
+      const brokers = await register(store, 6);
+      await Promise.all(brokers.map(({ id }) => store.updateBroker(id, { rack: `rack-${Math.ceil(id / 2)}` })));
+      const topics = await readKafkaTopics(readFileSync(MANY_TOPICS, 'utf8'));
+      for (const { name, partitions, replicationFactor = 3 } of topics) {
+        await store.createTopic(name, { partitions, replicationFactor });
+      }
+      const names = topics.map(({ name }) => name);
+      const { moved, tookMs } = await fallsSilent(store, brokers, names);
+      console.log(`${moved} leaderships moved after ${(tookMs / SESSION_MS).toFixed(2)} sessions`);
+    }));
 
 test('a broker that never sends heartbeats keeps its status', () =>
   withCluster('quiet', ON_ONE_NODE, async (cluster) => {

@@ -10,6 +10,7 @@ import { codeOf, withCluster, withSharedCluster } from '../../../support/cluster
 import { withDataDir } from '../../../support/storage/data-dirs.js';
 import { eventually } from '../../../support/deadline.js';
 import { PartitionClient } from '../../../support/kafka/partition-client.js';
+import { isInFull } from '../../../support/in-full.js';
 
 const test = suite('cluster: ageing');
 const HOUR = 3_600_000;
@@ -136,23 +137,24 @@ shared('a message is young although it has the offset of an aged one', async (cl
   assert.equal([await valuesIn(cluster, 'unclean'), await valuesIn(cluster, 'wiped')], [['young'], ['young']]);
 });
 
-test('so is one in a cluster that was restored from a snapshot, without the messages', () =>
-  withDataDir(async (folder) => {
-    const options = { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 };
-    await withCluster('aged', { ...options, dataDir: `${folder}/first` }, async (cluster) => {
-      await cluster.topic('t').send('old');
-      await cluster.age(6 * DAY);
-      await cluster.node(1).takeSnapshot();
-    });
-    await saveSnapshot(`${folder}/first`, `${folder}/saved`);
-    await restoreSnapshot(`${folder}/saved`, `${folder}/second`, { nodes: 1 });
-    await withCluster('restored', { ...options, dataDir: `${folder}/second` }, async (cluster) => {
-      await cluster.store().electLeaders('unclean');
-      await cluster.topic('t').send('young');
-      await cluster.age(2 * DAY);
-      assert.equal(await valuesIn(cluster, 't'), ['young']);
-    });
-  }));
+if (isInFull)
+  test('so is one in a cluster that was restored from a snapshot, without the messages', () =>
+    withDataDir(async (folder) => {
+      const options = { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 };
+      await withCluster('aged', { ...options, dataDir: `${folder}/first` }, async (cluster) => {
+        await cluster.topic('t').send('old');
+        await cluster.age(6 * DAY);
+        await cluster.node(1).takeSnapshot();
+      });
+      await saveSnapshot(`${folder}/first`, `${folder}/saved`);
+      await restoreSnapshot(`${folder}/saved`, `${folder}/second`, { nodes: 1 });
+      await withCluster('restored', { ...options, dataDir: `${folder}/second` }, async (cluster) => {
+        await cluster.store().electLeaders('unclean');
+        await cluster.topic('t').send('young');
+        await cluster.age(2 * DAY);
+        assert.equal(await valuesIn(cluster, 't'), ['young']);
+      });
+    }));
 
 shared('ageing adds to an old timestamp, and a moment of it leaves an old fixture readable', async (cluster) => {
   for (const [name, days] of [
@@ -227,32 +229,33 @@ test('a login ends, and its client logs in again', () => {
   });
 });
 
-test('ages hold for a broker that was down, after a failover, and after a restart', () =>
-  withDataDir(async (dataDir) => {
-    const options = { nodes: 1, brokers: 2, dataDir, snapshotEntries: 5, proposalTimeoutMs: 60_000 };
-    const config = { retentionMs: 3 * HOUR, segmentMs: HOUR };
-    const both = (cluster: Cluster): Promise<unknown> =>
-      Promise.all(['copied', 'alone'].map((name) => valuesIn(cluster, name)));
-    await withCluster('first life', options, async (cluster) => {
-      await create(cluster, 'copied', config);
-      await create(cluster, 'alone', config, [2]);
-      await cluster.topic('alone').send('old');
-      await cluster.broker(2).kill();
-      await cluster.topic('copied').send('old');
-      await cluster.age(2 * HOUR);
-      await cluster.broker(2).restart();
-      await cluster.waitForHealthy({ brokers: true });
-      await cluster.broker(1).kill();
-      for (const name of ['copied', 'alone']) await cluster.topic(name).send('young');
-      assert.equal(await both(cluster), [
-        ['old', 'young'],
-        ['old', 'young'],
-      ]);
-    });
-    await withCluster('second life', options, async (cluster) => {
-      await cluster.age(2 * HOUR);
-      assert.equal(await both(cluster), [['young'], ['young']]);
-    });
-  }));
+if (isInFull)
+  test('ages hold for a broker that was down, after a failover, and after a restart', () =>
+    withDataDir(async (dataDir) => {
+      const options = { nodes: 1, brokers: 2, dataDir, snapshotEntries: 5, proposalTimeoutMs: 60_000 };
+      const config = { retentionMs: 3 * HOUR, segmentMs: HOUR };
+      const both = (cluster: Cluster): Promise<unknown> =>
+        Promise.all(['copied', 'alone'].map((name) => valuesIn(cluster, name)));
+      await withCluster('first life', options, async (cluster) => {
+        await create(cluster, 'copied', config);
+        await create(cluster, 'alone', config, [2]);
+        await cluster.topic('alone').send('old');
+        await cluster.broker(2).kill();
+        await cluster.topic('copied').send('old');
+        await cluster.age(2 * HOUR);
+        await cluster.broker(2).restart();
+        await cluster.waitForHealthy({ brokers: true });
+        await cluster.broker(1).kill();
+        for (const name of ['copied', 'alone']) await cluster.topic(name).send('young');
+        assert.equal(await both(cluster), [
+          ['old', 'young'],
+          ['old', 'young'],
+        ]);
+      });
+      await withCluster('second life', options, async (cluster) => {
+        await cluster.age(2 * HOUR);
+        assert.equal(await both(cluster), [['young'], ['young']]);
+      });
+    }));
 
 test.run();

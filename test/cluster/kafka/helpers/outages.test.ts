@@ -16,6 +16,7 @@ import * as kafka from '../../../support/kafka/kafka-client.js';
 import { PartitionClient } from '../../../support/kafka/partition-client.js';
 import { pause } from '../../../support/runtime/pause.js';
 import { warningsOf } from '../../../support/warnings.js';
+import { isInFull } from '../../../support/in-full.js';
 
 const test = suite('cluster: outages');
 
@@ -25,22 +26,23 @@ const ABORT_INTERVAL = 'transaction.abort.timed.out.transaction.cleanup.interval
 
 const kafkaOf = ({ bootstrapServers: brokers }: Cluster): Kafka => new Kafka({ brokers, logLevel: logLevel.NOTHING });
 
-test('a later broker takes no group from the first ones, even if those were added too', () =>
-  withCluster('added', { ...OPTIONS, brokers: 0 }, async (cluster) => {
-    const find = async (key: string): Promise<number> =>
-      (
-        await kafka.ask(
-          cluster.bootstrapServers.at(-1),
-          kafka.findCoordinator,
-          { key, keyType: 0, coordinatorKeys: [] },
-          3,
-        )
-      ).nodeId;
-    await Promise.all([cluster.addBroker(), cluster.addBroker()]);
-    await cluster.addBroker();
-    const coordinators = await Promise.all(Array.from({ length: 20 }, (_, group) => find(`group ${group}`)));
-    assert.equal(new Set(coordinators), new Set([1, 2]));
-  }));
+if (isInFull)
+  test('a later broker takes no group from the first ones, even if those were added too', () =>
+    withCluster('added', { ...OPTIONS, brokers: 0 }, async (cluster) => {
+      const find = async (key: string): Promise<number> =>
+        (
+          await kafka.ask(
+            cluster.bootstrapServers.at(-1),
+            kafka.findCoordinator,
+            { key, keyType: 0, coordinatorKeys: [] },
+            3,
+          )
+        ).nodeId;
+      await Promise.all([cluster.addBroker(), cluster.addBroker()]);
+      await cluster.addBroker();
+      const coordinators = await Promise.all(Array.from({ length: 20 }, (_, group) => find(`group ${group}`)));
+      assert.equal(new Set(coordinators), new Set([1, 2]));
+    }));
 
 test('a dead follower delays no wait, and a timeout explains a dead coordinator', () =>
   withCluster('bystander', OPTIONS, async (cluster) => {
@@ -80,37 +82,41 @@ test('a wait warns of a write that a fault keeps from being replicated, and ends
     assert.is(await waiting, '');
   }));
 
-test("Kafka's interval delays the abort of a transaction after a restart, but not in a reopened folder", () =>
-  withDataDir(async (dataDir) => {
-    const options = { ...OPTIONS, dataDir, brokers: { count: 1, config: { [ABORT_INTERVAL]: 3_600_000 } } };
-    const isOpen = async (cluster: Cluster): Promise<boolean> => {
-      const { value } = await cluster.store().query({ type: 'get_transaction', transactionalId: 'payer' });
-      return (value as { state: string }).state === 'Ongoing';
-    };
-    await withCluster('restarted', options, async (cluster) => {
-      const ask = { transactionalId: 'payer', transactionTimeoutMs: 3_000 };
-      const [address] = cluster.bootstrapServers;
-      const producer = await kafka.ask(address, kafka.initProducerId, ask);
-      await kafka.ask(address, kafka.addOffsetsToTxn, { ...producer, ...ask, groupId: 'payers' });
-      const endsAt = Date.now() + ask.transactionTimeoutMs;
-      await cluster.broker(1).kill();
-      await eventually(() => Date.now() > endsAt, 'the timeout of the transaction');
-      await cluster.broker(1).restart();
-      await cluster.topic('orders').send('tea');
-      assert.ok(await isOpen(cluster));
-    });
-    await withCluster('reopened', options, (cluster) => eventually(async () => !(await isOpen(cluster)), 'the abort'));
-  }));
+if (isInFull)
+  test("Kafka's interval delays the abort of a transaction after a restart, but not in a reopened folder", () =>
+    withDataDir(async (dataDir) => {
+      const options = { ...OPTIONS, dataDir, brokers: { count: 1, config: { [ABORT_INTERVAL]: 3_600_000 } } };
+      const isOpen = async (cluster: Cluster): Promise<boolean> => {
+        const { value } = await cluster.store().query({ type: 'get_transaction', transactionalId: 'payer' });
+        return (value as { state: string }).state === 'Ongoing';
+      };
+      await withCluster('restarted', options, async (cluster) => {
+        const ask = { transactionalId: 'payer', transactionTimeoutMs: 3_000 };
+        const [address] = cluster.bootstrapServers;
+        const producer = await kafka.ask(address, kafka.initProducerId, ask);
+        await kafka.ask(address, kafka.addOffsetsToTxn, { ...producer, ...ask, groupId: 'payers' });
+        const endsAt = Date.now() + ask.transactionTimeoutMs;
+        await cluster.broker(1).kill();
+        await eventually(() => Date.now() > endsAt, 'the timeout of the transaction');
+        await cluster.broker(1).restart();
+        await cluster.topic('orders').send('tea');
+        assert.ok(await isOpen(cluster));
+      });
+      await withCluster('reopened', options, (cluster) =>
+        eventually(async () => !(await isOpen(cluster)), 'the abort'),
+      );
+    }));
 
-test('kill() of a dead broker ends beside a simultaneous restart()', () =>
-  withCluster('kill', OPTIONS, async (cluster) => {
-    const broker = cluster.broker(2);
-    for (const ticks of [0, 1, 2]) {
-      await broker.kill();
-      const killed = broker.kill();
-      for (let tick = 0; tick < ticks; tick += 1) await Promise.resolve();
-      await Promise.all([killed, broker.restart()]);
-    }
-  }));
+if (isInFull)
+  test('kill() of a dead broker ends beside a simultaneous restart()', () =>
+    withCluster('kill', OPTIONS, async (cluster) => {
+      const broker = cluster.broker(2);
+      for (const ticks of [0, 1, 2]) {
+        await broker.kill();
+        const killed = broker.kill();
+        for (let tick = 0; tick < ticks; tick += 1) await Promise.resolve();
+        await Promise.all([killed, broker.restart()]);
+      }
+    }));
 
 test.run();

@@ -13,6 +13,7 @@ import { ClusterError, startCluster, type Cluster, type LogSink } from '../../..
 import { makeCertificates, opensslProgram } from '../../../support/kafka/certificates.js';
 import { withCluster } from '../../../support/clusters.js';
 import { eventually, withDeadline } from '../../../support/deadline.js';
+import { isInFull } from '../../../support/in-full.js';
 
 const test = suite('security of brokers');
 const users = { alice: 'the secret of alice', 'bob=,ü': 'pässword' };
@@ -95,18 +96,19 @@ test('clients log in with every mechanism over TLS, also after the leading broke
   assert.ok(reasons.some((line) => line.includes('Metadata before the client has authenticated')));
 });
 
-test('a client with a wrong password waits for its refusal', () =>
-  withCluster('guesses', { nodes: 1, brokers: { count: 1, sasl: { users } } }, async (cluster) => {
-    const sasl = { mechanism: 'plain', username: 'alice', password: 'a guess' } as const;
-    const admin = clientOf(cluster, { sasl, retry: { retries: 0 } }).admin();
-    const before = performance.now();
-    assert.match(
-      await refusalOf(admin.connect()),
-      /Invalid username or password|invalid credentials with SASL mechanism/,
-    );
-    assert.ok(performance.now() - before >= 100);
-    await admin.disconnect();
-  }));
+if (isInFull)
+  test('a client with a wrong password waits for its refusal', () =>
+    withCluster('guesses', { nodes: 1, brokers: { count: 1, sasl: { users } } }, async (cluster) => {
+      const sasl = { mechanism: 'plain', username: 'alice', password: 'a guess' } as const;
+      const admin = clientOf(cluster, { sasl, retry: { retries: 0 } }).admin();
+      const before = performance.now();
+      assert.match(
+        await refusalOf(admin.connect()),
+        /Invalid username or password|invalid credentials with SASL mechanism/,
+      );
+      assert.ok(performance.now() - before >= 100);
+      await admin.disconnect();
+    }));
 
 test('a client without TLS on a port with TLS, and the reverse, are disconnected with a line in the log', async () => {
   const { lines, logger } = collectLines();
@@ -124,36 +126,38 @@ test('a client without TLS on a port with TLS, and the reverse, are disconnected
   });
 });
 
-test('a client that stops during the handshake or the authentication is disconnected after a time', () =>
-  withCluster('silent', { nodes: 1, brokers: { count: 1, tls: true, sasl: { users } } }, async (cluster) => {
-    const nothing = new Uint8Array(0);
-    const withTls = true;
-    await Promise.all([closedByBroker(cluster, nothing), closedByBroker(cluster, nothing, withTls)]);
-  }));
+if (isInFull)
+  test('a client that stops during the handshake or the authentication is disconnected after a time', () =>
+    withCluster('silent', { nodes: 1, brokers: { count: 1, tls: true, sasl: { users } } }, async (cluster) => {
+      const nothing = new Uint8Array(0);
+      const withTls = true;
+      await Promise.all([closedByBroker(cluster, nothing), closedByBroker(cluster, nothing, withTls)]);
+    }));
 
-test('with requestCert, only clients with a certificate of the authority can connect', async () => {
-  const openssl = opensslProgram('certificates of clients');
-  if (openssl === null) return;
-  const own = makeCertificates(openssl);
-  const other = makeCertificates(openssl);
-  try {
-    const [ca, cert, key] = [own.caFile, own.certFile, own.keyFile].map((file) => readFileSync(file)) as [
-      Buffer,
-      Buffer,
-      Buffer,
-    ];
-    const tls = { ca, cert, key, requestCert: true };
-    await withCluster('mutual', { nodes: 1, brokers: { count: 1, tls } }, async (cluster) => {
-      await write(clientOf(cluster, { ssl: { ca, cert, key } }), 'one');
-      assert.not.match(await refusalOf(write(clientOf(cluster, { ssl: { ca } }), '')), 'it is not refused');
-      const foreign = { ca, cert: readFileSync(other.certFile), key: readFileSync(other.keyFile) };
-      assert.not.match(await refusalOf(write(clientOf(cluster, { ssl: foreign }), '')), 'it is not refused');
-    });
-  } finally {
-    own.remove();
-    other.remove();
-  }
-});
+if (isInFull)
+  test('with requestCert, only clients with a certificate of the authority can connect', async () => {
+    const openssl = opensslProgram('certificates of clients');
+    if (openssl === null) return;
+    const own = makeCertificates(openssl);
+    const other = makeCertificates(openssl);
+    try {
+      const [ca, cert, key] = [own.caFile, own.certFile, own.keyFile].map((file) => readFileSync(file)) as [
+        Buffer,
+        Buffer,
+        Buffer,
+      ];
+      const tls = { ca, cert, key, requestCert: true };
+      await withCluster('mutual', { nodes: 1, brokers: { count: 1, tls } }, async (cluster) => {
+        await write(clientOf(cluster, { ssl: { ca, cert, key } }), 'one');
+        assert.not.match(await refusalOf(write(clientOf(cluster, { ssl: { ca } }), '')), 'it is not refused');
+        const foreign = { ca, cert: readFileSync(other.certFile), key: readFileSync(other.keyFile) };
+        assert.not.match(await refusalOf(write(clientOf(cluster, { ssl: foreign }), '')), 'it is not refused');
+      });
+    } finally {
+      own.remove();
+      other.remove();
+    }
+  });
 
 test('a strict broker knows a client by the subject of its certificate, and others report that', async () => {
   const openssl = opensslProgram('principals of certificates');

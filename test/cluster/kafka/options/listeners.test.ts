@@ -12,6 +12,7 @@ import { startCluster, type Cluster } from '../../../../src/index.js';
 import { makeCertificates, opensslProgram } from '../../../support/kafka/certificates.js';
 import { withCluster } from '../../../support/clusters.js';
 import { clientOf, CONTAINER, openPort, roundTrip, type ClientOptions } from '../../../support/kafka/listeners.js';
+import { isInFull } from '../../../support/in-full.js';
 
 const test = suite('listeners');
 const onWarning = (): void => undefined;
@@ -68,32 +69,34 @@ test('a broker on all interfaces advertises the address that the client has conn
   assert.equal(warnings, ['other machines can reach the listener PLAINTEXT on 0.0.0.0 without a password']);
 });
 
-test('helpers and replication work although nobody can resolve the advertised name', () => {
-  const config = {
-    listeners: 'PLAINTEXT://127.0.0.1:0',
-    'advertised.listeners': 'PLAINTEXT://kafka.invalid:9092',
-  };
-  return withCluster('no name', { nodes: 1, brokers: { count: 2, config, onWarning } }, async (cluster) => {
-    assert.equal(cluster.bootstrapServers, ['kafka.invalid:9092', 'kafka.invalid:9093']);
-    await cluster.topic('orders').send({ value: 'first' });
-    await cluster.broker((await cluster.store().getPartition('orders', 0))?.leader ?? 0).kill();
-    assert.equal(
-      (await cluster.topic('orders').messages()).map(({ value }) => String(value)),
-      ['first'],
-    );
+if (isInFull)
+  test('helpers and replication work although nobody can resolve the advertised name', () => {
+    const config = {
+      listeners: 'PLAINTEXT://127.0.0.1:0',
+      'advertised.listeners': 'PLAINTEXT://kafka.invalid:9092',
+    };
+    return withCluster('no name', { nodes: 1, brokers: { count: 2, config, onWarning } }, async (cluster) => {
+      assert.equal(cluster.bootstrapServers, ['kafka.invalid:9092', 'kafka.invalid:9093']);
+      await cluster.topic('orders').send({ value: 'first' });
+      await cluster.broker((await cluster.store().getPartition('orders', 0))?.leader ?? 0).kill();
+      assert.equal(
+        (await cluster.topic('orders').messages()).map(({ value }) => String(value)),
+        ['first'],
+      );
+    });
   });
-});
 
-test('a port that is in use fails the start with the reason', async () => {
-  const taken = await openPort();
-  const config = {
-    listeners: `PLAINTEXT://127.0.0.1:0,OTHER://127.0.0.1:${taken.port}`,
-    'listener.security.protocol.map': 'OTHER:PLAINTEXT',
-  };
-  const outcome = await startCluster({ nodes: 1, brokers: { config } }).then((cluster) => cluster.stop(), String);
-  taken.close();
-  assert.match(String(outcome), `Cannot listen on 127.0.0.1:${taken.port} for broker 1: the port is in use.`);
-});
+if (isInFull)
+  test('a port that is in use fails the start with the reason', async () => {
+    const taken = await openPort();
+    const config = {
+      listeners: `PLAINTEXT://127.0.0.1:0,OTHER://127.0.0.1:${taken.port}`,
+      'listener.security.protocol.map': 'OTHER:PLAINTEXT',
+    };
+    const outcome = await startCluster({ nodes: 1, brokers: { config } }).then((cluster) => cluster.stop(), String);
+    taken.close();
+    assert.match(String(outcome), `Cannot listen on 127.0.0.1:${taken.port} for broker 1: the port is in use.`);
+  });
 
 test('each listener has its own protocol, certificate and users', async () => {
   const openssl = opensslProgram('listeners with TLS');
@@ -147,29 +150,30 @@ test('each listener has its own protocol, certificate and users', async () => {
   }).finally(() => certificates.remove());
 });
 
-test('a listener may request a certificate without requiring it, and may refuse a version of TLS', async () => {
-  const openssl = opensslProgram('listeners with TLS');
-  if (openssl === null) return;
-  const certificates = makeCertificates(openssl);
-  const { caFile, certFile, keyFile } = certificates;
-  const [ca = '', cert = '', key = ''] = [caFile, certFile, keyFile].map((path) => readFileSync(path, 'utf8'));
-  writeFileSync(`${keyFile}.pem`, key + cert);
-  const config = {
-    listeners: 'SSL://127.0.0.1:0',
-    'ssl.keystore.location': `${keyFile}.pem`,
-    'ssl.client.auth': 'requested',
-    'ssl.truststore.location': caFile,
-    'ssl.enabled.protocols': 'TLSv1.3',
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users': 'User:CN=127.0.0.1',
-  };
-  await withCluster('requested', { nodes: 1, brokers: { config } }, async (cluster) => {
-    const [address = ''] = cluster.bootstrapServers;
-    assert.is(await attempt(address, { ssl: { ca, cert, key } }), 'allowed');
-    assert.match(await attempt(address, { ssl: { ca } }), /authoriz/i);
-    assert.match(await attempt(address, { ssl: { ca, cert, key, maxVersion: 'TLSv1.2' } }), /protocol version/);
-  }).finally(() => certificates.remove());
-});
+if (isInFull)
+  test('a listener may request a certificate without requiring it, and may refuse a version of TLS', async () => {
+    const openssl = opensslProgram('listeners with TLS');
+    if (openssl === null) return;
+    const certificates = makeCertificates(openssl);
+    const { caFile, certFile, keyFile } = certificates;
+    const [ca = '', cert = '', key = ''] = [caFile, certFile, keyFile].map((path) => readFileSync(path, 'utf8'));
+    writeFileSync(`${keyFile}.pem`, key + cert);
+    const config = {
+      listeners: 'SSL://127.0.0.1:0',
+      'ssl.keystore.location': `${keyFile}.pem`,
+      'ssl.client.auth': 'requested',
+      'ssl.truststore.location': caFile,
+      'ssl.enabled.protocols': 'TLSv1.3',
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:CN=127.0.0.1',
+    };
+    await withCluster('requested', { nodes: 1, brokers: { config } }, async (cluster) => {
+      const [address = ''] = cluster.bootstrapServers;
+      assert.is(await attempt(address, { ssl: { ca, cert, key } }), 'allowed');
+      assert.match(await attempt(address, { ssl: { ca } }), /authoriz/i);
+      assert.match(await attempt(address, { ssl: { ca, cert, key, maxVersion: 'TLSv1.2' } }), /protocol version/);
+    }).finally(() => certificates.remove());
+  });
 
 test('each listener has its own rules for the names of certificates, and admits nobody whom none names', async () => {
   const openssl = opensslProgram('listeners with TLS');
@@ -200,44 +204,46 @@ function refusalOf(config: Record<string, string>): Promise<string> {
   return starting.then((cluster) => cluster.stop().then(() => 'started'), String);
 }
 
-test('a listener offers only its cipher suites, and only the versions of TLS that they belong to', async () => {
-  const older = ['ECDSA', 'RSA'].map((key) => `TLS_ECDHE_${key}_WITH_AES_256_GCM_SHA384`);
-  const config = {
-    listeners: 'OLD://127.0.0.1:0,NEW://127.0.0.1:0',
-    'listener.security.protocol.map': 'OLD:SSL,NEW:SSL',
-    'ssl.cipher.suites': `SSL_RSA_WITH_3DES_EDE_CBC_SHA, ${older.join()}`,
-    'listener.name.new.ssl.cipher.suites': 'TLS_CHACHA20_POLY1305_SHA256',
-  };
-  await withCluster('ciphers', { nodes: 1, brokers: { config, tls: true } }, async (cluster) => {
-    const agreed = async (listener: string, options: ConnectionOptions = {}): Promise<string> => {
-      const { hostname: host, port } = new URL(`tcp://${addressesOf(cluster, listener).join()}`);
-      const socket = connect({ host, port: Number(port), ca: cluster.caCertificate, ...options });
-      const name = await once(socket, 'secureConnect').then(() => socket.getCipher().standardName, String);
-      socket.destroy();
-      return name;
+if (isInFull)
+  test('a listener offers only its cipher suites, and only the versions of TLS that they belong to', async () => {
+    const older = ['ECDSA', 'RSA'].map((key) => `TLS_ECDHE_${key}_WITH_AES_256_GCM_SHA384`);
+    const config = {
+      listeners: 'OLD://127.0.0.1:0,NEW://127.0.0.1:0',
+      'listener.security.protocol.map': 'OLD:SSL,NEW:SSL',
+      'ssl.cipher.suites': `SSL_RSA_WITH_3DES_EDE_CBC_SHA, ${older.join()}`,
+      'listener.name.new.ssl.cipher.suites': 'TLS_CHACHA20_POLY1305_SHA256',
     };
-    assert.ok(older.includes(await agreed('OLD')));
-    assert.is(await agreed('NEW'), 'TLS_CHACHA20_POLY1305_SHA256');
-    assert.match(await agreed('NEW', { maxVersion: 'TLSv1.2' }), /protocol version/);
-    assert.match(await agreed('NEW', { ciphers: 'TLS_AES_128_GCM_SHA256' }), /handshake failure/);
+    await withCluster('ciphers', { nodes: 1, brokers: { config, tls: true } }, async (cluster) => {
+      const agreed = async (listener: string, options: ConnectionOptions = {}): Promise<string> => {
+        const { hostname: host, port } = new URL(`tcp://${addressesOf(cluster, listener).join()}`);
+        const socket = connect({ host, port: Number(port), ca: cluster.caCertificate, ...options });
+        const name = await once(socket, 'secureConnect').then(() => socket.getCipher().standardName, String);
+        socket.destroy();
+        return name;
+      };
+      assert.ok(older.includes(await agreed('OLD')));
+      assert.is(await agreed('NEW'), 'TLS_CHACHA20_POLY1305_SHA256');
+      assert.match(await agreed('NEW', { maxVersion: 'TLSv1.2' }), /protocol version/);
+      assert.match(await agreed('NEW', { ciphers: 'TLS_AES_128_GCM_SHA256' }), /handshake failure/);
+    });
+    assert.is(await refusalOf({ 'ssl.cipher.suites': 'TLS_DHE_RSA_WITH_AES_128_GCM_SHA256' }), 'started');
+    assert.match(
+      await refusalOf({ 'ssl.cipher.suites': 'AES128-SHA' }),
+      /has AES128-SHA, which is not a Java cipher suite name/,
+    );
+    assert.match(await refusalOf({ 'ssl.cipher.suites': 'TLS_RSA_WITH_NULL_SHA256' }), /has no supported cipher suite/);
   });
-  assert.is(await refusalOf({ 'ssl.cipher.suites': 'TLS_DHE_RSA_WITH_AES_128_GCM_SHA256' }), 'started');
-  assert.match(
-    await refusalOf({ 'ssl.cipher.suites': 'AES128-SHA' }),
-    /has AES128-SHA, which is not a Java cipher suite name/,
-  );
-  assert.match(await refusalOf({ 'ssl.cipher.suites': 'TLS_RSA_WITH_NULL_SHA256' }), /has no supported cipher suite/);
-});
 
-test('a wrong password is refused after connection.failed.authentication.delay.ms', () => {
-  const config = { 'connection.failed.authentication.delay.ms': 600 };
-  const brokers = { count: 1, config, sasl: { users: { alice: 'one' } } };
-  return withCluster('delay', { nodes: 1, brokers }, async ({ bootstrapServers: [address = ''] }) => {
-    const startedAt = performance.now();
-    const outcome = await attempt(address, { sasl: { mechanism: 'plain', username: 'alice', password: 'two' } });
-    assert.match(outcome, /authentication failed/i);
-    assert.ok(performance.now() - startedAt > 550);
+if (isInFull)
+  test('a wrong password is refused after connection.failed.authentication.delay.ms', () => {
+    const config = { 'connection.failed.authentication.delay.ms': 600 };
+    const brokers = { count: 1, config, sasl: { users: { alice: 'one' } } };
+    return withCluster('delay', { nodes: 1, brokers }, async ({ bootstrapServers: [address = ''] }) => {
+      const startedAt = performance.now();
+      const outcome = await attempt(address, { sasl: { mechanism: 'plain', username: 'alice', password: 'two' } });
+      assert.match(outcome, /authentication failed/i);
+      assert.ok(performance.now() - startedAt > 550);
+    });
   });
-});
 
 test.run();

@@ -13,14 +13,15 @@ if (isInFull) test('Vitest 4', () => checkVitest('stack'));
 test('Jest 30', () => checkJest('30.5.2'));
 test('node:test', () => checkNodeTest(process.execPath));
 if (isInFull) test('uvu', checkUvu);
-test('a launcher that cannot find a private part of its runner fails', () =>
-  checkRenamings(
-    {
-      name: `node:test of Node ${process.versions.node}`,
-      launcher: 'node-test',
-      command: [process.execPath, 'a.test.mjs'],
-    },
-    [[/node-test\.cjs$/, 'runHook']],
-  ));
+if (isInFull)
+  test('a launcher that cannot find a private part of its runner fails', () =>
+    checkRenamings(
+      {
+        name: `node:test of Node ${process.versions.node}`,
+        launcher: 'node-test',
+        command: [process.execPath, 'a.test.mjs'],
+      },
+      [[/node-test\.cjs$/, 'runHook']],
+    ));
 
 test.run();

@@ -7,6 +7,7 @@ import { createMetadataMachine } from '../../../../src/metadata/metadata-state-m
 import { joinBytes } from '../../../../src/consensus/state-machine/canonical-json.js';
 import { createTester, type MetadataTester } from '../../metadata-tester.js';
 import { GROUP, Member } from '../consumer-member.js';
+import { runsOf } from '../../../support/in-full.js';
 
 const test = suite('groups: consumer protocol');
 
@@ -264,7 +265,7 @@ test('whatever members do, each partition ends with exactly one of them', () => 
       assert.equal(read.sort(), all.sort());
       assert.match(stateOf(metadata), /^Stable/);
     }),
-    { numRuns: 300, seed: 1, includeErrorInReport: true },
+    { numRuns: runsOf(300), seed: 1, includeErrorInReport: true },
   );
 });
 

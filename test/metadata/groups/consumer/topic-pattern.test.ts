@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isTopicPattern, topicPattern } from '../../../../src/metadata/groups/consumer/topic-pattern.js';
+import { runsOf } from '../../../support/in-full.js';
 
 const test = suite('groups: topic patterns');
 
@@ -83,7 +84,7 @@ test('an expression means the same as in JavaScript', () => {
     fc.property(expression, name, (text, topic) => {
       assert.is(topicPattern(text).matches(topic), new RegExp(`^(?:${text})$`).test(topic), `${text} on ${topic}`);
     }),
-    { numRuns: 5_000, seed: 1 },
+    { numRuns: runsOf(5_000), seed: 1 },
   );
 });
 
