@@ -1,6 +1,6 @@
 /**
  * Runs the examples of the guides. `project/manual/current.test.ts` checks that the pages quote them as they are.
- * CI runs those of the library and of faults.
+ * CI runs those of the library.
  * @long Each file starts its own clusters.
  */
 import { readdirSync, readFileSync } from 'node:fs';
