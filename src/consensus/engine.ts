@@ -79,8 +79,8 @@ export type EngineToStore =
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
   /** Any process has saved this snapshot in the shared log. `isOwn`: this one. */
   | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number; readonly isOwn: boolean }
-  /** An attempt to save this store's snapshot in the shared log has failed. The engine tries again later. */
-  | { readonly kind: 'snapshotFailed'; readonly error: ErrorValue }
+  /** An attempt to save this store's snapshot at `index` in the shared log has failed. The engine tries again later. */
+  | { readonly kind: 'snapshotFailed'; readonly index: number; readonly error: ErrorValue }
   /** The user has made this store's state the shared log's own. Differing results up to `index` no longer count. */
   | { readonly kind: 'stateAccepted'; readonly index: number }
   /** Reads to answer once `index` is applied. */

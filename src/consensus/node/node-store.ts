@@ -205,7 +205,7 @@ export class NodeStore {
         if (message.isOwn && this.resultDifference !== null) this.#shell.warn('diverged snapshot', DIVERGED_SNAPSHOT);
         return;
       case 'snapshotFailed':
-        this.snapshots.failedInSharedLog(toClusterError(message.error));
+        this.snapshots.failedInSharedLog(message.index, toClusterError(message.error));
         return;
       case 'reads':
         this.#read(this.#host.reads, message);

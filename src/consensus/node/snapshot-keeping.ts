@@ -95,7 +95,7 @@ export class SnapshotKeeping {
   /** The newest snapshot in the shared log, the one that the engine was asked to save, and the callers that wait. */
   #sharedIndex = 0;
   #submittedIndex = 0;
-  #waitingForShared: ((failure: ClusterError | null) => void)[] = [];
+  #waitingForShared: ((failure: ClusterError | null, failedIndex?: number) => void)[] = [];
 
   constructor(options: SnapshotKeepingOptions) {
     this.#options = options;
@@ -137,10 +137,10 @@ export class SnapshotKeeping {
   }
 
   /** An etcd that does not respond may do so again before the callers' deadlines. */
-  failedInSharedLog(error: ClusterError): void {
+  failedInSharedLog(index: number, error: ClusterError): void {
     const isRefused = error.code !== 'NoLeader';
     if (this.#waitingForShared.length === 0) this.#warnOfFailure(error, isRefused);
-    else if (isRefused) for (const wake of this.#waitingForShared.splice(0)) wake(error);
+    else if (isRefused) for (const wake of this.#waitingForShared.splice(0)) wake(error, index);
   }
 
   /** Resolves once a saved snapshot covers the writes so far. If the disk fails, it only warns. */
@@ -186,7 +186,10 @@ export class SnapshotKeeping {
     if (this.#refusal !== null) throw new SnapshotNotSaved(this.#refusal);
     this.#submit(wanted);
     while (this.#sharedIndex < wanted) {
-      const failure = await new Promise<ClusterError | null>((resolve) => this.#waitingForShared.push(resolve));
+      // The refusal of an earlier snapshot says nothing about this one, which may be smaller.
+      const failure = await new Promise<ClusterError | null>((resolve) =>
+        this.#waitingForShared.push((error, failedIndex = wanted) => resolve(failedIndex < wanted ? null : error)),
+      );
       if (failure !== null) throw new SnapshotNotSaved(failure);
     }
     return this.#sharedIndex;

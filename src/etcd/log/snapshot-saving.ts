@@ -279,6 +279,7 @@ export class SnapshotSaving {
   #retryLater(failure: KvFailure | null): void {
     const { outbox, now, failed } = this.#options;
     const wasUploading = this.#upload !== null;
+    const index = this.#upload?.index ?? this.#indexes.durable;
     this.#endUpload(ABANDONED);
     if (failure === null) {
       this.#timing.retrySoon(now());
@@ -288,7 +289,7 @@ export class SnapshotSaving {
     const isRefused = failure.kind === 'noSpace' || failure.kind === 'refused';
     if (isRefused || (wasUploading && failure.kind === 'unavailable')) {
       outbox.add({ kind: 'log', level: 'warn', text: 'snapshot failed', fields: { reason: failure.message } });
-      outbox.toStore({ kind: 'snapshotFailed', error: toErrorValue(errorOf(failure)) });
+      outbox.toStore({ kind: 'snapshotFailed', index, error: toErrorValue(errorOf(failure)) });
     }
     if (!isRefused) failed(failure);
   }

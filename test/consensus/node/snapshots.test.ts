@@ -354,4 +354,18 @@ test("a snapshot leaves only after the hash of another process's result, or a se
   assert.equal(kindsAfter(acknowledge('there')), ['divergence', 'snapshotChunk']);
 });
 
+test('a caller gets the refusal of its own snapshot, not that of an earlier one', async () => {
+  const bench = new Bench(SHARED);
+  bench.apply();
+  bench.apply();
+  const taken = bench.store.snapshots.take();
+  await eventually(() => bench.submitted.includes(2), 'the snapshot');
+  for (const index of [1, 2]) {
+    const error = { code: 'InvalidArgument', message: `snapshot ${index} is too large`, details: {} } as const;
+    bench.store.receiveFromNode({ kind: 'snapshotFailed', index, error });
+    await Promise.resolve();
+  }
+  await rejects(taken, /snapshot 2 is too large/);
+});
+
 test.run();
