@@ -251,15 +251,16 @@ if (isInFull)
     await onPage({ hash: '#/cluster/acls' }, (page) => page.getByText('Authorization is off').waitFor());
   });
 
-inBrowser('read-only: no view has a button that changes something', async () => {
-  await onPage({ service: { readOnly: true } }, (page) =>
-    visitAll(page, async (route) => {
-      const names = await page.getByRole('button').allInnerTexts();
-      const changing = names.filter((name) => /^(Create|Write|Empty|Delete|Change|Reset|Kill|Stop)/.test(name));
-      assert.equal(changing, [], route);
-    }),
-  );
-});
+if (isInFull)
+  inBrowser('read-only: no view has a button that changes something', async () => {
+    await onPage({ service: { readOnly: true } }, (page) =>
+      visitAll(page, async (route) => {
+        const names = await page.getByRole('button').allInnerTexts();
+        const changing = names.filter((name) => /^(Create|Write|Empty|Delete|Change|Reset|Kill|Stop)/.test(name));
+        assert.equal(changing, [], route);
+      }),
+    );
+  });
 
 if (isInFull)
   inBrowser('with 5,000 topics, it loads only one page of them, and the service searches', async () => {

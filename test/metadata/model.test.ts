@@ -14,7 +14,6 @@ import { codesIn, modelAnswerOf } from './model-answer.js';
 import type { AnyOperation } from './naive-model.js';
 import { NaiveMetadata } from './naive-model.js';
 import { placedIn } from './placement/defects.js';
-import { runsOf } from '../support/in-full.js';
 
 const test = suite('metadata: model');
 
@@ -37,7 +36,7 @@ test('each operation answers and changes what the rules require', () => {
         assert.is(canonicalJson(tester.machine.dump()), canonicalJson(model.state), shown);
       }
     }),
-    { numRuns: runsOf(80), seed: 1, includeErrorInReport: true },
+    { numRuns: 80, seed: 1, includeErrorInReport: true },
   );
   assert.equal([...accepted].sort(), [...OPERATION_TYPES].sort(), 'every operation was accepted at least once');
   assert.equal([...rejectedWith.keys()].sort(), [...OPERATION_TYPES].sort(), 'and rejected at least once');
@@ -64,7 +63,7 @@ test('the same operations in other batches, and through a snapshot, give the sam
       assert.is(batched.digest(), singly.digest());
       assert.equal(joinBytes(batched.capture().serialize()), joinBytes(singly.capture().serialize()));
     }),
-    { numRuns: runsOf(100), seed: 2 },
+    { numRuns: 100, seed: 2 },
   );
 });
 
@@ -76,7 +75,7 @@ test('a batch gives the same answers as its operations one by one', () => {
       const singly = operations.flatMap((operation, place) => applyBatch(one, [operation], place + 1));
       assert.is(canonicalJson(applyBatch(other, operations, 1)), canonicalJson(singly));
     }),
-    { numRuns: runsOf(50), seed: 3 },
+    { numRuns: 50, seed: 3 },
   );
 });
 

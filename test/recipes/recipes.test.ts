@@ -90,12 +90,11 @@ recipes('chaos for a state machine of your own', async () => {
   assert.match(stdout, /^# pass 2$/m);
 });
 
-let folder: string;
+const folder = mkdtempSync(join(tmpdir(), 'conclave-recipes-'));
 const kafka = suite('kafka-admin');
 const admin = async (...words: string[]): Promise<string> =>
   (await node('test/recipes/kafka-admin.js', join(folder, 'data'), ...words)).stdout;
 
-kafka.before(() => void (folder = mkdtempSync(join(tmpdir(), 'conclave-recipes-'))));
 kafka.after(() => rmSync(folder, { recursive: true }));
 
 kafka('topics are created, described, and their settings altered', async () => {
@@ -111,32 +110,35 @@ kafka('topics are created, described, and their settings altered', async () => {
   }
 });
 
-kafka('the move of a partition is started, and seen in progress', async () => {
-  const file = join(folder, 'moves.json');
-  const move = { topic: 'orders', partition: 0, replicas: [3, 2, 1] };
-  writeFileSync(file, JSON.stringify({ version: 1, partitions: [move] }));
-  const words = ['--reassignment-json-file', file];
-  assert.match(
-    await admin('kafka-reassign-partitions', '--execute', ...words),
-    /\nSuccessfully started .* orders-0\n$/,
-  );
-  assert.match(await admin('kafka-reassign-partitions', '--verify', ...words), 'orders-0 is still in progress.');
-});
+if (isInFull)
+  kafka('the move of a partition is started, and seen in progress', async () => {
+    const file = join(folder, 'moves.json');
+    const move = { topic: 'orders', partition: 0, replicas: [3, 2, 1] };
+    writeFileSync(file, JSON.stringify({ version: 1, partitions: [move] }));
+    const words = ['--reassignment-json-file', file];
+    assert.match(
+      await admin('kafka-reassign-partitions', '--execute', ...words),
+      /\nSuccessfully started .* orders-0\n$/,
+    );
+    assert.match(await admin('kafka-reassign-partitions', '--verify', ...words), 'orders-0 is still in progress.');
+  });
 
-kafka('offsets of a group are set and printed', async () => {
-  const group = ['--group', 'billing'];
-  await admin('kafka-consumer-groups', '--reset-offsets', ...group, '--topic', 'orders', '--to-offset', '42');
-  const told = await admin('kafka-consumer-groups', '--describe', ...group);
-  assert.is(told, 'GROUP\tTOPIC\tPARTITION\tCURRENT-OFFSET\nbilling\torders\t0\t42\nbilling\torders\t1\t42\n');
-});
+if (isInFull)
+  kafka('offsets of a group are set and printed', async () => {
+    const group = ['--group', 'billing'];
+    await admin('kafka-consumer-groups', '--reset-offsets', ...group, '--topic', 'orders', '--to-offset', '42');
+    const told = await admin('kafka-consumer-groups', '--describe', ...group);
+    assert.is(told, 'GROUP\tTOPIC\tPARTITION\tCURRENT-OFFSET\nbilling\torders\t0\t42\nbilling\torders\t1\t42\n');
+  });
 
-kafka('what is refused is one line and exit code 1', async () => {
-  const failure: unknown = await admin('kafka-topics', '--delete', '--topic', 'nothing').catch(
-    (error: unknown) => error,
-  );
-  assert.match(String(failure), /Command failed[^\n]*\nError: TopicNotFound: [^\n]+\n$/);
-  assert.is((failure as { cause: { code: number } }).cause.code, 1);
-});
+if (isInFull)
+  kafka('what is refused is one line and exit code 1', async () => {
+    const failure: unknown = await admin('kafka-topics', '--delete', '--topic', 'nothing').catch(
+      (error: unknown) => error,
+    );
+    assert.match(String(failure), /Command failed[^\n]*\nError: TopicNotFound: [^\n]+\n$/);
+    assert.is((failure as { cause: { code: number } }).cause.code, 1);
+  });
 
 recipes.run();
-if (isInFull) kafka.run();
+kafka.run();

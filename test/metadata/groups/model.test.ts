@@ -14,7 +14,6 @@ import { createTester, encodeJson } from '../metadata-tester.js';
 import type { ResolvedOperation } from './arbitrary-groups.js';
 import { anyGroupHistory, resolve, TOPICS } from './arbitrary-groups.js';
 import { NaiveGroups, type GroupOperation, type NaiveAnswer } from './naive-groups.js';
-import { runsOf } from '../../support/in-full.js';
 
 const test = suite('groups: model');
 
@@ -106,7 +105,7 @@ test('each operation answers and changes what Kafka would', () => {
         for (const { state } of Object.values(model.groups)) note(state);
       }
     }),
-    { numRuns: runsOf(50), seed: 1, includeErrorInReport: true },
+    { numRuns: 50, seed: 1, includeErrorInReport: true },
   );
   const expected = [
     ...['join_group', 'sync_group', 'leave_group', 'commit_offsets', 'delete_offsets', 'delete_group'].map(
@@ -157,7 +156,7 @@ test('the same operations in other batches, and through a snapshot, give the sam
       assert.is(batched.digest(), singly.digest());
       assert.equal(joinBytes(batched.capture().serialize()), joinBytes(singly.capture().serialize()));
     }),
-    { numRuns: runsOf(30), seed: 2 },
+    { numRuns: 30, seed: 2 },
   );
 });
 

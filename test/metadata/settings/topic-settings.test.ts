@@ -6,7 +6,6 @@ import { must } from '../../../src/base/errors/assert.js';
 import { defaultTopicConfig } from '../../../src/metadata/model.js';
 import { allowedValues, canonicalText } from '../../../src/metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS, TYPED_FIELDS, unknownSetting } from '../../../src/metadata/settings/topic-settings.js';
-import { runsOf } from '../../support/in-full.js';
 
 const test = suite('metadata: topic settings');
 
@@ -122,7 +121,7 @@ test('a canonical text stays the same when it is parsed again', () => {
       kept += 1;
       assert.is(canonical(name, once), once);
     }),
-    { numRuns: runsOf(3_000), seed: 6 },
+    { numRuns: 3_000, seed: 6 },
   );
   assert.ok(kept > 200, String(kept));
 });
