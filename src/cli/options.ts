@@ -44,13 +44,16 @@ export function stateMachineOption(): Option {
   return option.argParser((path) => pathToFileURL(path));
 }
 
+const isId = (text: string): boolean => /^[1-9]\d{0,8}$/.test(text);
+
 export function parseId(text: string): number {
-  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  if (isId(text)) return Number(text);
   throw new InvalidArgumentError('It must be a number, the id of a node or broker.');
 }
 
 export function parseIds(text: string): number[] {
-  if (/^[1-9]\d{0,8}(,[1-9]\d{0,8})*$/.test(text)) return text.split(',').map(Number);
+  const ids = text.split(',');
+  if (ids.every(isId)) return ids.map(Number);
   throw new InvalidArgumentError('It must be a list of ids with commas between them, such as 3,4,5.');
 }
 
