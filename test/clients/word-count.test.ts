@@ -1,6 +1,6 @@
 /**
  * An application of Kafka Streams that counts words exactly once, while each broker is killed.
- * @proof It starts a JVM, and CI runs the same application in streams-protocol.test.ts.
+ * @proof It starts a JVM.
  * @quick
  */
 import { mkdtempSync, rmSync } from 'node:fs';
