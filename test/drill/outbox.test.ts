@@ -12,7 +12,7 @@ import type { DrillReport } from '../../src/index.js';
 import { mainFile, runCommand } from '../support/cli/command.js';
 import { fakeService } from '../support/cli/fake-service.js';
 import { isInFull } from '../support/in-full.js';
-import { openPort } from '../support/kafka/listeners.js';
+import { findFreePorts } from '../../bench/peers/free-ports.js';
 
 const test = suite('a service that only writes');
 
@@ -59,14 +59,8 @@ const CLUSTER = ['--brokers', '1', '--topic', 'events:1'];
 const TEST = ['--', process.execPath, script, 'test'];
 const service = (role: string): string[] => ['--service', `"${process.execPath}" "${script}" ${role}`];
 
-async function freePort(): Promise<string> {
-  const open = await openPort();
-  open.close();
-  return String(open.port);
-}
-
 async function drill(role: string, ...flags: string[]): Promise<DrillReport> {
-  const PORT = await freePort();
+  const PORT = String(await findFreePorts(1));
   const words = [...CLUSTER, ...service(role), '--ready', `localhost:${PORT}/health`, '-o', 'json', ...flags];
   const { stdout, stderr } = await runCommand(['drill', ...words, ...TEST], { PORT });
   assert.ok(stdout, stderr);
@@ -75,7 +69,7 @@ async function drill(role: string, ...flags: string[]): Promise<DrillReport> {
 
 test('the test begins once the URL answers, also after a reset, and whatever proxy is named', async () => {
   await using proxy = await fakeService({});
-  const PORT = await freePort();
+  const PORT = String(await findFreePorts(1));
   const twice = ['sh', '-c', 'unset HTTP_PROXY; "$0" "$2" test && "$0" "$1" reset && "$0" "$2" test'];
   const words = [...service('careful'), '--ready', `http://localhost:${PORT}/health`, '--', ...twice];
   const { exitCode, stderr } = await runCommand(

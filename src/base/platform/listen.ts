@@ -67,6 +67,11 @@ export async function listen(server: Server, { host, port, isExact = false }: Pl
   }
 }
 
+/** The loopback addresses at which `listen` serves a host. Empty for the address of another interface. */
+export function loopbackAddressesOf(host: string): string[] {
+  return (FAMILIES.get(host) ?? [host]).flatMap((each) => REACHED_AT[each] ?? []);
+}
+
 /**
  * Whether the error means that the port is unavailable. Windows refuses ports that it reserves for virtual machines
  * with `EACCES`.

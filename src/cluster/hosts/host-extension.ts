@@ -18,4 +18,6 @@ export interface HostExtension extends Pick<NodeHostOptions, 'storeConfig'> {
   /** What `waitForHealthy({ brokers: true })` still waits for. */
   findProblems(status: ClusterStatus): string[];
   metrics(): Promise<readonly BrokerMetrics[]>;
+  /** The cluster stops, and its actors are about to end. */
+  close(): void;
 }

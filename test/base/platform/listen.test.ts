@@ -12,6 +12,7 @@ import { codeOf } from '../../../src/base/errors/system-errors.js';
 import { withCluster } from '../../support/clusters.js';
 import { ask, metadata } from '../../support/kafka/kafka-client.js';
 import { openPort } from '../../support/kafka/listeners.js';
+import { findFreePorts } from '../../../bench/peers/free-ports.js';
 
 const test = suite('listening');
 
@@ -76,16 +77,15 @@ testWithIpv6('a client at ::1 counts as 127.0.0.1 on a loopback listener', () =>
 );
 
 testWithIpv6('a listener of each family may have the same port, as in Kafka', async () => {
-  const free = await listen(createServer(), { host: 'localhost', port: 0 });
-  await free.close();
+  const [port] = await findFreePorts(1);
   const config = {
-    listeners: `FOUR://127.0.0.1:${free.port},SIX://[::1]:${free.port}`,
+    listeners: `FOUR://127.0.0.1:${port},SIX://[::1]:${port}`,
     'listener.security.protocol.map': 'FOUR:PLAINTEXT,SIX:PLAINTEXT',
   };
   await withCluster('families', { nodes: 1, brokers: { config } }, async (cluster) => {
     assert.equal(
       cluster.broker(1).listeners.map(({ address }) => address),
-      [`127.0.0.1:${free.port}`, `[::1]:${free.port}`],
+      [`127.0.0.1:${port}`, `[::1]:${port}`],
     );
   });
 });

@@ -4,6 +4,7 @@
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { must } from '../../../base/errors/assert.js';
+import type { ReservedPorts } from '../../../base/platform/reserved-ports.js';
 import { addressText, advertisedText, type BrokerListener } from '../../../kafka/broker/endpoints.js';
 import type { ClearedOffsets } from '../../../kafka/broker/shortcuts/cleared-offsets.js';
 import type { BrokerQueries, Listener } from '../../../kafka/broker/control/host-messages.js';
@@ -27,6 +28,7 @@ export interface BrokerHostOptions extends IncarnationOptions {
   readonly others: () => Iterable<BrokerHost>;
   /** Returns the broker's end of a new channel to the schema registry. Undefined: there is no registry. */
   readonly connectRegistry: (id: number) => MessagePort | undefined;
+  readonly reservedPorts: ReservedPorts;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
   /** What the last `cluster.clear()` has deleted. */
   readonly cleared: () => ClearedOffsets;
@@ -110,9 +112,17 @@ export class BrokerHost {
     this.#latest = incarnation;
     await incarnation.waitUntilListening();
     this.#listeners = this.#listeners.map((listener, index) => ({ ...listener, ...incarnation.endpoints[index] }));
+    void incarnation.actor.ended.then(() => this.#reservePorts());
     this.shareCleared();
     await this.#options.disturbances.restore(this);
     this.#connectAll();
+  }
+
+  /** Only the ports that the system has picked. Those that the user has named are theirs to use otherwise. */
+  #reservePorts(): void {
+    const { config, reservedPorts } = this.#options;
+    for (const [index, { bound }] of this.#listeners.entries())
+      if (config.listeners[index]?.bound.port === 0) reservedPorts.reserve(bound.host, bound.port);
   }
 
   async register(limitMs: number): Promise<void> {

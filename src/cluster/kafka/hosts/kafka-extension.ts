@@ -1,4 +1,5 @@
 /** Plugs the brokers, the schema registry and the isolation of tests into the host of a Raft cluster. */
+import { ReservedPorts } from '../../../base/platform/reserved-ports.js';
 import type { StartDeadline } from '../../../consensus/client/waiting.js';
 import type { HeldLock } from '../../../consensus/storage/lock-file.js';
 import { OffsetVersions } from '../../../metadata/groups/offset-versions.js';
@@ -29,6 +30,7 @@ export class KafkaExtension implements HostExtension {
   readonly isolation: IsolationState;
   readonly storeConfig: HostExtension['storeConfig'];
   readonly #host: ClusterHost;
+  readonly #reservedPorts = new ReservedPorts();
   /** The ended brokers that had no registration at this log index. Each status updates it. */
   readonly #unregistered: { index: number; ids: readonly number[] } = { index: 0, ids: [] };
 
@@ -39,7 +41,7 @@ export class KafkaExtension implements HostExtension {
     this.#host = host;
     this.options = options;
     this.storeConfig = { initialBrokerIds: options.brokers.initialIds, offsetVersions };
-    this.registry = new RegistryHost(system, options, {
+    this.registry = new RegistryHost(system, options, this.#reservedPorts, {
       attachRegistry: () => this.brokers.attachRegistry(),
       addFinding: (finding) => this.brokers.addFinding(finding),
       announce: () => host.changes.announce(),
@@ -54,6 +56,7 @@ export class KafkaExtension implements HostExtension {
       store,
       offsetVersions,
       lock,
+      reservedPorts: this.#reservedPorts,
       connectRegistry: (id) => this.registry.connect(id),
       found: (finding) => host.events.emit('finding', { ...finding }),
     });
@@ -106,6 +109,10 @@ export class KafkaExtension implements HostExtension {
 
   metrics(): Promise<readonly BrokerMetrics[]> {
     return this.brokers.metrics();
+  }
+
+  close(): void {
+    this.#reservedPorts.close();
   }
 
   /**

@@ -1,5 +1,6 @@
 /** The schema registry as the host sees it: a thread, if one was asked for, with its own port to each broker. */
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import type { ReservedPorts } from '../../../base/platform/reserved-ports.js';
 import { addressText, cannotListen } from '../../../kafka/broker/endpoints.js';
 import { ClusterError, invalid } from '../../../base/errors/errors.js';
 import type { PartitionInfo } from '../../../metadata/model.js';
@@ -41,6 +42,7 @@ export class RegistryHost {
   problems: readonly string[] = [];
   readonly #system: ActorSystem<KafkaActors>;
   readonly #options: ResolvedKafkaOptions;
+  readonly #reservedPorts: ReservedPorts;
   readonly #brokers: Brokers;
   #findings: MessagePort | null = null;
   #actor: Actor<KafkaActors['schema-registry']> | null = null;
@@ -53,9 +55,15 @@ export class RegistryHost {
   #faults: RegistryDisturbances | null = null;
   #lookups: number[] = [];
 
-  constructor(system: ActorSystem<KafkaActors>, options: ResolvedKafkaOptions, brokers: Brokers) {
+  constructor(
+    system: ActorSystem<KafkaActors>,
+    options: ResolvedKafkaOptions,
+    reservedPorts: ReservedPorts,
+    brokers: Brokers,
+  ) {
     this.#system = system;
     this.#options = options;
+    this.#reservedPorts = reservedPorts;
     this.#brokers = brokers;
   }
 
@@ -111,6 +119,7 @@ export class RegistryHost {
     const { host, isLocal, validateNewSchemas } = config;
     const port = await actor.listen();
     if (typeof port === 'string') throw cannotListen(NAME, config, port);
+    if (config.port === 0) void actor.ended.then(() => this.#reservedPorts.reserve(host, port));
     const risk = 'anyone who can reach it may read, change and delete its schemas';
     if (!isLocal) this.#options.brokers.onWarning(`${NAME} listens on ${addressText({ host, port })}: ${risk}`);
     this.#address = { host, port, schemas: undefined, validateNewSchemas };

@@ -35,7 +35,7 @@ import { ADVICE } from '../../../base/errors/advice.js';
 /** The limit for the messages that one broker keeps in memory. */
 const MAX_BYTES_IN_MEMORY = 1024 ** 3;
 
-export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectRegistry'> {
+export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectRegistry' | 'reservedPorts'> {
   readonly system: ActorSystem<KafkaActors>;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly clusterId: string;
@@ -259,6 +259,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
       lost: () => this.uses.loseBroker(id, REAL_CLOCK.unixMs()),
       onNotice: (notice, reply) => this.onNotice(notice, reply),
       connectRegistry: this.#options.connectRegistry,
+      reservedPorts: this.#options.reservedPorts,
       faultsTo: (other) => this.#links.faultsBetween(id, other),
       config: {
         listeners,
