@@ -49,6 +49,8 @@ const WINDOW_SHARE = 1 / 4;
 const ROUND_TRIP_SHARE = 1 / 5;
 /** While others can use the replica, a call must be able to finish even if the work before it takes twice as long. */
 const SAFETY_FACTOR = 2;
+/** A replica has time to spare if its handlers have run for less than this share of a whole period. */
+const SATURATED_SHARE = 9 / 10;
 /** Costs are means over one to two of these periods. */
 const PERIOD_MS = 1_000;
 /** Calls within this time share a sample. */
@@ -67,6 +69,11 @@ interface OverloadState {
   readonly lastsFromMs: number;
   /** The beginnings of the first period and of the last two. */
   periods: { first: LoadSample; older: LoadSample; newer: LoadSample };
+  /** When a call was last held back, and when one that the overload does not concern was last sent. */
+  heldAtMs: number;
+  sparedAtMs: number;
+  /** The replica has time to spare between more patient calls. The mean cost is partly theirs, so it must not count. */
+  isSuspended: boolean;
 }
 
 export class LoadGate {
@@ -112,22 +119,20 @@ export class LoadGate {
     ticket.wasSent = true;
     this.inFlight += 1;
     this.#sent += 1;
+    if (this.#overload !== null && !this.#concerns(ticket.call)) this.#overload.sparedAtMs = this.#host.clock.now();
     if (ticket.since?.times !== times) ticket.since = this.sample(times, this.#host.clock.now());
   }
 
   admits({ ticket }: TicketedCall): boolean {
     if (this.#overload === null || ticket === null || this.inFlight === 0) return true;
     const { call } = ticket;
-    const { probe } = this.#overload;
-    if (!this.#covers(timeoutOf(call)) && !this.#mayPileUp(call)) return true;
-    if (probe.wantsCall(this.#sent, this.#finished)) return true;
-    const maxCostMs = this.#windowFor(timeoutOf(call)) / (this.inFlight + 1);
-    if (this.#costMs > maxCostMs) return false;
-    if (!probe.isDone) return !mayEndEarly(call, this.#host.clock.now());
-    return probe.formerCostMs <= maxCostMs || this.inFlight < probe.maxInFlight(this.#finished);
+    const overload = this.#overload;
+    if (overload.isSuspended || !this.#concerns(call) || this.#hasRoomFor(call, overload.probe)) return true;
+    overload.heldAtMs = this.#host.clock.now();
+    return false;
   }
 
-  /** Updates the costs of an overload, or ends a short one. Call it before `admits` and `endHopeless`. */
+  /** Updates the costs of an overload, or ends one that is short or over. Call it before `admits` and `endHopeless`. */
   measure(times: HandlerTimes | undefined): void {
     if (this.#overload === null || times === undefined) return;
     const kind = this.#kind;
@@ -138,6 +143,13 @@ export class LoadGate {
       return;
     }
     const { first, older } = this.#updatePeriods(this.#overload, now);
+    const { heldAtMs, sparedAtMs } = this.#overload;
+    const isUnsaturated = hasTimeToSpare(older, now);
+    if (isUnsaturated && Math.max(heldAtMs, sparedAtMs) < older.atMs) {
+      this.endOverload();
+      return;
+    }
+    this.#overload.isSuspended = isUnsaturated && sparedAtMs >= older.atMs;
     const meanMs = meanOf(first[kind], older[kind], now[kind]);
     const callMs = costOf(kind, meanMs, now);
     this.#roundTripMs = this.#host.roundTripMs?.() ?? 0;
@@ -151,7 +163,7 @@ export class LoadGate {
 
   /** Ends the unsent calls that cannot finish in time. `unsent` is in call order, and has `count` calls. */
   endHopeless(unsent: Iterable<TicketedCall>, count: number): void {
-    if (this.#overload?.probe.isDone !== true) return;
+    if (this.#overload?.probe.isDone !== true || this.#overload.isSuspended) return;
     const nowMs = this.#host.clock.now();
     let ahead = this.inFlight;
     let backlog = this.inFlight + count;
@@ -197,6 +209,9 @@ export class LoadGate {
       maxTimeoutMs: TIMEOUT_TOLERANCE * patienceMs,
       lastsFromMs: this.#overload?.lastsFromMs ?? now.atMs + (isRelapse ? 0 : SHORT_BACKLOG_SHARE[kind] * patienceMs),
       periods: { first: since, older: since, newer: now },
+      heldAtMs: now.atMs,
+      sparedAtMs: Number.NEGATIVE_INFINITY,
+      isSuspended: false,
     };
     this.measure(now.times);
     this.#host.scheduleFlush();
@@ -205,6 +220,18 @@ export class LoadGate {
   /** Whether the overload concerns calls with this timeout. */
   #covers(timeoutMs: number): boolean {
     return timeoutMs <= (this.#overload?.maxTimeoutMs ?? 0);
+  }
+
+  #concerns(call: TimedCall): boolean {
+    return this.#covers(timeoutOf(call)) || this.#mayPileUp(call);
+  }
+
+  #hasRoomFor(call: TimedCall, probe: CostProbe): boolean {
+    if (probe.wantsCall(this.#sent, this.#finished)) return true;
+    const maxCostMs = this.#windowFor(timeoutOf(call)) / (this.inFlight + 1);
+    if (this.#costMs > maxCostMs) return false;
+    if (!probe.isDone) return !mayEndEarly(call, this.#host.clock.now());
+    return probe.formerCostMs <= maxCostMs || this.inFlight < probe.maxInFlight(this.#finished);
   }
 
   /** While callers abort, a command with a signal would probably run in vain. The replica skips such a query. */
@@ -252,6 +279,13 @@ function mayEndEarly(call: TimedCall, nowMs: number): boolean {
 
 function busyOf({ ms, running }: HandlerTotals): number {
   return ms + (running?.ms ?? 0);
+}
+
+/** Periods advance only as calls return, so idle time before a long call must not count. */
+function hasTimeToSpare(before: LoadSample, now: LoadSample): boolean {
+  const elapsedMs = now.atMs - before.atMs;
+  if (elapsedMs < PERIOD_MS || (now.running?.ms ?? 0) >= PERIOD_MS) return false;
+  return busyOf(now) - busyOf(before) < SATURATED_SHARE * elapsedMs;
 }
 
 function runningMs(kind: CallKind, { running }: HandlerTotals): number {

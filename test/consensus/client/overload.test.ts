@@ -226,6 +226,41 @@ for (const kind of KINDS) {
     assertAtLeast(goodput(calls, 20_000, 60_000), 0.95, 'goodput');
   });
 
+  test(`${kind}: impatient cheap calls are served between patient slow ones, while the replica has time to spare`, () => {
+    for (const count of [1, 4]) {
+      const { clock, client } = start({ roundTripMs: 140 });
+      const cheap = client.offer(20, 20_000, () => ({ kind, costMs: 0.1, timeoutMs: 500 }));
+      for (let atMs = 1_013; atMs < 20_000; atMs += 500)
+        clock.after(atMs, () => repeat(count, () => client.call({ kind, costMs: 400 / count, timeoutMs })));
+      clock.run(20_000 + timeoutMs);
+      assertAtLeast(cheap.filter(({ outcome }) => outcome === 'ok').length / cheap.length, 0.85, 'the served share');
+    }
+  });
+
+  test(`${kind}: after idle time between patient calls, impatient ones do not pile up behind a long call`, () => {
+    const { replica, clock, client } = start({ roundTripMs: 140 });
+    const cheap = client.offer(20, 20_000, () => ({ kind, costMs: 0.1, timeoutMs: 500 }));
+    client.offer(2, 10_000, () => ({ kind, costMs: 400, timeoutMs }));
+    clock.run(10_000);
+    client.call({ kind, costMs: 10_000, timeoutMs: 30_000 });
+    clock.run(9_000);
+    assert.is(replica.ran.at(-1)?.costMs, 10_000);
+    assert.ok(cheap.every(({ sentAtMs = 0 }) => sentAtMs < 11_500));
+  });
+
+  test(`${kind}: an overload ends with the load, although cheap calls are always in flight on a slow link`, () => {
+    const { clock, client } = start({ roundTripMs: 140 });
+    client.offer(20, 40_000, () => ({ kind, costMs: 0.1, timeoutMs }));
+    client.offer(20, 10_000, () => ({ kind, costMs: 100, timeoutMs }));
+    clock.run(30_000);
+    const slow = repeat(7, () => client.call({ kind, costMs: 400, timeoutMs }));
+    clock.run(1_000);
+    const cheap = repeat(200, () => client.call({ kind, costMs: 0.1, timeoutMs }));
+    clock.run(timeoutMs);
+    assert.equal(new Set(outcomesOf([...slow, ...cheap])), new Set(['ok']));
+    assert.ok(cheap.every(({ sentAtMs = Infinity }) => sentAtMs < 31_020));
+  });
+
   test(`${kind}: rare slow calls are an overload too`, () => {
     const { clock, client } = start();
     const costAt = (position: number): number => (position % 50 === 0 ? 500 : 1);
