@@ -130,6 +130,7 @@ export class SimulatedStore implements StoreThread {
         machine.changedKeys.clear();
         return runs.flatMap((run) => this.#apply(run));
       },
+      keptResult: (write) => machine.replicated.keptResult(write),
       capture() {
         const { description, bytes } = captureSnapshot(machine, world.history.outcomes);
         return { description, serialize: () => [bytes] };

@@ -10,7 +10,7 @@ import { assert, must } from '../../base/errors/assert.js';
 import type { ClusterError, ErrorValue } from '../../base/errors/errors.js';
 import { packPayloads, payloadAt, type PackedPayloads } from '../raft/entries.js';
 import type { ResultRun } from '../state-machine/result-runs.js';
-import { openEnvelope, sealEnvelope, sealOpening } from '../state-machine/envelope.js';
+import { openEnvelope, sealEnvelope, sealOpening, type WriteIdentity } from '../state-machine/envelope.js';
 import { uuidOfSession } from '../state-machine/request-id.js';
 import type { StateMachineError } from '../state-machine/state-machine.js';
 import { Backlog } from './backlog.js';
@@ -158,6 +158,17 @@ export class Proposals {
       this.#fail(write, notLeader(nodeId, this.#host.leaderId()));
     });
     this.#host.scheduleFlush();
+  }
+
+  /** The user's commands that an earlier target has received, and that any leader may answer. */
+  resentCommands(): WriteIdentity[] {
+    const commands: WriteIdentity[] = [];
+    this.#list.visit((write) => {
+      if (write.ticket === null || write.timesSent === 0 || write.writer.nodeId !== null) return;
+      const { session, sequence, fingerprint } = must(openEnvelope(write.payload), 'sealed here');
+      commands.push({ session, sequence, fingerprint });
+    });
+    return commands;
   }
 
   /** Call this when a node's threads have ended. Writes that are bound to this node will get no response. */

@@ -394,6 +394,8 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     if (target === this.#target) return;
     this.#target = target;
     this.#proposals.retarget(target);
+    const writes = target === null ? [] : this.#proposals.resentCommands();
+    if (writes.length > 0) leader?.postToStore({ kind: 'resent', writes });
   }
 
   #findLeader(): AttachedNode | null {

@@ -22,6 +22,7 @@ import { DIVERGED_SNAPSHOT } from '../state-machine/snapshot-not-saved.js';
 import { WatchedQueries } from '../state-machine/watched-queries.js';
 import type { SnapshotStore } from '../storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
+import { ResentWrites } from './resent-writes.js';
 import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from './store-shell.js';
 import { WriteTracer } from './write-tracer.js';
@@ -65,7 +66,10 @@ export interface Hosted {
 
 export interface NodeStoreOptions extends Hosted {
   /** Wraps `machine`, and has restored the newest snapshot of `snapshotStore`. */
-  readonly state: Pick<ReplicatedState, 'appliedIndex' | 'appliedTerm' | 'applyRuns' | 'capture' | 'restore'>;
+  readonly state: Pick<
+    ReplicatedState,
+    'appliedIndex' | 'appliedTerm' | 'applyRuns' | 'keptResult' | 'capture' | 'restore'
+  >;
   readonly snapshotStore: SnapshotStore;
   readonly snapshotTarget: SnapshotTarget;
   /** A snapshot is due after this many applied entries. */
@@ -109,6 +113,7 @@ export class NodeStore {
   readonly #meters: MetadataStoreMeters | undefined;
   readonly #tracer: WriteTracer | null;
   readonly #checks: StoreChecks;
+  readonly #resent: ResentWrites;
   readonly #snapshotsOnlyOnRequest: boolean;
   readonly #pullAgainBytes: number;
   readonly #maxUnsplitEntries: number;
@@ -132,6 +137,7 @@ export class NodeStore {
     this.#machine = options.machine;
     this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, options.pendingRules);
     this.#state = state;
+    this.#resent = new ResentWrites(state);
     this.captures = new StateCaptures(state, options.machine, {
       indexes: options.markedIndexes ?? [],
       isEqual: () => this.#checks.isReplayEqual,
@@ -245,6 +251,7 @@ export class NodeStore {
 
   /** A snapshot begins only after the last part, since the log in etcd is read and trimmed by whole batches. */
   #applyCommitted(committed: Committed): void {
+    if (committed.answer) this.#resent.clear();
     for (const part of this.#partsOf(committed)) {
       for (const runs of this.captures.split(part)) {
         this.captures.captureDue();
@@ -267,7 +274,7 @@ export class NodeStore {
   /** Applies one slice, and returns the entries that are left. */
   #apply(given: readonly EntryRun[], committed: Committed): readonly EntryRun[] {
     const before = this.#state.appliedIndex;
-    const isSliceOver = committed.answer ? this.#beginSlice?.() : undefined;
+    const isSliceOver = committed.answer || this.#resent.isAwaiting ? this.#beginSlice?.() : undefined;
     const results = this.#state.applyRuns(given, isSliceOver);
     const [runs, rest] = isSliceOver === undefined ? [given, []] : splitRuns(given, this.#state.appliedIndex);
     this.#afterApplying(runs, results, committed, before);
@@ -282,10 +289,7 @@ export class NodeStore {
     this.#checks.applied(runs, results, answer, replayEnd);
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
-    if (answer && results.length > 0) {
-      this.#tracer?.resultsSent(results);
-      this.#postResults(toResultRuns(results));
-    }
+    this.#postResults(answer ? results : this.#resent.among(results));
     this.#pullAgain(bytesOf(runs));
     this.snapshots.suspend(
       this.#snapshotsOnlyOnRequest || this.#checks.isReplayInDoubt(this.#state.appliedIndex, replayEnd),
@@ -317,6 +321,7 @@ export class NodeStore {
     if (message.kind === 'query') client.reads.answerLocal(message.batch);
     else if (message.kind === 'forget') client.reads.forget(message.reads);
     else if (message.kind === 'more') client.reads.continue(message.read);
+    else if (message.kind === 'resent') this.#postResults(this.#resent.add(message.writes));
     else this.#publisher?.receive(message, client.post);
   }
 
@@ -345,9 +350,11 @@ export class NodeStore {
     this.#control();
   }
 
-  #postResults(all: readonly ResultRun[]): void {
+  #postResults(results: readonly Result[]): void {
+    if (results.length === 0) return;
+    this.#tracer?.resultsSent(results);
     const byClient = new Map<Client, ResultRun[]>();
-    for (const run of all) {
+    for (const run of toResultRuns(results)) {
       const client = this.#sessions.get(run.session) ?? this.#host;
       const runs = byClient.get(client);
       if (runs === undefined) byClient.set(client, [run]);

@@ -16,6 +16,7 @@ import type {
   PostedPiece,
   ReadBatch,
 } from '../engine.js';
+import type { WriteIdentity } from '../state-machine/envelope.js';
 import type { CopiedEntry } from '../raft/copy-entries.js';
 import type { RaftLimits } from '../raft/limits.js';
 import type { Configuration, Member, MembershipChange, RefusalReason, SnapshotDescription } from '../raft/messages.js';
@@ -97,6 +98,8 @@ export type HostToStore =
   | { readonly kind: 'forget'; readonly reads: readonly ParkedRead[] }
   /** Asks for the next piece of this read's answer. */
   | { readonly kind: 'more'; readonly read: ParkedRead }
+  /** These commands of the user went to a former leader, and now go to this node. */
+  | { readonly kind: 'resent'; readonly writes: readonly WriteIdentity[] }
   | SubscriptionMessage;
 
 export type StoreToHost = ListedResults | PackedResults | ParkedResults | PostedPiece | SubscriptionMessage;

@@ -38,6 +38,8 @@ export interface Envelope {
   readonly requestId?: string | undefined;
 }
 
+export type WriteIdentity = Pick<Envelope, 'session' | 'sequence' | 'fingerprint'>;
+
 export interface OpenedEnvelope extends Envelope {
   readonly opensSession: boolean;
   /** A view into the entry. */

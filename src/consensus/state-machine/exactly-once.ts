@@ -10,7 +10,7 @@ import { endsOf, EntryKind, lastIndexOf, payloadBytes } from '../raft/entries.js
 import type { Configuration, SnapshotDescription } from '../raft/messages.js';
 import { readConfiguration } from '../raft/well-formed.js';
 import { digestOf } from './digest.js';
-import type { Result, Envelope, OpenedEnvelope } from './envelope.js';
+import type { Result, OpenedEnvelope, WriteIdentity } from './envelope.js';
 import { EnvelopeReader, knownIndexOf, openRules, openUnaddressed } from './envelope.js';
 import { outcomeToDigest, type Outcome } from './outcome.js';
 import { decodeSnapshot, encodeSnapshot } from './replicated-snapshot.js';
@@ -38,6 +38,8 @@ export interface ReplicatedState {
    * `mustStop` is asked after each entry, and `appliedIndex` then tells which entries are left.
    */
   applyRuns(runs: readonly EntryRun[], mustStop?: () => boolean): Result[];
+  /** What a further entry of this write would be answered with. Undefined unless its outcome is kept. */
+  keptResult(write: WriteIdentity): Result | undefined;
   query(request: unknown): unknown;
   capture(): CapturedReplicatedState;
   /**
@@ -95,6 +97,11 @@ class ExactlyOnceState implements ReplicatedState {
     }
     this.#machine.end();
     return results;
+  }
+
+  keptResult(write: WriteIdentity): Result | undefined {
+    const known = this.#sessions.find(write.session)?.answers.get(write.sequence);
+    return known?.fingerprint === write.fingerprint ? addressed(write, known) : undefined;
   }
 
   query(request: unknown): unknown {
@@ -248,6 +255,6 @@ function refused(refusal: NonNullable<Outcome['refusal']>, fingerprint: number, 
   return { fingerprint, index, refusal };
 }
 
-function addressed({ session, sequence }: Envelope, { index, result, refusal }: Outcome): Result {
+function addressed({ session, sequence }: WriteIdentity, { index, result, refusal }: Outcome): Result {
   return refusal === undefined ? { session, sequence, index, result } : { session, sequence, index, refusal };
 }

@@ -8,7 +8,12 @@ import { must } from '../../../src/base/errors/assert.js';
 import type { HostToEngine, ParkedResult, ParkedRead, ReadResults, ReadBatch } from '../../../src/consensus/engine.js';
 import { packPayloads, payloadAt, type PackedPayloads } from '../../../src/consensus/raft/entries.js';
 import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
-import { openEnvelope, type Result, type OpenedEnvelope } from '../../../src/consensus/state-machine/envelope.js';
+import {
+  openEnvelope,
+  type Result,
+  type OpenedEnvelope,
+  type WriteIdentity,
+} from '../../../src/consensus/state-machine/envelope.js';
 import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
 import { flattenAnswers, unflattenProposal, type FlatProposal } from '../../../src/consensus/ports/flat-messages.js';
@@ -46,6 +51,8 @@ export class FakeNode {
   readonly forgotten: ParkedRead[] = [];
   /** Parked reads whose next piece was requested. */
   readonly asked: ParkedRead[] = [];
+  /** The writes that the store was told to answer from their first entries. */
+  readonly resent: WriteIdentity[] = [];
   /** With a state, the node answers by itself from it. */
   state: ReplicatedState | null = null;
   /** The changes that the node's store sends to subscribers. Only the test changes it. */
@@ -76,6 +83,10 @@ export class FakeNode {
     this.#storePort.on('message', (message: Exclude<HostToStore, SubscriptionMessage> | SubscriberToStore) => {
       if (message.kind === 'forget') {
         this.forgotten.push(...message.reads);
+        return;
+      }
+      if (message.kind === 'resent') {
+        this.resent.push(...message.writes);
         return;
       }
       if (message.kind === 'more') {

@@ -3,6 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { clientLimits } from '../../../src/consensus/client/limits.js';
 import { createProposer } from '../../../src/consensus/client/proposer.js';
+import { eventually } from '../../support/deadline.js';
 import { rejection, withBench } from './client-suite.js';
 
 const test = suite('proposer');
@@ -46,6 +47,33 @@ test(
       await rejection(proposer.query(bytes as never), 'InvalidArgument');
     }
     await rejection(proposer.query(new Uint8Array(clientLimits.maxOperationBytes + 1)), 'TooLarge');
+  }),
+);
+
+test(
+  "a new leader's store learns which commands a former leader has received, and may answer them at once",
+  withBench(async (bench) => {
+    const former = bench.node(1);
+    const next = bench.node(2);
+    const bound = createProposer(bench.router, () => undefined);
+    await former.lead(1);
+    const answered = bench.write('answered');
+    const open = bench.write('open');
+    void bound.propose(Buffer.from('bound'), { node: 1 }).catch(() => undefined);
+    await former.receives(3);
+    former.answer(...former.writes.slice(0, 1));
+    await answered;
+    await former.follow(2, null);
+    void bench.write('unsent');
+    await next.lead(2);
+    await eventually(() => next.resent.length > 0, 'the message to the store');
+    const sent = former.writes.slice(1, 2);
+    assert.equal(
+      next.resent,
+      sent.map(({ session, sequence, fingerprint }) => ({ session, sequence, fingerprint })),
+    );
+    next.answer(...sent);
+    assert.is((await open).result, 'open');
   }),
 );
 

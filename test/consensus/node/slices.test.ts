@@ -6,7 +6,7 @@ import { AbandonedReads } from '../../../src/consensus/state-machine/abandoned-r
 import { HandlerTimes, withTimes } from '../../../src/consensus/state-machine/handler-times.js';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { BuiltInQuery, encodeCall } from '../../../src/definitions/format.js';
-import { createListMachine } from '../state-machine/replicated-tester.js';
+import { createListMachine, sessionOf } from '../state-machine/replicated-tester.js';
 import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.js';
 
 const test = suite('slices of work');
@@ -81,6 +81,42 @@ test("the user's calls are timed, but neither watches nor Conclave's own count a
   const ofBytes = new HandlerTimes(() => 0);
   withTimes(hostUserMachine(createListMachine()), ofBytes).apply(Uint8Array.of(1), { index: 1, term: 1 });
   assert.equal([ofBytes.read().command.calls, ofBytes.costliest()], [1, '']);
+});
+
+function resend({ store }: DrivenStore, letters: string, wrongLetters = ''): void {
+  const writes = Array.from(letters, (letter) => {
+    const sequence = letter.charCodeAt(0);
+    return { session: sessionOf(1), sequence, fingerprint: wrongLetters.includes(letter) ? 0 : sequence };
+  });
+  store.receiveFromClient({ kind: 'resent', writes }, null);
+}
+
+/** Each message's results, as their letters and log indexes. */
+function takeAnswers({ toHost }: DrivenStore): string[] {
+  return (toHost.splice(0) as Extract<ListedResults, { kind: 'answers' }>[]).map(({ runs }) =>
+    runs
+      .flatMap(({ firstSequence, firstIndex, results }) =>
+        results.map((_, place) => `${String.fromCharCode(firstSequence + place)}${firstIndex + place}`),
+      )
+      .join(' '),
+  );
+}
+
+test("a new leader answers resent writes from a former leader's entries, without a wait for its backlog", () => {
+  const driven = slowStore().commit('+abc', { answer: false });
+  assert.equal(takeAnswers(driven), []);
+  resend(driven, 'bcdefg');
+  assert.equal(takeAnswers(driven), ['b3 c4']);
+  driven.commit('defgh', { answer: false }).commit('+d', { answer: false, session: 2 });
+  assert.equal([takeAnswers(driven), textOf(driven.state)], [['d5 e6 f7', 'g8'], 'abcdefghd']);
+  driven.commit('g').commit('g', { answer: false });
+  assert.equal(takeAnswers(driven), ['g8'], 'its own term ends the wait');
+});
+
+test('a resent write does not get the kept result of another operation', () => {
+  const driven = slowStore().commit('+ab', { answer: false });
+  resend(driven, 'ab', 'b');
+  assert.equal(takeAnswers(driven), ['a2']);
 });
 
 test.run();

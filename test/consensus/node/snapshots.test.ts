@@ -31,6 +31,7 @@ class Bench {
       this.#state.appliedIndex += 1;
       return this.results;
     },
+    keptResult: () => undefined,
     capture: () => {
       this.capturedAt.push(this.shell.nowMs);
       this.shell.nowMs += this.captureMs;

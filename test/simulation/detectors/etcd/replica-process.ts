@@ -125,6 +125,7 @@ export class ReplicaProcess {
     };
     return Object.assign(applied, {
       applyRuns: (runs: readonly EntryRun[]) => runs.flatMap(applyRun),
+      keptResult: () => undefined,
       capture: () => {
         const content = contentOf(this.state);
         const description = { index: applied.appliedIndex, term: applied.appliedTerm, configuration: noMembers };
