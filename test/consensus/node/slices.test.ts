@@ -119,4 +119,13 @@ test('a resent write does not get the kept result of another operation', () => {
   assert.equal(takeAnswers(driven), ['a2']);
 });
 
+test('resent writes of several sessions are all answered from their first entries', () => {
+  const driven = slowStore();
+  const sequence = 'a'.charCodeAt(0);
+  const writes = [1, 2].map((session) => ({ session: sessionOf(session), sequence, fingerprint: sequence }));
+  driven.store.receiveFromClient({ kind: 'resent', writes }, null);
+  for (const session of [1, 2]) driven.commit('+a', { answer: false, session });
+  assert.match(takeAnswers(driven).join(' '), /a2 .*a4$/);
+});
+
 test.run();
