@@ -464,4 +464,20 @@ test('the warning names a call that is still running', () => {
   assert.match(client.warnings.join(), 'The costliest call is import().');
 });
 
+test('a suspended overload does not end cheap commands that have waited for a leader', () => {
+  const kind = 'command';
+  const { clock, client } = start({ roundTripMs: 140 });
+  const cheap = { kind, costMs: 0.1, timeoutMs: 500 } as const;
+  client.offer(20, 12_000, () => cheap);
+  for (let atMs = 1_013; atMs < 10_000; atMs += 500)
+    clock.after(atMs, () => client.call({ kind, costMs: 400, timeoutMs }));
+  clock.run(10_200);
+  client.loseLeader();
+  const waiting = repeat(50, () => client.call(cheap));
+  clock.run(260);
+  client.changeLeader();
+  clock.run(timeoutMs);
+  assert.equal(new Set(outcomesOf(waiting)), new Set(['ok']));
+});
+
 test.run();
