@@ -328,15 +328,16 @@ export class Proposals {
   }
 
   /**
-   * A session was evicted, or refused because it may have been. Its writes that were sent once had no effect, and are
-   * sent again in order under a new session. Those that were sent twice may have taken effect the first time.
+   * A session was evicted, or refused because it may have been. Its writes that only the current target has received
+   * had no effect, and are sent again in order under a new session. Those that an earlier one has received may have.
    */
   #sessionLost(refused: Write): void {
     if (refused.writer.session === refused.session) refused.writer.session = null;
     for (const write of refused.session.pending.items()) {
       if (write.settled) continue;
+      const awaitsResending = write.timesSent > 0 && !this.#window.holds(write.batch);
       if (write.opensSession) this.#settle(write);
-      else if (write.timesSent > 1 || write.moved) this.#expire(write, 'Timeout');
+      else if (write.timesSent > 1 || write.moved || awaitsResending) this.#expire(write, 'Timeout');
       else this.#move(write);
     }
     this.#forget(refused);

@@ -35,7 +35,7 @@ export class ResentWrites {
     return results.filter(({ session, sequence }) => sequence <= (this.#awaited.get(session) ?? -1));
   }
 
-  /** Call this at an entry of the node's own term, since no entry of a former leader can follow it. */
+  /** Call this at an entry of the node's own term, which follows those of all earlier leaders. */
   clear(): void {
     if (this.isAwaiting) this.#awaited.clear();
   }

@@ -12,6 +12,7 @@ import { sealOpening } from '../../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { eventually } from '../../support/deadline.js';
 import { rejection, withBench } from './client-suite.js';
+import { ManualClock } from './manual-clock.js';
 
 const test = suite('sessions');
 
@@ -172,6 +173,25 @@ test(
     await rejection(call, 'OutcomeUnknown');
   }),
 );
+
+test('a write of a lost session that only a former leader has received may have had an effect too', () => {
+  const clock = new ManualClock();
+  return withBench(async (bench) => {
+    const first = bench.node(1);
+    const second = bench.node(2);
+    await first.lead(1);
+    // Each fills a batch, and the third batch waits for the clock.
+    const calls = ['a', 'b', 'c'].map((text) => bench.write(text.repeat(0.6 * clientLimits.maxBatchBytes)));
+    await first.receives(2);
+    clock.advance(clientLimits.batchIntervalMs);
+    await first.receives(3);
+    await second.lead(2);
+    await second.receives(2);
+    second.refuse('unknownSession', ...second.writes);
+    for (const call of calls) await rejection(call, 'OutcomeUnknown');
+    assert.is(second.writes.length, 2);
+  }, clock)();
+});
 
 test(
   'a write whose session is never found ends, and is not sent again for ever',
