@@ -55,7 +55,8 @@ export const PARTS: readonly Part[] = [
 ];
 
 /** The switch that activates a mutant reaches no other thread or process. */
-const LEAVES_THE_THREAD = /\b(startCluster|with(Shared)?Cluster|searchDefect|new Worker|child_process)\b/;
+const LEAVES_THE_THREAD =
+  /\b(start(Test)?Cluster|with(Shared)?Cluster|runInProcess|searchDefect|new Worker|child_process)\b/;
 
 /** The paths of a part's mutated files, from the root of the repository. */
 export function listSources({ folder, files }: Part): string[] {
