@@ -1,4 +1,4 @@
-/** All tests of real clients, on brokers that wait as long as Kafka's, and the short ones in full on eager brokers. */
+/** All tests of real clients, on brokers that wait as long as Kafka's, and on eager ones. */
 import { EAGER } from '../clients/clusters.js';
 import type { Gate } from './gate.js';
 import { markedFiles, runTests } from './run-tests.js';
@@ -14,13 +14,11 @@ export const gate: Gate = async (options) => {
   const waiting = { ...run, variables: { [EAGER]: 'false' } };
   if (options.size === 'quick')
     return [await runTests({ ...waiting, goal: 'the clients that CI leaves out', words: marked }, options)];
+  const words = ['test/clients/', ...marked];
   return [
-    await runTests(
-      { ...waiting, goal: "all clients, with Kafka's waits", words: ['test/clients/', ...marked] },
-      options,
-    ),
+    await runTests({ ...waiting, goal: "all clients, with Kafka's waits", words }, options),
     await runTests({ ...run, goal: 'services that stay connected', words: [LIVING_SERVICES] }, options),
     await runTests({ ...run, goal: 'slow services, beside a busy CPU', words: [SLOW_SERVICES] }, options),
-    await runTests({ ...run, goal: 'all clients, on eager brokers', words: ['test/clients/'] }, options),
+    await runTests({ ...run, goal: 'all clients, on eager brokers', words }, options),
   ];
 };
