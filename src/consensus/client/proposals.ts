@@ -328,8 +328,8 @@ export class Proposals {
   }
 
   /**
-   * A session was evicted, or refused because it may have been. Its writes that only the current target has received
-   * had no effect, and are sent again in order under a new session. Those that an earlier one has received may have.
+   * A session was evicted, or refused because it may have been. Writes that went only to the current target had no
+   * effect, and are resent in order under a new session. Writes that went to an earlier target may have taken effect.
    */
   #sessionLost(refused: Write): void {
     if (refused.writer.session === refused.session) refused.writer.session = null;

@@ -1,6 +1,6 @@
 /**
- * Answers the writes that a new leader has been sent again, from their first entries. The second entries follow the
- * whole backlog of the replica, so a wait for those could double the time of a slow command.
+ * After a change of leader, the host resends its unanswered writes, so each can be in the log twice. The duplicate
+ * comes after the replica's whole backlog. To save that wait, the new leader returns the result of the original entry.
  */
 import type { Result, WriteIdentity } from '../state-machine/envelope.js';
 import type { ReplicatedState } from '../state-machine/exactly-once.js';

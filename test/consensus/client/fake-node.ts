@@ -51,7 +51,7 @@ export class FakeNode {
   readonly forgotten: ParkedRead[] = [];
   /** Parked reads whose next piece was requested. */
   readonly asked: ParkedRead[] = [];
-  /** The writes that the store was told to answer from their first entries. */
+  /** The writes listed in `resent` messages to the store. */
   readonly resent: WriteIdentity[] = [];
   /** With a state, the node answers by itself from it. */
   state: ReplicatedState | null = null;
