@@ -19,6 +19,7 @@ import { putSettings, readSettings } from './settings/settings-operations.js';
 import { equalConfigs, isFromSnapshot, mergeConfig } from './settings/topic-config.js';
 import { conflictIn } from './settings/topic-config-rules.js';
 import { makeTopicId } from './topic-id.js';
+import { nextModifiedAt } from './topic-time.js';
 import { readFirstLeaderEpoch, readTopicName, readTopicShape } from './topic-operations.js';
 
 export interface MetadataBaseline {
@@ -120,7 +121,7 @@ function isSameConfig({ rules }: ImageDraft, kept: TopicConfig, config: TopicCon
 }
 
 function modificationTime({ rules }: ImageDraft, { info }: TopicRecord, timestamp: number): number {
-  return has(rules, 'monotonicTopicTimes') ? Math.max(info.modifiedAt, timestamp) : timestamp;
+  return has(rules, 'monotonicTopicTimes') ? nextModifiedAt(rules, info, timestamp) : timestamp;
 }
 
 /**

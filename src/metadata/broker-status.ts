@@ -39,14 +39,14 @@ function changePartitions(draft: ImageDraft, change: BrokerTransition, { timesta
   if (change.before === change.after && change.renewed === undefined) return;
   const brokers = brokerStates(draft);
   const changed: PartitionInfo[] = [];
-  let rules: (ChangeContext & { readonly topic: string }) | undefined;
+  let context: (ChangeContext & { readonly topic: string }) | undefined;
   for (const partition of indexes.replicas.partitionsOf(id, draft)) {
     const { topic } = partition;
-    if (rules?.topic !== topic) {
+    if (context?.topic !== topic) {
       const { config } = must(findTopic(draft, topic), 'the topic of a partition').info;
-      rules = { topic, election: electionOf(config, draft), brokers, timestamp };
+      context = { topic, election: electionOf(config, draft), brokers, timestamp, rules: draft.rules };
     }
-    const next = changeAndElect(partition, targetOf(partition, change), rules);
+    const next = changeAndElect(partition, targetOf(partition, change), context);
     if (next !== partition) changed.push(next);
   }
   writePartitions(draft, changed);

@@ -177,6 +177,7 @@ export interface TopicInfo {
   replicationFactor: number;
   config: TopicConfig;
   createdAt: number;
+  /** Grows with each change of this record, by at least one millisecond. */
   modifiedAt: number;
 }
 

@@ -44,7 +44,7 @@ export class NaiveControlPlane {
   addPartitions(topic: TopicInfo, lists: readonly (readonly number[])[]): PartitionInfo[] {
     const { name, numPartitions, replicationFactor } = topic;
     const total = numPartitions + lists.length;
-    Object.assign(topic, { numPartitions: total, modifiedAt: Math.max(topic.modifiedAt, this.#timestamp) });
+    Object.assign(topic, { numPartitions: total, modifiedAt: Math.max(topic.modifiedAt + 1, this.#timestamp) });
     const added: PartitionInfo[] = [];
     for (let partition = numPartitions; partition < total; partition += 1) {
       const replicas = [...(lists[partition - numPartitions] ?? [])];
@@ -196,14 +196,18 @@ export class NaiveControlPlane {
 }
 
 /**
- * Ends the reassignment if all target replicas are in sync, and removes the others. Returns whether any were
- * removed.
+ * Ends the reassignment if the added replicas are in sync, or all of a shorter target, and removes the others. Returns
+ * whether any were removed.
  */
 export function endReassignment(partition: PartitionInfo): boolean {
   const { addingReplicas = [], removingReplicas = [] } = partition;
   const staying = partition.replicas.filter((id) => !removingReplicas.includes(id));
   if (addingReplicas.length + removingReplicas.length > 0) {
-    if (!staying.every((id) => partition.isr.includes(id))) return false;
+    const isInSync = (id: number): boolean => partition.isr.includes(id);
+    const awaited = staying.filter(
+      (id) => addingReplicas.length < removingReplicas.length || addingReplicas.includes(id),
+    );
+    if (!staying.some(isInSync) || !awaited.every(isInSync)) return false;
     partition.replicas = staying;
     partition.isr = partition.isr.filter((id) => staying.includes(id));
     partition.offlineReplicas = partition.offlineReplicas.filter((id) => staying.includes(id));

@@ -59,7 +59,7 @@ export class NaiveMetadata {
       const [first] = partitions.sort((a, b) => a.partition - b.partition);
       if (first === undefined) continue;
       const count = first.replicas.filter((id) => !(first.addingReplicas ?? []).includes(id)).length;
-      if (count !== topic.replicationFactor) topic.modifiedAt = Math.max(topic.modifiedAt, timestamp);
+      if (count !== topic.replicationFactor) topic.modifiedAt = Math.max(topic.modifiedAt + 1, timestamp);
       topic.replicationFactor = count;
     }
   }
@@ -210,7 +210,8 @@ export class NaiveMetadata {
     const config = change(topic?.config ?? USUAL_CONFIG);
     require(topic !== undefined, 'TopicNotFound');
     requireSoundConfig(config, topic.config);
-    if (canonicalJson(config) !== canonicalJson(topic.config)) topic.modifiedAt = Math.max(topic.modifiedAt, timestamp);
+    if (canonicalJson(config) !== canonicalJson(topic.config))
+      topic.modifiedAt = Math.max(topic.modifiedAt + 1, timestamp);
     topic.config = config;
     return topic;
   }

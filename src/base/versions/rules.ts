@@ -32,6 +32,7 @@ const VERSIONS = [
   'A clear gives topics the partitions of the baseline back, lowers offsets beyond the end, and drops those of open transactions.',
   'A clear ignores the order of settings and never moves the modification time of a topic back, and heartbeats return assignments sorted by topic id.',
   'A write to a broker, topic or partition can have a condition.',
+  'The modification time of a topic grows with each change, and a reassignment waits only for the replicas that it adds, unless the list shrinks.',
 ] as const;
 
 /** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
@@ -101,6 +102,8 @@ export const RULES = {
   monotonicTopicTimes: 16,
   sortedAssignments: 16,
   conditionalWrites: 17,
+  growingTopicTimes: 18,
+  kafkaReassignmentEnds: 18,
 } as const;
 
 export type RuleName = keyof typeof RULES;

@@ -16,6 +16,7 @@ import { writePartitions } from './partition-operations.js';
 import { placeReplicas, type PlacementRequest } from '../placement/place-replicas.js';
 import { replicationFactorOf } from './replication-factor.js';
 import { readFirstLeaderEpoch, readTopicName, topicNotFound } from '../topic-operations.js';
+import { nextModifiedAt } from '../topic-time.js';
 
 export function addPartitions(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const { timestamp, placementSeed } = context;
@@ -46,7 +47,7 @@ export function addPartitions(draft: ImageDraft, input: InputReader, context: Op
   );
   changeTopic(draft, record, (next) => {
     next.numPartitions = total;
-    next.modifiedAt = Math.max(info.modifiedAt, timestamp);
+    next.modifiedAt = nextModifiedAt(draft.rules, info, timestamp);
   });
   writePartitions(draft, partitions);
   return { value: partitions };

@@ -14,6 +14,7 @@ export interface ChangeContext {
   readonly election: Election;
   readonly brokers: BrokerStates;
   readonly timestamp: number;
+  readonly rules: number;
   /** The replica that the current leader has chosen to lead in a new epoch. */
   readonly successor?: number | undefined;
 }
@@ -38,9 +39,9 @@ export interface RenewedReplica {
 export function changeAndElect(
   current: PartitionInfo,
   target: PartitionTarget,
-  { election, brokers, timestamp, successor }: ChangeContext,
+  { election, brokers, timestamp, rules, successor }: ChangeContext,
 ): PartitionInfo {
-  const { replicas, isr, addingReplicas, removingReplicas } = completed(target);
+  const { replicas, isr, addingReplicas, removingReplicas } = completed(target, rules);
   const { leader, unclean } = electLeader(election, { leader: successor ?? current.leader, replicas, isr }, brokers);
   const { renewed } = target;
   const epochGrows =

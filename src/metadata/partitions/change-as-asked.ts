@@ -55,7 +55,7 @@ function wantsLists({ replicas, isr, offlineReplicas }: WantedChange): boolean {
 
 /**
  * A removed replica also leaves the other lists, unless those are given too. A given list of replicas is final: it ends
- * a reassignment. So does an ISR that contains the whole target.
+ * a reassignment. So does an ISR that completes it.
  */
 function changedLists(image: ReadableImage, current: PartitionInfo, wanted: WantedChange): OperationResult<Lists> {
   const replicas = wanted.replicas ?? current.replicas;
@@ -70,11 +70,12 @@ function changedLists(image: ReadableImage, current: PartitionInfo, wanted: Want
     ? withFenced(image, wanted.offlineReplicas, replicas)
     : staying(current.offlineReplicas);
   const isPlain = wanted.replicas !== undefined || !isReassigning(current);
-  return { value: isPlain ? { replicas, isr, offlineReplicas } : duringReassignment(current, isr, offlineReplicas) };
+  if (isPlain) return { value: { replicas, isr, offlineReplicas } };
+  return { value: duringReassignment(current, isr, offlineReplicas, image.rules) };
 }
 
-function duringReassignment(current: PartitionInfo, isr: number[], offline: number[]): Lists {
-  const assignment = completed(withIsr(current, isr));
+function duringReassignment(current: PartitionInfo, isr: number[], offline: number[], rules: number): Lists {
+  const assignment = completed(withIsr(current, isr), rules);
   const stays = (id: number): boolean => assignment.replicas.includes(id);
   const ended = assignment.replicas !== current.replicas;
   return { ...assignment, offlineReplicas: ended ? offline.filter(stays) : offline };

@@ -27,7 +27,7 @@ export function electLeaders(draft: ImageDraft, input: InputReader, { timestamp 
   for (const { record, partition } of found.value) {
     if (!needsElection(kind, partition)) continue;
     const election = electionFor(kind, record.info.config, draft);
-    const next = changeAndElect(partition, partition, { election, brokers, timestamp });
+    const next = changeAndElect(partition, partition, { election, brokers, timestamp, rules: draft.rules });
     if (next !== partition) elected.push(next);
   }
   if (elected.length === 0) return { value: [] };

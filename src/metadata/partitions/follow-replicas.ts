@@ -2,6 +2,7 @@
 import type { ImageDraft } from '../image.js';
 import { findTopic } from '../image.js';
 import { changeTopic } from '../image-draft.js';
+import { nextModifiedAt } from '../topic-time.js';
 import { replicationFactorOf } from './replication-factor.js';
 
 /** Updates the records of topics after an operation has changed their partitions. */
@@ -19,7 +20,7 @@ export function followReplicas(draft: ImageDraft, timestamp: number): void {
     if (replicationFactor === record.info.replicationFactor) continue;
     changeTopic(draft, record, (topic) => {
       topic.replicationFactor = replicationFactor;
-      topic.modifiedAt = Math.max(topic.modifiedAt, timestamp);
+      topic.modifiedAt = nextModifiedAt(draft.rules, record.info, timestamp);
     });
   }
 }

@@ -46,6 +46,7 @@ export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: O
     election: electionOf(record.info.config, draft),
     brokers: brokerStates(draft),
     timestamp,
+    rules: draft.rules,
     successor: report.successor,
   };
   const next = changeAndElect(partition, withIsr(partition, isr), context);

@@ -39,7 +39,8 @@ export function alterReassignments(
   const next: PartitionInfo[] = [];
   for (const [index, current] of found.value.entries()) {
     const replicas = wanted[index]?.replicas ?? null;
-    const context: ChangeContext = { election: electionOf(current.record.info.config, draft), brokers, timestamp };
+    const election = electionOf(current.record.info.config, draft);
+    const context: ChangeContext = { election, brokers, timestamp, rules: draft.rules };
     const altered =
       replicas === null ? cancelled(current.partition, context) : begun(draft, current.partition, replicas, context);
     if ('error' in altered) return altered;

@@ -1,7 +1,8 @@
 /**
- * Moves a partition to other replicas, as in Kafka (KIP-455). First the new replicas are added to the list. Once all
- * replicas of the target are in sync, the old ones are removed. Pure rules on the four lists.
+ * Moves a partition to other replicas, as in Kafka (KIP-455). First the new replicas are added to the list. Once they
+ * are in sync, the old ones are removed. Pure rules on the four lists.
  */
+import { has } from '../../base/versions/rules.js';
 
 /**
  * The lists of a partition. During a reassignment, `replicas` contains the target, followed by the replicas to be
@@ -47,14 +48,18 @@ export function reverted(current: Assignment): Assignment {
 }
 
 /**
- * Returns the assignment itself if its reassignment cannot end yet, because a replica of the target is not in sync.
- * Checked at each change before a leader is elected, since an unclean election removes no replicas.
+ * Returns the assignment itself if its reassignment cannot end yet, because a new replica is not in sync. If the list
+ * shrinks, the whole target must be in sync, since the ISR could otherwise shrink too (KAFKA-19975). Checked at each
+ * change before a leader is elected, since an unclean election removes no replicas.
  */
-export function completed(assignment: Assignment): Assignment {
+export function completed(assignment: Assignment, rules: number): Assignment {
   if (!isReassigning(assignment)) return assignment;
   const replicas = without(assignment.replicas, assignment.removingReplicas);
   const isr = without(assignment.isr, assignment.removingReplicas);
-  return replicas.every((id) => isr.includes(id)) ? { replicas, isr } : assignment;
+  const before = original(assignment);
+  const awaitsAll = replicas.length < before.length || !has(rules, 'kafkaReassignmentEnds');
+  const awaited = awaitsAll ? replicas : without(replicas, before);
+  return isr.length > 0 && awaited.every((id) => isr.includes(id)) ? { replicas, isr } : assignment;
 }
 
 /** The replicas before the reassignment. */

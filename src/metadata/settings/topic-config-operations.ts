@@ -13,6 +13,7 @@ import type { OperationContext } from '../operation-handler.js';
 import { applyConfigChanges, equalConfigs, initialConfig, mergeConfig } from './topic-config.js';
 import { conflictIn } from './topic-config-rules.js';
 import { readTopicName, topicNotFound } from '../topic-operations.js';
+import { nextModifiedAt } from '../topic-time.js';
 import { update } from '../update.js';
 
 export function updateTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
@@ -42,7 +43,7 @@ function changeConfig(
   const { info } = record;
   const next = update(info, (topic) => {
     change(topic.config);
-    topic.modifiedAt = Math.max(info.modifiedAt, timestamp);
+    topic.modifiedAt = nextModifiedAt(draft.rules, info, timestamp);
   });
   const problem = input.problem ?? conflictIn(next.config, info.config);
   if (problem !== undefined) return malformed(problem);

@@ -1,7 +1,6 @@
 /** Departures while a broker is down. */
 import type { Departure, Difference } from '../departure.js';
 import { AWAITS_OFFLINE_PARTITION } from '../scenarios/shared/producers.js';
-import { AWAITS_KEPT_REPLICA } from '../scenarios/shared/topics.js';
 
 /** Whether DescribeTransactions has shown a transaction that lacked markers, and last showed that none does. */
 function hasResumed(earlier: Difference['earlier']): boolean {
@@ -56,14 +55,6 @@ export const departures: readonly Departure[] = [
     reason: 'a wiped replica has lost more messages, and stored metadata logs are replayed by this rule',
     matches: ({ path, kafka, here, earlier }) =>
       path.endsWith('.leaderId') && Number(kafka) > 0 && Number(here) > 0 && hasElectedUnclean(earlier),
-    endsRun: true,
-  },
-  {
-    request: 'AlterPartitionReassignments that keeps a replica on a stopped broker',
-    kafka: 'may finish once the added replicas are in sync',
-    here: 'finishes when the kept replica is in sync too',
-    reason: 'stored metadata logs are replayed by this rule, and no in-sync copy is dropped early',
-    matches: ({ api, kafka, here }) => api === AWAITS_KEPT_REPLICA && Number(here) > Number(kafka),
     endsRun: true,
   },
   {

@@ -1,6 +1,7 @@
 /** How the control plane changes one partition: tables worked out by hand from `PartitionChangeBuilder`. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
 import type { Election } from '../../../src/metadata/partitions/elections.js';
 import type { PartitionInfo } from '../../../src/metadata/model.js';
 import type { PartitionTarget } from '../../../src/metadata/partitions/change-and-elect.js';
@@ -44,7 +45,12 @@ function change(
     isFenced: (id: number) => fenced.includes(id),
     logsSince: () => 0,
   };
-  return changeAndElect(current, { ...lists, ...target } as PartitionTarget, { election, brokers, timestamp: NOW });
+  return changeAndElect(current, { ...lists, ...target } as PartitionTarget, {
+    election,
+    brokers,
+    timestamp: NOW,
+    rules: NEWEST_RULES,
+  });
 }
 
 /** Formats a partition as leader, leader epoch and ISR. */

@@ -1,13 +1,21 @@
 /** The replica lists of a partition that moves, worked out by hand from KIP-455. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
 import type { Assignment } from '../../../src/metadata/partitions/reassignment.js';
-import { completed, isReassigning, reassigned, reverted } from '../../../src/metadata/partitions/reassignment.js';
+import {
+  completed as completedUnder,
+  isReassigning,
+  reassigned,
+  reverted,
+} from '../../../src/metadata/partitions/reassignment.js';
 
 const test = suite('metadata: reassignment');
 
 const adding = [4, 5];
 const removing = [2, 3];
+
+const completed = (assignment: Assignment): Assignment => completedUnder(assignment, NEWEST_RULES);
 
 function settled(replicas: number[], isr = replicas): Assignment {
   return { replicas, isr };
@@ -57,9 +65,9 @@ test('cancelling removes the new replicas, even from the ISR, and keeps the old 
   assert.is(shown(reverted({ ...pending, isr: [5, 4] })), '1 2 3 / ');
 });
 
-test('a reassignment ends once the whole target is in sync, and removes the old replicas', () => {
+test('a reassignment ends once its new replicas are in sync, and removes the old replicas', () => {
   const pending = { replicas: [4, 5, 1, 2, 3], isr: [1], addingReplicas: adding, removingReplicas: removing };
-  for (const isr of [[1], [1, 4], [1, 2, 3, 4], [2, 3], [4, 5], []]) {
+  for (const isr of [[1], [1, 4], [1, 2, 3, 4], [2, 3], []]) {
     const assignment = { ...pending, isr };
     assert.is(completed(assignment), assignment, `not with ISR ${isr.join()}`);
   }
@@ -75,6 +83,30 @@ test('a reassignment that only adds, or only removes, ends by the same rule', ()
   assert.is(completed(shrinks), shrinks, 'the data is only where it shall not stay');
   assert.is(completed({ ...shrinks, isr: [3, 1] }).replicas.length, 3, 'one that stays is not in sync');
   assert.is(shown(completed({ ...shrinks, isr: [3, 1, 2] })), '1 2 / 1 2');
+});
+
+test('a kept replica that is out of sync is awaited only if the list shrinks, or under rules 17', () => {
+  const moved = (from: number[], to: number[], isr: number[]): Assignment => ({
+    ...reassigned(settled(from), to),
+    isr,
+  });
+  for (const [assignment, result] of [
+    [moved([1, 2, 3], [1, 2, 3, 4], [1, 2, 4]), '1 2 3 4 / 1 2 4'],
+    [moved([1, 2, 3], [2, 3, 4], [1, 2, 4]), '2 3 4 / 2 4'],
+    [moved([1, 2, 3], [3, 4, 5], [1, 2, 4, 5]), '3 4 5 / 4 5'],
+  ] as const) {
+    assert.is(shown(completed(assignment)), result);
+    assert.is(completedUnder(assignment, 17), assignment);
+  }
+  const shrinks = moved([1, 2, 3, 4, 5], [3, 4, 5, 6], [1, 2, 6]);
+  assert.is(completed(shrinks), shrinks);
+});
+
+test('a new replica that a later target dropped is not awaited, and is never the last one in sync', () => {
+  const first = reassigned(settled([1, 2, 3]), [1, 2, 4]);
+  assert.is(shown(completed({ ...reassigned(first, [1, 2, 5]), isr: [1, 5] })), '1 2 5 / 1 5');
+  const back = { ...reassigned(first, [1, 2, 3]), isr: [4] };
+  assert.is(completed(back), back);
 });
 
 test('a list that neither adds nor removes replicas is not a reassignment', () => {

@@ -62,9 +62,7 @@ export async function finishReassignments(clients: Clients): Promise<void> {
   await clients.settle();
 }
 
-/** Labels the number of reassignments that are in progress and keep the stopped broker. A departure begins there. */
-export const AWAITS_KEPT_REPLICA = 'StalledReassignments';
-
+/** Compares the number of reassignments that are in progress and keep the stopped broker. */
 export async function noteStalledReassignment(clients: Clients): Promise<void> {
   if (clients.runningIds.length === BROKER_IDS.length) return;
   const { topics } = await clients.look(listPartitionReassignments, 0, { topics: null });
@@ -72,7 +70,7 @@ export async function noteStalledReassignment(clients: Clients): Promise<void> {
   const keepsStopped = ({ replicas, addingReplicas, removingReplicas }: (typeof moving)[number]): boolean =>
     replicas.includes(STOPPED_ID) && ![...addingReplicas, ...removingReplicas].includes(STOPPED_ID);
   const count = moving.filter(keepsStopped).length;
-  clients.observe(AWAITS_KEPT_REPLICA, count);
+  clients.observe('StalledReassignments', count);
 }
 
 /** Makes the next replica the preferred one, and elects it. */
