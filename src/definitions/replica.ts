@@ -46,6 +46,9 @@ import { Warnings } from './warnings.js';
 /** The cause of the warning for a call whose `args` a new version lacks. */
 export const LOST_CHECKS = 'lost checks';
 
+/** The releases that cannot read a time in an envelope end at this format. */
+const FIRST_FORMAT_WITH_TIMES = 3;
+
 /** A caller asks for the frames as soon as it has its result. */
 const KEPT_FRAMES = 4_096;
 
@@ -81,6 +84,7 @@ export class DefinedReplica implements Replica<object> {
       onCall: (listener) => (this.#onCall = listener),
       version: () => this.#inForce.version,
       lacksVersion: () => findVersion(definition, this.#inForce.version) === undefined,
+      allowsRequestTimes: () => this.#inForce.format >= FIRST_FORMAT_WITH_TIMES,
       lastWriteIndex: () => this.#lastWriteIndex,
       lastMigration: () => this.#lastMigration,
       commandIn,

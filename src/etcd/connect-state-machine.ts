@@ -40,7 +40,8 @@ export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
   metrics(): Promise<ClusterMetrics>;
   /**
    * Puts this definition's version in force for all processes, and runs its `migrate`. Processes with an older version
-   * then end. It can be repeated, and resolves with the version in force.
+   * then end. It can be repeated, and resolves with the version in force. For a state machine with bytes, it only
+   * enables the digests of request ids, which ends the processes of releases before 2.0.0.
    */
   upgrade(options?: CallOptions): Promise<{ version: number }>;
   /** Saves a snapshot in etcd, and resolves with the `index` that it covers. A start replays no entry up to it. */

@@ -67,7 +67,7 @@ function inspect(path: string, versionIn: (bytes: Uint8Array) => number | undefi
       learners: configuration.learners.map(({ id }) => id),
       contentBytes: file.contentBytes,
       sessions: records.sessions.sessions.length,
-      requestIds: records.requestIds.length,
+      requestIds: records.requestIds.entries.length,
       state: isMetadataSnapshot(records.machine) ? metadataOf(path, records.machine) : null,
       ...(version !== undefined && { version }),
     };

@@ -33,6 +33,13 @@ export function otherOperation({ options: { requestId } }: Write): ClusterError 
   return invalid(message, { requestId, reason: 'reusedRequestId' });
 }
 
+export function alreadyProcessed({ options: { requestId } }: Write): ClusterError {
+  const message =
+    'An operation with this request id was already processed, and its result is no longer kept, so this attempt was not run. ' +
+    'Do not retry it. Read the state to learn the outcome.';
+  return invalid(message, { requestId, reason: 'alreadyProcessed' });
+}
+
 /** For reads, and for writes that were never sent: they have no effect. `problem`: why nothing could be done. */
 export function neverSent(cause: Interruption, leader: number | null, problem: ErrorValue | null): ErrorValue {
   switch (cause) {

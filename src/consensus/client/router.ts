@@ -11,7 +11,7 @@ import { unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
 import { warn } from '../../base/errors/warn.js';
 import { REAL_CLOCK, type Clock } from '../../base/time/clock.js';
-import { nextTick, performance, setImmediate } from '../../base/time/real-time.js';
+import { Date, nextTick, performance, setImmediate } from '../../base/time/real-time.js';
 import {
   AbortWatch,
   type ResultForm,
@@ -54,6 +54,8 @@ export interface RouterOptions extends Pick<LoadHost, 'maxPendingCalls' | 'round
   /** Absent in an attached client, whose errors no user sees. */
   readonly callSites?: CallSites;
   readonly onWritten?: OnSuccess;
+  /** True: earlier releases may read the log, so envelopes get no time until the store has allowed it. */
+  readonly isLogShared?: boolean;
   /** Absent unless the log level is `trace`. */
   readonly trace?: Trace | undefined;
 }
@@ -74,6 +76,8 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   readonly advice = new Map<ErrorCode, (error: ClusterError) => string | undefined>();
   /** The number of writes that were called so far. */
   writeCount = 0;
+  /** Whether an envelope with a request id has the time of its call. */
+  writesTimes: boolean;
   readonly #links = new Map<number, AttachedNode>();
   readonly #aborts = new AbortWatch();
   readonly #proposals: Proposals;
@@ -93,10 +97,12 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   /** `clock` paces the batches. Deadlines always use real time. */
   constructor(options: RouterOptions, extend: (host: ExtensionHost) => Extension, clock: Clock = REAL_CLOCK) {
     this.options = options;
+    this.writesTimes = options.isLogShared !== true;
     const host = {
       clock,
       aborts: this.#aborts,
       leaderId: () => this.#leaderLink?.id ?? null,
+      unixSeconds: () => (this.writesTimes ? Math.floor(Date.now() / 1_000) : undefined),
       neverSent: (cause: Interruption) => this.#neverSent(cause),
       explain: this.#explain.bind(this),
       maxPendingCalls: options.maxPendingCalls,
@@ -372,6 +378,7 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     else if (message.kind === 'answers') this.#proposals.answered(message.runs);
     else if (message.kind === 'readAnswers' || message.kind === 'parkedAnswers') this.#reads.received(link, message);
     else if (message.kind === 'answerPiece') this.#reads.receivedPiece(link, message);
+    else if (message.kind === 'timesAllowed') this.writesTimes = true;
     else this.extension.received(message);
   }
 

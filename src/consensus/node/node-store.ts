@@ -68,7 +68,7 @@ export interface NodeStoreOptions extends Hosted {
   /** Wraps `machine`, and has restored the newest snapshot of `snapshotStore`. */
   readonly state: Pick<
     ReplicatedState,
-    'appliedIndex' | 'appliedTerm' | 'applyRuns' | 'keptResult' | 'capture' | 'restore'
+    'appliedIndex' | 'appliedTerm' | 'takesTimes' | 'applyRuns' | 'keptResult' | 'capture' | 'restore'
   >;
   readonly snapshotStore: SnapshotStore;
   readonly snapshotTarget: SnapshotTarget;
@@ -130,6 +130,8 @@ export class NodeStore {
   readonly #forwarded: ReadQueue;
   /** The size of applied entries that were not requested again yet. */
   #consumedBytes = 0;
+  /** On a shared log, until the host is told that its envelopes may have a time. */
+  #isHostAwaitingTimes: boolean;
 
   constructor(shell: StoreShell, options: NodeStoreOptions) {
     const { state, controller, meters } = options;
@@ -137,6 +139,7 @@ export class NodeStore {
     this.#machine = options.machine;
     this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, options.pendingRules);
     this.#state = state;
+    this.#isHostAwaitingTimes = options.snapshotTarget.kind === 'sharedLog';
     this.#resent = new ResentWrites(state);
     this.captures = new StateCaptures(state, options.machine, {
       indexes: options.markedIndexes ?? [],
@@ -287,6 +290,7 @@ export class NodeStore {
     this.#tracer?.entries('entry applied', runs);
     // Before responding, so that the hashes are kept even if the caller closes at once.
     this.#checks.applied(runs, results, answer, replayEnd);
+    this.#announceTimes();
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
     this.#postResults(answer ? results : this.#resent.among(results));
@@ -299,6 +303,12 @@ export class NodeStore {
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
     for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();
+  }
+
+  #announceTimes(): void {
+    if (!this.#isHostAwaitingTimes || !this.#state.takesTimes) return;
+    this.#isHostAwaitingTimes = false;
+    this.#host.post({ kind: 'timesAllowed' });
   }
 
   #pullAgain(appliedBytes: number): void {
@@ -393,6 +403,7 @@ export class NodeStore {
     const ok = !isNew || this.#state.restore(Buffer.concat(chunks), snapshot, endNode);
     if (isNew && ok) {
       this.#meters?.received();
+      this.#announceTimes();
       this.#checks.restored(snapshot.index);
       this.#shell.log('info', 'snapshot received', { index: snapshot.index, term: snapshot.term });
       this.#publisher?.restored(snapshot.index);

@@ -102,7 +102,18 @@ export type HostToStore =
   | { readonly kind: 'resent'; readonly writes: readonly WriteIdentity[] }
   | SubscriptionMessage;
 
-export type StoreToHost = ListedResults | PackedResults | ParkedResults | PostedPiece | SubscriptionMessage;
+export type StoreToHost =
+  | ListedResults
+  | PackedResults
+  | ParkedResults
+  | PostedPiece
+  | TimesAllowed
+  | SubscriptionMessage;
+
+/** On a shared log: from now on, envelopes may have a time. */
+interface TimesAllowed {
+  readonly kind: 'timesAllowed';
+}
 
 export type ListedResults =
   | { readonly kind: 'answers'; readonly runs: readonly ResultRun[] }

@@ -4,8 +4,9 @@
  * consensus core reads only the kind byte.
  *
  * Layout, little-endian: kind u8, flags u8, session 16 bytes, sequence u32, lowest unanswered u32, fingerprint u32,
- * [request id length u16, request id UTF-8,] command. The command that opens a session is an index, u64. Unaddressed
- * commands and changes of rules have a shorter form: kind u8, flags u8, and then the command or the version u32.
+ * [request id length u16, request id UTF-8, [Unix seconds u32,]] command. The command that opens a session is an index,
+ * u64. Unaddressed commands and changes of rules have a shorter form: kind u8, flags u8, and then the command or the
+ * version u32.
  */
 import { EntryKind } from '../raft/entries.js';
 
@@ -15,6 +16,9 @@ const FLAG_OPEN_SESSION = 2;
 const FLAG_UNADDRESSED = 4;
 /** This flag is never combined with others. */
 const FLAG_RULES = 8;
+/** Releases before 2.0.0 would read the time as part of the command, so they must be kept away from such a log. */
+const FLAG_TIME = 16;
+const TIME_BYTES = 4;
 const UNADDRESSED_HEADER_BYTES = 2;
 const RULES_BYTES = 6;
 const SESSION_OFFSET = 2;
@@ -24,6 +28,9 @@ const LOWEST_OFFSET = SEQUENCE_OFFSET + 4;
 const FINGERPRINT_OFFSET = LOWEST_OFFSET + 4;
 const HEADER_BYTES = FINGERPRINT_OFFSET + 4;
 const KNOWN_INDEX_BYTES = 8;
+
+/** From this version of the rules on, envelopes may have a time. It is the only one of a state machine with bytes. */
+export const RULES_WITH_TIMES = 18;
 
 export interface Envelope {
   /** The 16 bytes of a UUID as a string of 16 Latin-1 characters: quick to compare and to use as a key. */
@@ -36,6 +43,8 @@ export interface Envelope {
   readonly fingerprint: number;
   /** The user's own id, if any. */
   readonly requestId?: string | undefined;
+  /** The caller's real clock. It is stored only with a request id, and modulo 2^32, so that no clock is refused. */
+  readonly unixSeconds?: number | undefined;
 }
 
 export type WriteIdentity = Pick<Envelope, 'session' | 'sequence' | 'fingerprint'>;
@@ -49,8 +58,10 @@ export interface OpenedEnvelope extends Envelope {
 /** Builds a whole log payload: kind, envelope and command. */
 export function sealEnvelope(envelope: Envelope, command: Uint8Array): Uint8Array {
   const requestId = envelope.requestId === undefined ? undefined : Buffer.from(envelope.requestId, 'utf8');
-  const requestIdBytes = requestId === undefined ? 0 : 2 + requestId.length;
-  const bytes = Buffer.allocUnsafe(HEADER_BYTES + requestIdBytes + command.length);
+  const unixSeconds = requestId === undefined ? undefined : envelope.unixSeconds;
+  const timeOffset = HEADER_BYTES + (requestId === undefined ? 0 : 2 + requestId.length);
+  const commandOffset = timeOffset + (unixSeconds === undefined ? 0 : TIME_BYTES);
+  const bytes = Buffer.allocUnsafe(commandOffset + command.length);
   bytes[0] = EntryKind.application;
   bytes[1] = (requestId === undefined ? 0 : FLAG_REQUEST_ID) | (envelope.sequence === 0 ? FLAG_OPEN_SESSION : 0);
   for (let position = 0; position < SESSION_BYTES; position += 1) {
@@ -63,7 +74,11 @@ export function sealEnvelope(envelope: Envelope, command: Uint8Array): Uint8Arra
     bytes.writeUInt16LE(requestId.length, HEADER_BYTES);
     bytes.set(requestId, HEADER_BYTES + 2);
   }
-  bytes.set(command, HEADER_BYTES + requestIdBytes);
+  if (unixSeconds !== undefined) {
+    bytes[1] |= FLAG_TIME;
+    bytes.writeUInt32LE(unixSeconds >>> 0, timeOffset);
+  }
+  bytes.set(command, commandOffset);
   return bytes;
 }
 
@@ -156,6 +171,12 @@ export class EnvelopeReader {
       if (end < commandOffset) return null;
       requestId = this.#bytes.toString('utf8', textOffset, commandOffset);
     }
+    let unixSeconds: number | undefined;
+    if ((flags & FLAG_TIME) !== 0) {
+      if (end < commandOffset + TIME_BYTES) return null;
+      unixSeconds = view.getUint32(commandOffset, true);
+      commandOffset += TIME_BYTES;
+    }
     const opensSession = (flags & FLAG_OPEN_SESSION) !== 0;
     if (opensSession && end - commandOffset !== KNOWN_INDEX_BYTES) return null;
     return {
@@ -164,6 +185,7 @@ export class EnvelopeReader {
       lowestUnanswered: view.getUint32(start + LOWEST_OFFSET, true),
       fingerprint: view.getUint32(start + FINGERPRINT_OFFSET, true),
       requestId,
+      unixSeconds,
       opensSession,
       command: new Uint8Array(this.#buffer, this.#start + commandOffset, end - commandOffset),
     };
@@ -199,6 +221,7 @@ export interface Result {
    * - `unknownSession`: the session was never opened, or may have been evicted.
    * - `forgotten`: the result for this sequence is no longer kept. An earlier entry may have had an effect.
    * - `differentOperation`: the id belongs to another operation.
+   * - `alreadyProcessed`: an earlier entry had this id, and its result is no longer kept.
    */
-  readonly refusal?: 'unknownSession' | 'forgotten' | 'differentOperation';
+  readonly refusal?: 'unknownSession' | 'forgotten' | 'differentOperation' | 'alreadyProcessed';
 }

@@ -11,12 +11,12 @@ import type { Configuration, SnapshotDescription } from '../raft/messages.js';
 import { readConfiguration } from '../raft/well-formed.js';
 import { digestOf } from './digest.js';
 import type { Result, OpenedEnvelope, WriteIdentity } from './envelope.js';
-import { EnvelopeReader, knownIndexOf, openRules, openUnaddressed } from './envelope.js';
+import { EnvelopeReader, knownIndexOf, openRules, openUnaddressed, RULES_WITH_TIMES } from './envelope.js';
 import { outcomeToDigest, type Outcome } from './outcome.js';
 import { decodeSnapshot, encodeSnapshot } from './replicated-snapshot.js';
 import type { WritePosition } from './request-id.js';
 import { parseGeneratedRequestId } from './request-id.js';
-import { requestIdDigests, RequestIdTable } from './request-id-table.js';
+import { requestIdHashParts, RequestIdTable, type RequestIdLimits } from './request-id-table.js';
 import { MAX_RESULTS, MAX_SESSIONS, sessionTexts, SessionTable } from './session-table.js';
 import type { ApplyContext, CapturedState, HostedStateMachine, StateMachineError } from './state-machine.js';
 import { atIndex, MethodFailure } from './state-machine.js';
@@ -31,6 +31,8 @@ export interface ReplicatedState {
   readonly appliedIndex: number;
   /** The term of that entry. */
   readonly appliedTerm: number;
+  /** Whether the log has ended all programs that cannot read a time in an envelope. */
+  readonly takesTimes: boolean;
   /**
    * Applies consecutive entries from `appliedIndex + 1` on. Returns one answer for each enveloped command, in log
    * order. Unaddressed commands have no answer, and entries of any other form have no effect. Throws
@@ -53,27 +55,35 @@ export interface ReplicatedState {
   digest(): string;
 }
 
-/** `bootstrap` is the configuration before the first entry. Only tests use smaller limits for sessions and results. */
+/** `bootstrap` is the configuration before the first entry. Only tests use smaller limits. */
 export function createReplicatedState(
   machine: HostedStateMachine,
   bootstrap: Configuration,
   maxSessions = MAX_SESSIONS,
   maxResults = MAX_RESULTS,
+  requestIdLimits?: RequestIdLimits,
 ): ReplicatedState {
-  return new ExactlyOnceState(machine, bootstrap, new SessionTable(maxSessions, maxResults));
+  const sessions = new SessionTable(maxSessions, maxResults);
+  return new ExactlyOnceState(machine, bootstrap, sessions, new RequestIdTable(requestIdLimits));
 }
 
 class ExactlyOnceState implements ReplicatedState {
   readonly #machine: HostedStateMachine;
   readonly #sessions: SessionTable;
-  readonly #requestIds = new RequestIdTable();
+  readonly #requestIds: RequestIdTable;
   #appliedIndex = 0;
   #appliedTerm = 0;
   #configuration: Configuration;
 
-  constructor(machine: HostedStateMachine, bootstrap: Configuration, sessions: SessionTable) {
+  constructor(
+    machine: HostedStateMachine,
+    bootstrap: Configuration,
+    sessions: SessionTable,
+    requestIds: RequestIdTable,
+  ) {
     this.#machine = machine;
     this.#sessions = sessions;
+    this.#requestIds = requestIds;
     this.#configuration = bootstrap;
   }
 
@@ -83,6 +93,10 @@ class ExactlyOnceState implements ReplicatedState {
 
   get appliedTerm(): number {
     return this.#appliedTerm;
+  }
+
+  get takesTimes(): boolean {
+    return this.#requestIds.takesTimes || this.#machine.definition?.allowsRequestTimes?.() === true;
   }
 
   applyRuns(runs: readonly EntryRun[], mustStop?: () => boolean): Result[] {
@@ -131,7 +145,7 @@ class ExactlyOnceState implements ReplicatedState {
       if (snapshot.index !== index || snapshot.term !== term) return false;
       this.#machine.restore(snapshot.machine);
       this.#sessions.replaceAll(snapshot.sessions);
-      this.#requestIds.replaceAll(snapshot.firstRequestId, snapshot.requestIds);
+      this.#requestIds.replaceAll(snapshot.requestIds);
     } catch (error) {
       // The snapshot is valid, but a newer program wrote it, so this node cannot use it.
       if (error instanceof ClusterError && error.code === 'UnsupportedVersion') throw error;
@@ -153,7 +167,7 @@ class ExactlyOnceState implements ReplicatedState {
     return digestOf([
       atIndex(this.#appliedIndex, () => this.#machine.digest()),
       digestOf([String(horizon), ...sessionTexts(sessions, '', outcomeToDigest)]),
-      ...requestIdDigests(this.#requestIds.capture()),
+      ...requestIdHashParts(this.#requestIds.capture()),
     ]);
   }
 
@@ -198,12 +212,14 @@ class ExactlyOnceState implements ReplicatedState {
   }
 
   #outcomeOf(envelope: OpenedEnvelope, context: ApplyContext): Outcome {
-    const { requestId, fingerprint } = envelope;
+    const { requestId, fingerprint, unixSeconds } = envelope;
     if (requestId === undefined) return this.#execute(envelope, context);
     const position = parseGeneratedRequestId(requestId);
     if (position !== undefined) return this.#outcomeAt(position, envelope, context);
+    if (unixSeconds !== undefined) this.#requestIds.advance(unixSeconds);
     const first = this.#requestIds.find(requestId);
     if (first !== undefined) return sameOperation(first, fingerprint, context);
+    if (this.#requestIds.hasDigestOf(requestId)) return refused('alreadyProcessed', fingerprint, context);
     const outcome = this.#execute(envelope, context);
     this.#requestIds.remember(requestId, outcome);
     return outcome;
@@ -229,7 +245,9 @@ class ExactlyOnceState implements ReplicatedState {
     const command = openUnaddressed(payload);
     const rules = openRules(payload);
     if (command !== null) this.#apply(command, context);
-    else if (rules !== null) this.#machine.useRules?.(rules);
+    if (rules === null) return;
+    this.#machine.useRules?.(rules);
+    if (rules >= RULES_WITH_TIMES) this.#requestIds.allowTimes();
   }
 
   #execute({ command, fingerprint }: OpenedEnvelope, context: ApplyContext): Outcome {

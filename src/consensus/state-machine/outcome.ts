@@ -5,7 +5,7 @@ import { assert } from '../../base/errors/assert.js';
 import { isIndexOrTerm } from '../raft/well-formed.js';
 import { fromJson, toJson } from './plain-data.js';
 
-const REFUSALS: readonly unknown[] = ['forgotten', 'differentOperation'];
+const REFUSALS = ['forgotten', 'differentOperation', 'alreadyProcessed'] as const;
 
 export interface Outcome {
   readonly fingerprint: number;
@@ -13,7 +13,7 @@ export interface Outcome {
   readonly index: number;
   /** Plain data. Absent if the command was refused. */
   readonly result?: unknown;
-  readonly refusal?: 'forgotten' | 'differentOperation';
+  readonly refusal?: (typeof REFUSALS)[number];
 }
 
 /** The form in snapshots. */
@@ -52,6 +52,6 @@ export function outcomeFromJson(json: unknown): Outcome {
   const { fingerprint, index, result, refusal } = json as Outcome;
   assert(isIndexOrTerm(fingerprint) && isIndexOrTerm(index), 'an outcome has a fingerprint and an index');
   if (refusal === undefined) return { fingerprint, index, result: fromJson(result) };
-  assert(REFUSALS.includes(refusal), 'an outcome is refused for one of two reasons');
+  assert(REFUSALS.includes(refusal), 'an outcome is refused for a known reason');
   return { fingerprint, index, refusal };
 }

@@ -3,16 +3,22 @@
  * bytes of the state machine, the sessions with one or more lines each, the request ids with one line each, and a last
  * line with the lengths of these parts. The lengths come last because the parts are produced one after another, between
  * writes. Two equal states of the same program version give equal bytes. Another version may word errors differently.
+ *
+ * Format 4 has two binary parts after the request ids: their times, and the digests of older ids. It is written only
+ * once the log has ended the programs that read only format 3.
  */
 import { assert, must } from '../../base/errors/assert.js';
 import { isIndexOrTerm } from '../raft/well-formed.js';
 import { canonicalJson, encodeInSlices, NEWLINE, readLines } from './canonical-json.js';
-import type { CapturedRequestIds, RequestIdEntry } from './request-id-table.js';
+import { DIGEST_BYTES } from './request-digests.js';
+import type { CapturedRequestIds, StoredRequestIds } from './request-id-table.js';
 import { entryFromLine, requestIdLines } from './request-id-table.js';
+import { decodeMarks, encodeMarks } from './request-times.js';
 import type { SessionRecords } from './session-table.js';
 import { sessionsFromLines, sessionTexts } from './session-table.js';
 
 const FORMAT = 3;
+const FORMAT_WITH_TIMES = 4;
 /** More than the first or the last line can have. */
 const OUTER_LINE_BYTES = 512;
 
@@ -29,6 +35,10 @@ interface LastLine {
   readonly sessionHorizon: number;
   /** The number of the oldest request id that is kept. */
   readonly firstRequestId: number;
+  /** Only in format 4. */
+  readonly timesBytes?: number;
+  readonly digestsBytes?: number;
+  readonly behindSince?: number | null;
 }
 
 export interface SnapshotContent {
@@ -44,13 +54,13 @@ export interface SnapshotRecords {
   readonly term: number;
   readonly machine: Uint8Array;
   readonly sessions: SessionRecords;
-  readonly firstRequestId: number;
-  readonly requestIds: readonly RequestIdEntry[];
+  readonly requestIds: StoredRequestIds;
 }
 
 export function* encodeSnapshot(content: SnapshotContent): Generator<Uint8Array, void, void> {
   const { index, term, requestIds } = content;
-  const first: FirstLine = { format: FORMAT, index, term };
+  const { times } = requestIds;
+  const first: FirstLine = { format: times === null ? FORMAT : FORMAT_WITH_TIMES, index, term };
   yield* lines([canonicalJson(first)]);
   const last: LastLine = {
     machineBytes: yield* counted(content.machine),
@@ -58,6 +68,11 @@ export function* encodeSnapshot(content: SnapshotContent): Generator<Uint8Array,
     requestIdsBytes: yield* counted(lines(requestIdLines(requestIds))),
     sessionHorizon: content.sessions.horizon,
     firstRequestId: requestIds.first,
+    ...(times !== null && {
+      timesBytes: yield* counted([encodeMarks(times.marks, requestIds.next)]),
+      digestsBytes: yield* counted(requestIds.digests()),
+      behindSince: times.behindSince,
+    }),
   };
   // Starts a new line, whatever bytes the machine's part ends with.
   yield* lines(['', canonicalJson(last)]);
@@ -67,16 +82,29 @@ export function* encodeSnapshot(content: SnapshotContent): Generator<Uint8Array,
 export function decodeSnapshot(bytes: Uint8Array): SnapshotRecords {
   const machineStart = bytes.indexOf(NEWLINE) + 1;
   const first = parseLine(bytes.subarray(0, machineStart)) as FirstLine;
-  assert(first.format === FORMAT, `snapshot format ${first.format} is not ${FORMAT}`);
+  assert([FORMAT, FORMAT_WITH_TIMES].includes(first.format), `snapshot format ${first.format} is unknown`);
   const lastStart = startOfLastLine(bytes);
   const last = parseLine(bytes.subarray(lastStart)) as LastLine;
   const { machineBytes, sessionsBytes, requestIdsBytes, sessionHorizon, firstRequestId } = last;
-  const counts = [machineBytes, sessionsBytes, requestIdsBytes, sessionHorizon, firstRequestId];
+  const { timesBytes = 0, digestsBytes = 0, behindSince = null } = last;
+  const counts = [
+    machineBytes,
+    sessionsBytes,
+    requestIdsBytes,
+    timesBytes,
+    digestsBytes,
+    sessionHorizon,
+    firstRequestId,
+  ];
   assert(counts.every(isIndexOrTerm), 'lengths and counts are integers');
   const sessionsStart = machineStart + machineBytes;
   const requestIdsStart = sessionsStart + sessionsBytes;
-  const requestIdsEnd = requestIdsStart + requestIdsBytes;
-  assert(requestIdsEnd + 1 === lastStart, 'a snapshot is as long as its last line says');
+  const timesStart = requestIdsStart + requestIdsBytes;
+  const digestsStart = timesStart + timesBytes;
+  assert(digestsStart + digestsBytes + 1 === lastStart, 'a snapshot is as long as its last line says');
+  assert(digestsBytes % DIGEST_BYTES === 0, 'the digests of request ids are complete');
+  const entries = Array.from(readLines(bytes.subarray(requestIdsStart, timesStart)), entryFromLine);
+  const marks = decodeMarks(bytes.subarray(timesStart, digestsStart), firstRequestId + entries.length);
   return {
     index: first.index,
     term: first.term,
@@ -85,8 +113,12 @@ export function decodeSnapshot(bytes: Uint8Array): SnapshotRecords {
       horizon: sessionHorizon,
       sessions: sessionsFromLines(readLines(bytes.subarray(sessionsStart, requestIdsStart))),
     },
-    firstRequestId,
-    requestIds: Array.from(readLines(bytes.subarray(requestIdsStart, requestIdsEnd)), entryFromLine),
+    requestIds: {
+      first: firstRequestId,
+      entries,
+      times: first.format === FORMAT ? null : { marks, behindSince },
+      digests: bytes.subarray(digestsStart, digestsStart + digestsBytes),
+    },
   };
 }
 

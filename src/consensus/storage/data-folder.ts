@@ -7,6 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { newClusterId } from './cluster-id.js';
 import type { Configuration } from '../raft/messages.js';
 import { isConfiguration, isIndexOrTerm } from '../raft/well-formed.js';
+import { RULES_WITH_TIMES } from '../state-machine/envelope.js';
 import { demandKnownRules, NEWEST_RULES } from '../../base/versions/rules.js';
 import { corruptLog } from './corrupt-log.js';
 import type { Disk } from './disk.js';
@@ -78,9 +79,9 @@ export function allowNewestRules(disk: Disk, dataDir: string, file: ClusterFile)
   return allowed;
 }
 
-/** A user's own state machine has no versions of rules. */
+/** A user's own state machine has no rules of its own, but its envelopes have changed with one version. */
 function newestRulesOf(stateMachine: string | null): number {
-  return stateMachine === null ? NEWEST_RULES : 0;
+  return stateMachine === null ? NEWEST_RULES : RULES_WITH_TIMES;
 }
 
 /**

@@ -27,6 +27,7 @@
  *
  * The log of a user's state machine has format 2: its head and the line of each batch name the state machine, in a form
  * that earlier programs refuse. The head alone would not do: a process that found the prefix empty sees batches first.
+ * A state machine with bytes changes its rules in a further form, at which releases before 2.0.0 stop.
  * Below, the parameter `stateMachine` is that name, and is absent for the metadata.
  *
  * Lines and values are JSON with a fixed order of fields, since etcd compares values as bytes. Integers in keys have
@@ -36,6 +37,7 @@ import type { ResultHashes } from '../../consensus/engine.js';
 import type { PackedPayloads } from '../../consensus/raft/entries.js';
 import type { Configuration } from '../../consensus/raft/messages.js';
 import { isIndexOrTerm, isWellPacked } from '../../consensus/raft/well-formed.js';
+import { isDefinitionName } from '../../consensus/storage/data-folder.js';
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { KeyRange, KeyValue } from './kv.js';
 
@@ -253,7 +255,9 @@ export function encodeBatch(logBatch: LogBatch, stateMachine?: string): Uint8Arr
   const { firstIndex, term, count, batch, previous, writer, changesRules, isForced, data } = logBatch;
   const line = { firstIndex, term, count, batch, previous, writer, isForced };
   const ofMetadata = changesRules ? { changesRules: line } : line;
-  const wrapped = stateMachine === undefined ? ofMetadata : { stateMachine, line };
+  // A definition's own format ends the earlier releases.
+  const ofMachine = changesRules && !isDefinitionName(stateMachine ?? null) ? { newRules: line } : { line };
+  const wrapped = stateMachine === undefined ? ofMetadata : { stateMachine, ...ofMachine };
   return Buffer.concat([encodeJson(wrapped), Uint8Array.of(NEWLINE), data]);
 }
 
@@ -261,7 +265,7 @@ export function decodeBatch(stored: KeyValue, stateMachine?: string): LogBatch {
   const { value } = stored;
   const lineEnd = value.indexOf(NEWLINE);
   const line = decodeJson({ key: stored.key, value: value.subarray(0, lineEnd) });
-  const changesRules = 'changesRules' in line;
+  const changesRules = 'changesRules' in line || 'newRules' in line;
   const { firstIndex, term, count, batch, previous, writer, isForced } = fieldsOf(line);
   // A copy that owns its buffer, so that its offsets are aligned and it can be posted.
   const data = new Uint8Array(value.subarray(lineEnd + 1));
@@ -283,7 +287,7 @@ export function decodeBatch(stored: KeyValue, stateMachine?: string): LogBatch {
 }
 
 function fieldsOf(line: Record<string, unknown>): Partial<Record<keyof LogBatch, unknown>> {
-  return line['changesRules'] ?? line['line'] ?? line;
+  return line['changesRules'] ?? line['newRules'] ?? line['line'] ?? line;
 }
 
 function checkOwner(owner: unknown, stateMachine: string | undefined): void {

@@ -5,11 +5,12 @@
 import { randomUUID } from 'node:crypto';
 import { must } from '../../base/errors/assert.js';
 import { packPayloads } from '../../consensus/raft/entries.js';
-import { sealRules } from '../../consensus/state-machine/envelope.js';
+import { RULES_WITH_TIMES, sealRules } from '../../consensus/state-machine/envelope.js';
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import { NEWEST_RULES, rulesSince } from '../../base/versions/rules.js';
 import { resolveAccess } from '../connect-options.js';
-import { get, put } from '../log/kv.js';
+import type { EtcdAccess } from '../etcd-access.js';
+import { get, put, unconditional } from '../log/kv.js';
 import { decodeHead, encodeBatch, encodeHead, headAfter, keys, logKey, type Head } from '../log/layout.js';
 import { withEtcdKeys, type EtcdKeys } from './etcd-keys.js';
 import type { EtcdPlace } from './migrate.js';
@@ -35,14 +36,22 @@ export async function upgradeRules(location: EtcdPlace): Promise<UpgradeReport> 
   return withEtcdKeys(resolveAccess(location), async (etcd) => {
     const { head, machine } = await readStateInEtcd(etcd, METADATA);
     const { rules } = machine.image();
-    if (rules < NEWEST_RULES) await append(etcd, head);
+    if (rules < NEWEST_RULES) await appendRules(etcd, head, NEWEST_RULES);
     return { from: rules, to: NEWEST_RULES, changes: rulesSince(rules) };
   });
 }
 
-async function append(etcd: EtcdKeys, end: Head): Promise<void> {
+/** Lets the envelopes of a state machine with bytes have a time. Earlier releases stop at this entry. */
+export function upgradeEnvelopes(access: EtcdAccess, stateMachine: string): Promise<void> {
+  return withEtcdKeys(access, async (etcd) => {
+    const { found } = await etcd.txn(unconditional(get(keys.head)));
+    await appendRules(etcd, decodeHead(found[0], stateMachine), RULES_WITH_TIMES, stateMachine);
+  });
+}
+
+async function appendRules(etcd: EtcdKeys, end: Head, rules: number, stateMachine?: string): Promise<void> {
   const writer = `upgrade ${randomUUID()}`;
-  const entry = packPayloads([sealRules(NEWEST_RULES)]);
+  const entry = packPayloads([sealRules(rules)]);
   let head = end;
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     const { index, term, batch: previous } = head;
@@ -52,13 +61,13 @@ async function append(etcd: EtcdKeys, end: Head): Promise<void> {
     }
     const location = { firstIndex: index + 1, term, previous, writer, batch: `${writer}/${attempt}` };
     const batch = { ...entry, ...location, changesRules: true };
-    const next = must(encodeHead(headAfter(batch)), 'a batch has entries');
+    const next = must(encodeHead(headAfter(batch), stateMachine), 'a batch has entries');
     const { succeeded, found } = await etcd.txn({
-      compare: [{ key: keys.head, value: encodeHead(head) }],
-      then: [put(keys.head, next), put(logKey(batch.firstIndex), encodeBatch(batch))],
+      compare: [{ key: keys.head, value: encodeHead(head, stateMachine) }],
+      then: [put(keys.head, next), put(logKey(batch.firstIndex), encodeBatch(batch, stateMachine))],
       else: [get(keys.head)],
     });
-    head = decodeHead(found[0]);
+    head = decodeHead(found[0], stateMachine);
     // The transaction may have been performed, and its response lost.
     if (succeeded || head.batch === batch.batch) return;
   }

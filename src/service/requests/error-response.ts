@@ -143,7 +143,8 @@ export function errorBody(error: unknown): ErrorBody {
 }
 
 export function errorStatus(error: unknown): ContentfulStatusCode {
-  return error instanceof ClusterError ? statusOf[error.code] : asRefusal(error).status;
+  if (!(error instanceof ClusterError)) return asRefusal(error).status;
+  return error.details['reason'] === 'alreadyProcessed' ? 409 : statusOf[error.code];
 }
 
 function asRefusal(error: unknown): Refusal {

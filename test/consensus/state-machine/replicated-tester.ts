@@ -9,6 +9,7 @@ import { sealEnvelope, sealOpening } from '../../../src/consensus/state-machine/
 import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { sessionOfUuid } from '../../../src/consensus/state-machine/request-id.js';
+import type { RequestIdLimits } from '../../../src/consensus/state-machine/request-id-table.js';
 import type { StateMachine } from '../../../src/consensus/state-machine/state-machine.js';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 
@@ -54,7 +55,7 @@ export interface Write extends Partial<Omit<Envelope, 'session'>> {
 /** Fingerprints are taken from the command, as a client would. */
 export function seal({ session, sequence, lowestUnanswered = 0, command = 'x', ...rest }: Write): Uint8Array {
   const fingerprint = rest.fingerprint ?? fingerprintOf(command);
-  const requestId = rest.requestId === undefined ? {} : { requestId: rest.requestId };
+  const requestId = rest.requestId === undefined ? {} : { requestId: rest.requestId, unixSeconds: rest.unixSeconds };
   const envelope = { session: sessionOf(session), sequence, lowestUnanswered, fingerprint, ...requestId };
   return sealEnvelope(envelope, encoder.encode(command));
 }
@@ -82,9 +83,13 @@ export interface ReplicatedTester {
   open(...sessions: number[]): void;
 }
 
-export function createReplicatedTester(maxSessions?: number, maxAnswers?: number): ReplicatedTester {
+export function createReplicatedTester(
+  maxSessions?: number,
+  maxAnswers?: number,
+  requestIds?: RequestIdLimits,
+): ReplicatedTester {
   const machine = createListMachine();
-  const state = createReplicatedState(hostUserMachine(machine), BOOTSTRAP, maxSessions, maxAnswers);
+  const state = createReplicatedState(hostUserMachine(machine), BOOTSTRAP, maxSessions, maxAnswers, requestIds);
   const tester: ReplicatedTester = {
     state,
     machine,

@@ -132,8 +132,8 @@ test('a folder whose log may hold newer rules has a format that programs without
 
   const own = { ...cluster, stateMachine: 'counter' };
   writeClusterFile(disk, DATA, own);
-  assert.is(allowNewestRules(disk, DATA, own), own, 'a state machine of the user has no versions');
-  assert.is(formatOf(), 1);
+  assert.is(allowNewestRules(disk, DATA, own).rules, 18, 'only the envelopes of a user have changed with a version');
+  assert.is(formatOf(), 2);
 });
 
 test('a crash while a node folder is made leaves a wiped node or a whole one', () => {
