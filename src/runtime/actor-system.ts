@@ -124,7 +124,8 @@ export function createActorSystem<Table extends ActorTable<Table>>(
     },
     crash: () => crash,
     close: async () => {
-      await Promise.all([...live].map((actor) => actor.release()));
+      // The last response of one actor may start another.
+      while (live.size > 0) await Promise.all([...live].map((actor) => actor.release()));
     },
   };
   return system;

@@ -10,6 +10,10 @@ import type {
   StateStoreControl,
   TransportLinkControl,
 } from '../../consensus/ports/messages.js';
+import type { ErrorValue } from '../../base/errors/errors.js';
+import type { Member } from '../../consensus/raft/messages.js';
+import type { HeldLock } from '../../consensus/storage/lock-file.js';
+import type { ClusterPlace, FolderRequest } from '../../consensus/storage/node-folders.js';
 
 /** What the metadata state machine needs, besides what every store does. */
 export interface MetadataStoreConfig extends StateStoreConfig {
@@ -20,8 +24,23 @@ export interface MetadataStoreConfig extends StateStoreConfig {
   readonly offsetVersions?: SharedArrayBuffer;
 }
 
+/** An error that is thrown in a thread would arrive without its code. */
+export type Outcome<Value> = { readonly value: Value } | { readonly error: ErrorValue };
+
+export interface FolderWorkActor {
+  config: HeldLock;
+  ports: never;
+  control: {
+    prepareNode(place: ClusterPlace, request: FolderRequest): Outcome<Member>;
+    removeNode(place: ClusterPlace, id: number): Outcome<void>;
+    removeLeftover(place: ClusterPlace, id: number): Outcome<void>;
+    wipeBroker(folder: string): Outcome<void>;
+  };
+}
+
 export interface ClusterActors {
   'raft-node': { config: RaftNodeConfig; ports: 'host' | 'store'; control: RaftNodeControl };
   'metadata-store': { config: MetadataStoreConfig; ports: 'host' | 'node'; control: StateStoreControl };
   'transport-link': { config: LinkConfig; ports: never; control: TransportLinkControl };
+  'folder-work': FolderWorkActor;
 }

@@ -7,6 +7,7 @@ import { must } from '../../base/errors/assert.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { createFilesInMemory, releaseFilesInMemory } from '../../consensus/storage/node-memory.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
+import type { NodeRequest } from '../../consensus/storage/node-folders.js';
 import type { ClusterStorage } from './cluster-storage.js';
 import { randomUuid } from '../../base/random/random-uuid.js';
 
@@ -23,28 +24,20 @@ export class ClusterMemory implements ClusterStorage {
   constructor(nodes: number) {
     this.nodes = Array.from({ length: nodes }, (_, position) => position + 1);
     this.lastNodeId = nodes;
-    this.bootstrap = { voters: this.nodes.map((id) => this.makeBlank(id)), learners: [] };
+    this.bootstrap = { voters: this.nodes.map((id) => this.#makeBlank(id)), learners: [] };
   }
 
-  memberOf(id: number): Member {
-    return this.#files.get(id)?.identity.member ?? this.makeBlank(id);
+  open(): Promise<ReadonlyMap<number, Member>> {
+    return Promise.resolve(new Map(this.bootstrap.voters.map((member) => [member.id, member])));
   }
 
-  makeBlank(id: number): Member {
-    this.removeNode(id);
-    const member = { id, incarnation: randomUuid() };
-    this.#files.set(id, createFilesInMemory({ clusterId: this.clusterId, member }));
-    return member;
+  prepare(_: unknown, { id, isBlank }: NodeRequest): Promise<Member> {
+    return Promise.resolve((isBlank ? undefined : this.#files.get(id)?.identity.member) ?? this.#makeBlank(id));
   }
 
-  addNode(id: number): Member {
-    return this.makeBlank(id);
-  }
-
-  removeNode(id: number): void {
-    const files = this.#files.get(id);
-    this.#files.delete(id);
-    if (files !== undefined) releaseFilesInMemory(files);
+  removeNode(_: unknown, id: number): Promise<void> {
+    this.#release(id);
+    return Promise.resolve();
   }
 
   filesOf({ id }: Member): NodeFiles {
@@ -52,6 +45,19 @@ export class ClusterMemory implements ClusterStorage {
   }
 
   close(): void {
-    for (const id of [...this.#files.keys()]) this.removeNode(id);
+    for (const id of [...this.#files.keys()]) this.#release(id);
+  }
+
+  #makeBlank(id: number): Member {
+    this.#release(id);
+    const member = { id, incarnation: randomUuid() };
+    this.#files.set(id, createFilesInMemory({ clusterId: this.clusterId, member }));
+    return member;
+  }
+
+  #release(id: number): void {
+    const files = this.#files.get(id);
+    this.#files.delete(id);
+    if (files !== undefined) releaseFilesInMemory(files);
   }
 }

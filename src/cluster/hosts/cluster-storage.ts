@@ -2,7 +2,9 @@
 import type { ClusterError } from '../../base/errors/errors.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
+import type { NodeRequest } from '../../consensus/storage/node-folders.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
+import type { FolderSystem } from './folder-work.js';
 
 export interface ClusterStorage {
   readonly clusterId: string;
@@ -17,16 +19,17 @@ export interface ClusterStorage {
   readonly nodes: readonly number[];
   /** The highest id ever assigned. */
   readonly lastNodeId: number;
-  /**
-   * The identity of the node's log. A node without a log becomes a new member with an empty one. Throws `CorruptLog`.
-   */
-  memberOf(id: number): Member;
-  /** Empties the node's log and makes the node a new member. */
-  makeBlank(id: number): Member;
-  /** Leaves nothing behind if it throws. */
-  addNode(id: number): Member;
-  removeNode(id: number): void;
-  /** The warning for stored snapshots that differ. Call it before `memberOf`, with which a node may adopt another's. */
+  /** Prepares all stored nodes for the start. Resolves with each one's identity, or with the reason why it has none. */
+  open(system: FolderSystem): Promise<ReadonlyMap<number, Member | ClusterError>>;
+  /** Resolves with the identity of the node's log. Rejects with `CorruptLog` and `StorageFailed`. */
+  prepare(system: FolderSystem, request: NodeRequest): Promise<Member>;
+  /** Adds a node to the stored ones. */
+  listNode?(id: number): void;
+  /** Takes a node off the stored ones while its files remain. If that fails, `removeNode` tries again. */
+  unlistNode?(id: number): void;
+  /** Call it once the node's threads have ended. */
+  removeNode(system: FolderSystem, id: number): Promise<void>;
+  /** The warning for stored snapshots that differ. Call it before `open`, with which a node may adopt another's. */
   compareSnapshots?(): Promise<string | null>;
   filesOf(member: Member): NodeFiles;
   /** Call it once all threads have ended. */

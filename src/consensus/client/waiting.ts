@@ -49,7 +49,7 @@ export class StartDeadline implements Deadline {
   limit: string;
   readonly advice = ADVICE.startTimeout;
   /** Null: there is a fixed limit. */
-  readonly #stepMs: number | null;
+  #stepMs: number | null;
   readonly #allowance: Allowance;
 
   constructor(limitMs: number | null, stepMs: number, signal: AbortSignal | null, what: string) {
@@ -73,6 +73,13 @@ export class StartDeadline implements Deadline {
     if (this.#stepMs === null) return;
     this.limit = stepLimitText(steps * this.#stepMs);
     this.#allowance.renew(steps * this.#stepMs);
+  }
+
+  /** Gives each step more time, beginning with the present one. A fixed limit stays. */
+  raiseStep(stepMs: number): void {
+    if (this.#stepMs === null || stepMs <= this.#stepMs) return;
+    this.#stepMs = stepMs;
+    this.advance();
   }
 
   /** Settles with `work`. Meanwhile it extends the deadline whenever `progress` has grown. */

@@ -25,6 +25,9 @@ const BEAT_MS = 500;
 const POLLS = 60;
 const POLL_INTERVAL_MS = 50;
 
+/** The tokens of locks that this process has given up, but whose files the disk has not let it delete. */
+const abandoned = new Set<string>();
+
 /** The real timers, even if a test framework replaces the global ones later. */
 const { setTimeout, setInterval, clearInterval } = globalThis;
 
@@ -70,7 +73,7 @@ async function vacancy(folder: string, checkWait: () => void): Promise<string | 
   for (;;) {
     const text = readText(path);
     if (text === null) return null;
-    const runs = ownerRuns(path, text);
+    const runs = [...abandoned].some((token) => text.includes(token)) ? false : ownerRuns(path, text);
     if (runs === false) return text;
     if (runs === null && (await staysSame(() => activityFingerprint(folder), checkWait))) return text;
     if (runs === true || readText(path) !== null) throw inUse(folder, ownerName(text));
@@ -154,14 +157,20 @@ function keep(held: HeldLock): FolderLock {
     lost,
     release() {
       clearInterval(timer);
-      try {
-        if (readText(held.path)?.includes(held.token) === true) removeFile(held.path);
-      } catch {
-        // The disk refuses to delete the file, for instance because it became read-only. The end of this process
-        // releases the lock anyway.
-      }
+      release(held);
     },
   };
+}
+
+/** If the disk refuses, for instance because it became read-only, this is repeated for the sake of other processes. */
+function release(held: HeldLock): void {
+  try {
+    if (readText(held.path)?.includes(held.token) === true) removeFile(held.path);
+    abandoned.delete(held.token);
+  } catch {
+    abandoned.add(held.token);
+    setTimeout(() => release(held), BEAT_MS).unref();
+  }
 }
 
 // ------------------------------------------------------------ files

@@ -38,7 +38,7 @@ interface LockContent extends ProcessIdentity {
 
 /** Writes a complete lock file under another name. */
 export function writeLockFile(path: string, token: string): void {
-  const file = fs.openSync(path, 'wx');
+  const file = fs.openSync(path, 'wx', 0o600);
   try {
     // Earlier releases look for `pid`. Without it they would refuse the folder instead of checking whether its owner
     // runs.

@@ -9,6 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Cluster } from '../../../src/index.js';
 import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
 import { nodeFolders, withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('members with files');
@@ -80,6 +81,7 @@ test('the next start uses the node again that was about to join and never became
       const { followers } = await leaderAndFollowers(cluster);
       for (const id of followers) await cluster.node(id).kill();
       const adding = codeOf(cluster.addNode({ timeoutMs: 20_000 }));
+      await eventually(() => cluster.nodeIds.includes(4), 'the new node');
       await cluster.stop();
       assert.is(await adding, 'Stopped');
     });

@@ -34,7 +34,7 @@ async function withSpawns(body: (spawned: Spawned) => Promise<void>): Promise<vo
   ClusterHost.prototype.open = function (this: ClusterHost) {
     const spawn = this.system.spawn.bind(this.system);
     this.system.spawn = (kind, options) => {
-      (Reflect.get(lists, kind) as unknown[]).push(options.config);
+      (Reflect.get(lists, kind) as unknown[] | undefined)?.push(options.config);
       return spawn(kind, options);
     };
     return open.call(this);

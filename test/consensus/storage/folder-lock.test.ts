@@ -3,7 +3,7 @@
  * again.
  */
 import { spawn } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import fs, { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import * as assert from 'uvu/assert';
@@ -176,6 +176,19 @@ test('the lock is still renewed under the fake timers of a test framework', asyn
     mock.timers.reset();
     lock?.release();
   }
+});
+
+test('a lock that the disk did not let go keeps nobody out once the disk works', async ({ folder }) => {
+  const releaseOnReadOnlyDisk = (lock: FolderLock): void => {
+    const refusals = (['rmSync', 'unlinkSync'] as const).map((name) =>
+      mock.method(fs, name, () => assert.unreachable('EROFS')),
+    );
+    lock.release();
+    for (const refusal of refusals) refusal.mock.restore();
+  };
+  releaseOnReadOnlyDisk(await lockFolder(folder));
+  releaseOnReadOnlyDisk(await lockFolder(folder));
+  await eventually(() => readdirSync(folder).length === 0, 'the lock to go');
 });
 
 test.run();

@@ -14,10 +14,10 @@ import type { Disturbance } from '../../../kafka/broker/faults/fault-messages.js
 import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
 import { ClusterError } from '../../../base/errors/errors.js';
 import type { BrokerInfo } from '../../../metadata/model.js';
-import { createNodeDisk } from '../../../consensus/storage/node-disk.js';
 import { createSharedDisk } from '../../../consensus/storage/shared-disk.js';
 import type { BrokerLinkFaults } from './broker-links.js';
 import type { BrokerMetrics } from '../cluster.js';
+import { inFolderThread, valueOf } from '../../hosts/folder-work.js';
 import type { NodeHost } from '../../hosts/node-host.js';
 import { createRemote, type Remote } from '../../../runtime/remote.js';
 import { askIfServing, RESPONSE_TIMEOUT_MS } from './broker-calls.js';
@@ -88,9 +88,10 @@ export class BrokerHost {
   }
 
   /** Starts and registers the broker. If that fails, the broker is left stopped, so that it can be launched again. */
-  async launch(): Promise<void> {
+  async launch(wipe = false): Promise<void> {
     this.#isLaunching = true;
     try {
+      if (wipe) await this.#wipe();
       await this.start();
       await this.register(this.#options.callTimeoutMs);
     } catch (error) {
@@ -143,10 +144,11 @@ export class BrokerHost {
   }
 
   /** Deletes the messages, so that the next incarnation starts empty. */
-  wipe(): void {
-    const { memory, lock, options } = this.#options.config;
-    const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
-    wipeLogs(disk, options.folder);
+  async #wipe(): Promise<void> {
+    const { system, config } = this.#options;
+    const { folder } = config.options;
+    if (config.memory !== null) wipeLogs(createSharedDisk(config.memory), folder);
+    else valueOf(await inFolderThread(system, must(config.lock, 'a lock'), (thread) => thread.wipeBroker(folder)));
   }
 
   /** Undoes changes to the broker's metadata record. Returns false if that requires a restart. */

@@ -13,7 +13,7 @@ import type { ActorSystem } from '../../../runtime/actor-system.js';
 import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../../../consensus/client/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../../consensus/client/start-options.js';
-import { callerDeadline, retryAfterStall, endsBy } from '../../../consensus/client/waiting.js';
+import { retryAfterStall, endsBy } from '../../../consensus/client/waiting.js';
 import { REAL_CLOCK } from '../../../base/time/clock.js';
 import type { TopicDefaults } from '../helpers/effective-settings.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
@@ -21,7 +21,7 @@ import { BrokerLinks } from './broker-links.js';
 import { MAX_RUNNING_BROKERS } from '../../../kafka/broker/settings/catalog.js';
 import { HEARTBEATS_PER_SESSION } from '../../../kafka/broker/shell.js';
 import type { BrokerPlan } from '../options/broker-plans.js';
-import { stepMs } from '../../hosts/cluster-folder.js';
+import { restartDeadline } from '../../hosts/step-time.js';
 import type { AddedBroker, BrokerHandle, BrokerLinkHandle, BrokerMetrics } from '../cluster.js';
 import { MAX_PORT } from '../options/listener-options.js';
 import type { NodeHost } from '../../hosts/node-host.js';
@@ -232,14 +232,11 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
 
   protected async restart(host: BrokerHost, options?: Wait & { wipe?: boolean }): Promise<void> {
     const { id } = host;
-    const deadline = callerDeadline(options, stepMs(this.#options.options.files), `broker ${id} to restart`, ['wipe']);
+    const deadline = restartDeadline(options, this.#options.options.files, `broker ${id} to restart`);
     const isWiped = readFlag(options, 'wipe');
     if (host.isRunning) throw invalid(`Broker ${id} is running. Kill or stop it first.`);
-    if (isWiped) {
-      host.wipe();
-      this.cleared.noteWipe();
-    }
-    await endsBy(this.track(host.launch()), deadline);
+    if (isWiped) this.cleared.noteWipe();
+    await endsBy(this.track(host.launch(isWiped)), deadline);
   }
 
   #create(index: number, plan: BrokerPlan): BrokerHost {

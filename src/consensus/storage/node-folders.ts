@@ -1,0 +1,106 @@
+/** Makes, fills and deletes the folders of nodes. It waits for their disks, so it runs in a `folder-work` thread. */
+import type { Configuration, Member } from '../raft/messages.js';
+import { adoptNewestSnapshot } from './adopt-snapshot.js';
+import { corruptLog } from './corrupt-log.js';
+import { makeNodeFolder, nodeFolder, readIdentity, removeNodeFolder } from './data-folder.js';
+import type { Disk } from './disk.js';
+import { createLogFiles, type LogFilesOptions } from './log-files.js';
+import { ClusterError } from '../../base/errors/errors.js';
+import { randomUuid } from '../../base/random/random-uuid.js';
+
+/** What a node needs before it starts. */
+export interface NodeRequest {
+  readonly id: number;
+  /** The node becomes a new member with an empty log. So does a node that has no log. */
+  readonly isBlank: boolean;
+  /** The old files are kept unless `needed` of the `stopped` voters still have theirs. */
+  readonly wipe?: { readonly needed: number; readonly stopped: readonly Member[] };
+  /** The nodes whose newest snapshot it may adopt. */
+  readonly sources?: readonly number[];
+}
+
+export interface ClusterPlace extends Pick<LogFilesOptions, 'durability'> {
+  readonly dataDir: string;
+  readonly clusterId: string;
+  readonly bootstrap: Configuration;
+}
+
+export interface FolderRequest extends NodeRequest {
+  /** The incarnation that the folder had when it was last read, or that a new cluster gives it. */
+  readonly incarnation: string | undefined;
+}
+
+export class NodeFolders {
+  readonly #disk: Disk;
+  readonly #place: ClusterPlace;
+  readonly #warn: (cause: string, message: string) => void;
+
+  constructor(disk: Disk, place: ClusterPlace, warn: (cause: string, message: string) => void) {
+    this.#disk = disk;
+    this.#place = place;
+    this.#warn = warn;
+  }
+
+  /** Returns the identity with which the node starts. Throws `CorruptLog` and `StorageFailed`. */
+  prepare({ id, incarnation, isBlank, wipe, sources = [] }: FolderRequest): Member {
+    const [disk, { dataDir, clusterId, bootstrap }] = [this.#disk, this.#place];
+    const folder = nodeFolder(dataDir, id);
+    if (wipe !== undefined && !this.#othersKeepState(wipe)) this.#setAside(id);
+    const stored = isBlank ? undefined : readIdentity(disk, dataDir, clusterId, id)?.member;
+    // The node may still be a voter, and there is no longer any record of what it acknowledged.
+    if (stored !== undefined && stored.incarnation !== (incarnation ?? stored.incarnation))
+      throw corruptLog(folder, 0, 'the folder is an older copy, from before the node was wiped');
+    const member = stored ?? this.#make({ id, incarnation: (isBlank ? incarnation : undefined) ?? randomUuid() });
+    const others = sources.map((other) => ({ disk, folder: nodeFolder(dataDir, other) }));
+    if (others.length > 0) adoptNewestSnapshot({ disk, folder, identity: { clusterId, member } }, others, bootstrap);
+    return member;
+  }
+
+  remove(id: number): void {
+    removeNodeFolder(this.#disk, this.#place.dataDir, id);
+  }
+
+  /** Deletes what a stop has left of a removed node. Throws `CorruptLog` for a folder of another cluster. */
+  removeLeftover(id: number): void {
+    readIdentity(this.#disk, this.#place.dataDir, this.#place.clusterId, id);
+    this.remove(id);
+  }
+
+  #make(member: Member): Member {
+    const [disk, { dataDir, clusterId, durability }] = [this.#disk, this.#place];
+    const identity = { clusterId, member };
+    makeNodeFolder(disk, dataDir, identity, (folder) => createLogFiles({ disk, folder, identity, durability }));
+    return member;
+  }
+
+  /** Every committed entry is in the log of at least one node of each majority. */
+  #othersKeepState({ needed, stopped }: NonNullable<NodeRequest['wipe']>): boolean {
+    return needed <= 0 || stopped.filter((member) => this.#hasFolder(member)).length >= needed;
+  }
+
+  #hasFolder({ id, incarnation }: Member): boolean {
+    const { dataDir, clusterId } = this.#place;
+    try {
+      return readIdentity(this.#disk, dataDir, clusterId, id)?.member.incarnation === incarnation;
+    } catch (error) {
+      if (error instanceof ClusterError) return false;
+      throw error;
+    }
+  }
+
+  /** Never replaces the folder of an earlier wipe. */
+  #setAside(id: number): void {
+    const [disk, { dataDir }] = [this.#disk, this.#place];
+    const folder = nodeFolder(dataDir, id);
+    if (disk.list(folder).length === 0) return;
+    let kept = `${folder}.wiped`;
+    for (let number = 1; disk.list(kept).length > 0; number += 1) kept = `${folder}.wiped.${number}`;
+    disk.rename(folder, kept);
+    disk.syncFolder(dataDir);
+    this.#warn(
+      kept,
+      `Node ${id} may have had the last copy of some writes, so the wipe kept its files as ${kept}. ` +
+        `To undo the wipe, stop the cluster and put that folder in the place of ${folder}.`,
+    );
+  }
+}
