@@ -31,6 +31,8 @@ export interface ClusterStorage {
   removeNode(system: FolderSystem, id: number): Promise<void>;
   /** The warning for stored snapshots that differ. Call it before `open`, with which a node may adopt another's. */
   compareSnapshots?(): Promise<string | null>;
+  /** Closes the data folder to earlier releases. The metadata's is closed when it is opened. Throws `StorageFailed`. */
+  allowNewestRules?(): void;
   filesOf(member: Member): NodeFiles;
   /** Call it once all threads have ended. */
   close(): void;

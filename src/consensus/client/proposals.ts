@@ -21,6 +21,7 @@ import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import { LoadGate, type LoadHost, type Overload } from './load-gate.js';
 import {
+  alreadyProcessed,
   beyondPendingCalls,
   forgotten,
   machineFailed,
@@ -53,6 +54,8 @@ export interface ProposalsHost extends LoadHost {
   readonly aborts: AbortWatch;
   /** Null: none known. */
   leaderId(): number | null;
+  /** The time for an envelope with a request id. Undefined while the log takes none. */
+  unixSeconds?(): number | undefined;
   /** The error for a call that was not sent in time. */
   neverSent(cause: Interruption): ErrorValue;
   /** Adds what is known about the cause. */
@@ -234,7 +237,9 @@ export class Proposals {
     const sequence = session.takeSequence();
     const { fingerprint, bytes } = command;
     const { requestId } = options;
-    const payload = sealEnvelope({ session: session.id, sequence, lowestUnanswered, fingerprint, requestId }, bytes);
+    const unixSeconds = requestId === undefined ? undefined : this.#host.unixSeconds?.();
+    const envelope = { session: session.id, sequence, lowestUnanswered, fingerprint, requestId, unixSeconds };
+    const payload = sealEnvelope(envelope, bytes);
     const write = new Write(this, { writer, session, sequence, payload }, options, settlement);
     if (options.isCounted === true)
       write.ticket = new Ticket(
@@ -323,7 +328,8 @@ export class Proposals {
     else if (refusal === 'forgotten') this.#fail(write, forgotten(write));
     else {
       this.#settle(write);
-      write.caller.settle(refusal === null ? write.form(index, result, write) : otherOperation(write));
+      if (refusal === null) write.caller.settle(write.form(index, result, write));
+      else write.caller.settle(refusal === 'alreadyProcessed' ? alreadyProcessed(write) : otherOperation(write));
     }
   }
 

@@ -35,7 +35,7 @@ import {
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
 import { MAX_DOWNLOADS, OvertakenReader } from './overtaken-reader.js';
-import { isOwnKey, overlapChecks, type OverlapCheck } from './own-keys.js';
+import { checkNoImport, isOwnKey, overlapChecks, type OverlapCheck } from './own-keys.js';
 import type { TrailingLog } from './trailing-log.js';
 
 /** The number of batches in one read is chosen to give about this many bytes, judging by the previous read. */
@@ -118,7 +118,7 @@ export class Joining {
 
   constructor(options: JoiningOptions) {
     this.#options = options;
-    this.#overlapChecks = overlapChecks(options.prefix);
+    this.#overlapChecks = [...overlapChecks(options.prefix), checkNoImport(options.prefix)];
   }
 
   begin(): void {

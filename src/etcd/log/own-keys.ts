@@ -41,6 +41,18 @@ export function overlapChecks(prefix: string): OverlapCheck[] {
   return checks;
 }
 
+/** A log that began there would have an empty state, and would keep the import from being repeated. */
+export function checkNoImport(prefix: string): OverlapCheck {
+  return {
+    txn: unconditional(get(keys.import, { keysOnly: true })),
+    refusal: ({ found }) =>
+      found.flat().length === 0
+        ? null
+        : `The etcd prefix ${prefix} has the keys of an unfinished restore, so a start would have an empty state. ` +
+          `If that conclave migrate no longer runs, repeat it. To start without the data, delete the key ${prefix}${keys.import}.`,
+  };
+}
+
 function checkOwnFolders(prefix: string): OverlapCheck {
   const reads = Object.keys(FOLDERS).map((folder) => get(folder, { to: afterAll(folder), limit: 1, keysOnly: true }));
   return {

@@ -3,7 +3,7 @@
  * @long Each cluster is a process of its own.
  */
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -14,7 +14,7 @@ import { connectStateMachine } from '../../../src/index.js';
 import { runCommand, startUp as up, type CommandResult } from '../../support/cli/command.js';
 import { runInProcess } from '../../support/cli/in-process.js';
 import { eventually } from '../../support/deadline.js';
-import { keysInEtcd, putInEtcd } from '../../support/etcd/etcd-gateway.js';
+import { keysInEtcd } from '../../support/etcd/etcd-gateway.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import slow from '../../support/machines/slow-machine.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
@@ -286,7 +286,6 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
     const { exitCode, stderr } = await older.ended;
     assert.is(exitCode, 1);
     assert.match(stderr, 'UnsupportedVersion');
-    assert.not.match(stderr, 'unfinished restore');
   } finally {
     for (const { child } of [older, newer]) child.kill();
     await Promise.all([older.ended, newer.ended]);
@@ -326,13 +325,11 @@ async function stop({ child, ended }: Awaited<ReturnType<typeof up>>): Promise<s
 }
 
 withEtcd('a process without the version in force is not ready, until upgrade --url', async ({ endpoints }) => {
-  await putInEtcd(endpoints[0] ?? '', '/alone/import', Buffer.from('{}').toString('base64'));
   const place = ['--engine=etcd', '--endpoints', endpoints.join(), '--prefix', '/alone'];
   const older = await up(...place, '--state-machine', till('v1'));
   await inProcess('call', 'tip', '--url', older.url, '--timeout=60s');
   const firstStart = await stop(older);
   assert.match(firstStart, 'Created a new state under the prefix /alone/');
-  assert.match(firstStart, 'unfinished restore');
   const newer = await up(...place, '--state-machine', till('v2Alone'), '--token=secret');
   let secondStart: string;
   try {
@@ -436,15 +433,13 @@ withEtcd('with nothing to upgrade, the command saves nothing, and it ignores CON
   assert.is((await service.status()).snapshotIndex, index);
 });
 
-test('up says that it has created a state, and warns of an unfinished restore and of refused names', async () => {
-  const data = join(folder, 'unfinished');
-  mkdirSync(join(data, 'node-1.new'), { recursive: true });
+test('up says that it has created a state, and warns of refused names', async () => {
+  const data = join(folder, 'created');
   const module = write('seats.mjs', `export { default } from '${SEATS_MODULE.href}?v2';`);
   const service = await up('--nodes=1', '--data', data, '--state-machine', module);
   const refusal = await inProcess('upgrade', '--url', service.url);
   const stderr = await stop(service);
-  for (const text of [`Created a new state in ${data}`, 'unfinished restore', '"fee" of swap()'])
-    assert.match(stderr, text);
+  for (const text of [`Created a new state in ${data}`, '"fee" of swap()']) assert.match(stderr, text);
   assert.match(refusal.stderr, 'Raft nodes upgrade when they start');
 });
 
