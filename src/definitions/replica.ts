@@ -36,6 +36,7 @@ import {
   initialState,
   missingVersion,
   planUpgrade,
+  refuseRenamedField,
   requireVersion,
   versionOf,
   type DeclaredState,
@@ -132,6 +133,8 @@ export class DefinedReplica implements Replica<object> {
     if (inForce.version > versionOf(this.#definition)) throw missingVersion(this.#definition, inForce.version);
     // Such a snapshot is older than every command, so this replica has run none.
     if (state === null) return;
+    // Only at a start: a running process must follow the snapshots of the others.
+    if (this.#isNew) refuseRenamedField(this.#definition, inForce.version, declared);
     // A state without its definition can still be migrated.
     const running = findVersion(this.#definition, inForce.version);
     this.#replaceState(running === undefined ? { declared, state } : adopt(running, { declared, state }));

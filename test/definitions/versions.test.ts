@@ -57,23 +57,24 @@ test("a new log starts with its version's own state, unless other processes may 
   assert.is(definedOf(v1()).prepareUpgrade(false), null);
 });
 
-function warningsOfUpgrade(migrate: (state: object) => { cents: number }): string[] {
-  const replica = defineStateMachine({ ...v2, migrate })();
-  const warnings: string[] = [];
-  definedOf(replica).warnWith((_, message) => warnings.push(message));
-  assert.ok(definedOf(replica).prepareUpgrade(true));
-  return warnings;
-}
-
-test('a migration whose two trials differ gets a warning before it is logged, and is not refused', () => {
+test('a migration whose two trials differ is refused, but replays if it is in the log', () => {
   let runs = 0;
-  assert.equal(
-    warningsOfUpgrade(() => ({ cents: 5 })),
-    [],
-  );
-  assert.match(warningsOfUpgrade(() => ({ cents: (runs += 1) })).join(), /migrate\(\) twice.*differ at state\.cents/);
+  const replicaWith = (migrate: () => { cents: number }) => defineStateMachine({ ...v2, migrate })();
+  const unstable = replicaWith(() => ({ cents: (runs += 1) }));
+  assert.throws(() => upgrade(unstable), /migrate\(\) twice.*differ at state\.cents.*Version 1 stays/);
   const throwsLater = () => ({ cents: (runs += 1) === 3 ? 0 : Number(BigInt(0.5)) });
-  assert.match(warningsOfUpgrade(throwsLater).join(), /only the second run threw/);
+  assert.throws(() => upgrade(replicaWith(throwsLater)), /only the second run threw/);
+  unstable.apply(upgrade(v2()), AT);
+  assert.is(definedOf(unstable).version(), 2);
+});
+
+test('an upgrade that keeps a call without its args is refused, but such a version starts once it is in force', () => {
+  const first = defineStateMachine({ ...v1, args: { tip: {} } });
+  const second = defineStateMachine({ ...v1, version: 2, previous: first });
+  assert.throws(() => upgrade(second()), /refused.*has no args for tip\(\).*Version 1 stays/);
+  const upgraded = defineStateMachine({ ...second, args: first.args })();
+  upgrade(upgraded);
+  assert.is(definedOf(restoredFrom(upgraded.snapshot(), second)).prepareUpgrade(true), null);
 });
 
 test('the hash of a migration covers what migrate returns, but no field that state() adds', () => {
@@ -143,38 +144,40 @@ test('a new version that drops a stored field needs migrate', () => {
   assert.throws(() => upgrade(replica), /lacks the stored field state\.euros\. Add migrate.*Version 1 stays/);
 });
 
-test('an upgrade warns of a stored collection whose type the new version has changed', () => {
-  const first = defineStateMachine({
-    name: 'polls',
-    state: () => ({ polls: {} as unknown }),
-    commands: { touch: () => 0 },
-    queries: {},
-  });
-  const warningsOf = (polls: unknown, migrate?: (state: { polls: unknown }) => { polls: unknown }) => {
+test('an upgrade is refused if a collection would not have its declared type', () => {
+  const refusalOf = (stored: unknown, polls: unknown, migrate?: (state: { polls: unknown }) => { polls: unknown }) => {
+    const first = defineStateMachine({ name: 'polls', state: () => ({ polls: stored }), commands: {}, queries: {} });
     const second = defineStateMachine({ ...first, version: 2, previous: first, state: () => ({ polls }), migrate });
-    const replica = restoredFrom(first().snapshot(), second);
-    const warnings: string[] = [];
-    definedOf(replica).warnWith((_, message) => warnings.push(message));
-    upgrade(replica);
-    return warnings.join('\n');
+    try {
+      return upgrade(restoredFrom(first().snapshot(), second)) && '';
+    } catch (error) {
+      return String(error);
+    }
   };
+  assert.match(refusalOf({}, new Map()), /state\.polls would have the type Object.*declares Map.*migrate/);
   assert.match(
-    warningsOf(new Map()),
-    /^.*state\.polls has the type Object.*version 2 declares Map.*further version.*$/,
-  );
-  assert.match(
-    warningsOf([], (state) => state),
+    refusalOf({}, [], (state) => state),
     'declares Array',
   );
-  assert.is(
-    warningsOf(new Map(), () => ({ polls: new Map() })),
-    '',
-  );
-  assert.is(
-    warningsOf(new Map(), () => ({ polls: null })),
-    '',
-  );
-  for (const polls of [{}, null]) assert.is(warningsOf(polls), '');
+  assert.match(refusalOf({ open: new Set() }, { open: [] }), /state\.polls\.open would have the type Set/);
+  for (const polls of [new Map(), null])
+    assert.is(
+      refusalOf({}, new Map(), () => ({ polls })),
+      '',
+    );
+  for (const polls of [{}, null]) assert.is(refusalOf({}, polls), '');
+  assert.is(refusalOf({ json: {} }, { json: [] }), '');
+});
+
+test('a renamed field refuses a start, but not a replica that runs', () => {
+  const renamed = defineStateMachine({ ...v2, version: 1, previous: undefined, migrate: undefined });
+  const refusal = /state\.euros, but .* state\.cents instead.*migrate\(\)/;
+  assert.throws(() => restoredFrom(snapshotWith(70), renamed), refusal);
+  assert.throws(() => restoredFrom(snapshotWith(70), defineStateMachine({ ...v2, previous: renamed })), refusal);
+  const running = renamed();
+  command(running, 'pay', 1);
+  running.restore(snapshotWith(70));
+  assert.equal(running.state(), { cents: 0, euros: 70 });
 });
 
 test('a stored field that the same version has dropped is kept, with a warning', () => {
@@ -186,7 +189,7 @@ test('a stored field that the same version has dropped is kept, with a warning',
     assert.is(Reflect.get(replica.state(), 'euros'), 70);
     return warnings.join();
   };
-  assert.match(warningsOf(defineStateMachine({ ...v2, version: 1, previous: undefined, migrate: undefined })), 'euros');
+  assert.match(warningsOf(defineStateMachine({ name: 'till', state: () => ({}), commands: {} })), 'euros');
   assert.equal([warningsOf(v1), warningsOf(v2), warningsOf(v2Alone)], ['', '', '']);
 });
 

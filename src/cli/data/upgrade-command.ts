@@ -1,9 +1,9 @@
-/** `conclave upgrade`: its options, and its request to a running process. `upgrade.ts` has the forms that use etcd. */
+/** `conclave upgrade`: its options, and its request to a running process. `upgrade.ts` has the form that uses etcd. */
 
 import { Command, Option } from 'commander';
 import { counted } from '../../base/text/words.js';
 import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.js';
-import { outputOption, stateMachineOption, type OutputFormat } from '../options.js';
+import { outputOption, type OutputFormat } from '../options.js';
 import type { UpgradeResponse } from '../../service/routes/upgrade-route.js';
 import { ExitCode, remark, usageError } from '../errors.js';
 import { ServiceError } from '../remote/remote.js';
@@ -17,12 +17,9 @@ export interface UpgradeRequest {
   command: 'upgrade';
   etcd: EtcdTarget;
   output: OutputFormat;
-  stateMachine?: URL;
 }
 
-type ParsedUpgrade = ParsedEtcdOptions &
-  Partial<ParsedSource> &
-  Pick<UpgradeRequest, 'output' | 'stateMachine'> & { dryRun?: true };
+type ParsedUpgrade = ParsedEtcdOptions & Partial<ParsedSource> & Pick<UpgradeRequest, 'output'> & { dryRun?: true };
 
 const HELP = `
 Examples:
@@ -34,19 +31,17 @@ First restart every process of the prefix with the new code, and make a backup. 
 older code stop at the upgrade. Data folders and new prefixes do not need this command.
 
 For your own state machine, pass the --url of any of its processes, which then puts its version
-in force. With --state-machine instead, this command runs migrate() itself, so its own code and
-environment count. With neither, it upgrades the rules of Kafka's metadata, and changes no data.`;
+in force. Without --url, it upgrades the rules of Kafka's metadata, and changes no data.`;
 
 export function upgradeCommand(ask: (request: UpgradeRequest | RemoteRequest) => void): Command {
   const command = new Command('upgrade')
     .description("put the newest metadata rules, or your state machine's version, in force on a prefix of etcd")
     .addOption(new Option('--url <url>', 'URL of a running process (CONCLAVE_URL is ignored)').argParser(parseUrl))
-    // Parsed later, since a wrong CONCLAVE_TOKEN must not refuse the other forms.
+    // Parsed later, since a wrong CONCLAVE_TOKEN must not refuse the other form.
     .addOption(new Option('--token <token>', 'with --url: its token, if it requires one').env('CONCLAVE_TOKEN'))
     .option('--dry-run', 'with --url: only try migrate(), and exit with 1 if it fails or warns')
     .addOption(optionalTimeout('with --url, for the whole command'));
   return addEtcdOptions(command, 'etcd')
-    .addOption(stateMachineOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action((options: ParsedUpgrade) =>
@@ -58,14 +53,12 @@ function throughEtcd(options: ParsedUpgrade, command: Command): UpgradeRequest {
   if (options.dryRun === true) throw usageError('--dry-run needs --url.');
   const misplaced = ['token', 'timeout'].find((name) => command.getOptionValueSource(name) === 'cli');
   if (misplaced !== undefined) throw usageError(`--${misplaced} needs --url.`);
-  const { output, stateMachine } = options;
-  return { command: 'upgrade', etcd: etcdTarget(options), output, ...(stateMachine && { stateMachine }) };
+  return { command: 'upgrade', etcd: etcdTarget(options), output: options.output };
 }
 
 function throughProcess(options: ParsedUpgrade, url: string): RemoteRequest {
-  const misplaced = options.stateMachine === undefined ? givenEtcdFlag(options) : '--state-machine';
-  if (misplaced !== undefined)
-    throw usageError(`The process at --url uses its own state machine and etcd. Remove ${misplaced}.`);
+  const misplaced = givenEtcdFlag(options);
+  if (misplaced !== undefined) throw usageError(`The process at --url uses its own etcd. Remove ${misplaced}.`);
   return onRunningCluster(
     { ...options, url, token: parseToken(options.token ?? '') },
     options.dryRun === true ? askToTry : askToUpgrade,
@@ -108,11 +101,11 @@ function describePrefix(url: string, change: VersionChange): string {
   return `the prefix of ${url} ${describeVersionChange(change)}${hint}`;
 }
 
-export interface VersionChange {
+interface VersionChange {
   readonly from: number;
   readonly to: number;
 }
 
-export function describeVersionChange({ from, to }: VersionChange): string {
+function describeVersionChange({ from, to }: VersionChange): string {
   return from === to ? `already has version ${to}` : `now has version ${to}; it had version ${from}`;
 }

@@ -68,8 +68,9 @@ export interface NodeStoreOptions extends Hosted {
   /** Wraps `machine`, and has restored the newest snapshot of `snapshotStore`. */
   readonly state: Pick<
     ReplicatedState,
-    'appliedIndex' | 'appliedTerm' | 'takesTimes' | 'applyRuns' | 'keptResult' | 'capture' | 'restore'
-  >;
+    'appliedIndex' | 'appliedTerm' | 'applyRuns' | 'keptResult' | 'capture' | 'restore'
+  > &
+    Partial<Pick<ReplicatedState, 'takesTimes'>>;
   readonly snapshotStore: SnapshotStore;
   readonly snapshotTarget: SnapshotTarget;
   /** A snapshot is due after this many applied entries. */
@@ -81,8 +82,6 @@ export interface NodeStoreOptions extends Hosted {
   readonly postHost: Post;
   /** Whether results are compared with those of the other processes of a shared log. */
   readonly checksResults?: boolean;
-  /** True: only a caller begins a snapshot, so that this store's state does not replace that of a service. */
-  readonly snapshotsOnlyOnRequest?: boolean | undefined;
   /** Where a definition's results are recorded, so that a replay can be compared with them. */
   readonly resultFile?: ResultFile | undefined;
   /** The log indexes of the backups that were saved after a differing replay. */
@@ -114,7 +113,6 @@ export class NodeStore {
   readonly #tracer: WriteTracer | null;
   readonly #checks: StoreChecks;
   readonly #resent: ResentWrites;
-  readonly #snapshotsOnlyOnRequest: boolean;
   readonly #pullAgainBytes: number;
   readonly #maxUnsplitEntries: number;
   readonly #beginSlice: ReadQueueOptions['beginSlice'];
@@ -155,7 +153,6 @@ export class NodeStore {
       resultFile: options.resultFile,
       setDivergence: (refusal) => this.snapshots.setDivergence(refusal),
     });
-    this.#snapshotsOnlyOnRequest = options.snapshotsOnlyOnRequest === true;
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
     this.#maxUnsplitEntries = options.maxUnsplitEntries;
     this.#beginSlice = options.beginSlice;
@@ -295,9 +292,7 @@ export class NodeStore {
     this.#publisher?.applied(this.#state.appliedIndex);
     this.#postResults(answer ? results : this.#resent.among(results));
     this.#pullAgain(bytesOf(runs));
-    this.snapshots.suspend(
-      this.#snapshotsOnlyOnRequest || this.#checks.isReplayInDoubt(this.#state.appliedIndex, replayEnd),
-    );
+    this.snapshots.suspend(this.#checks.isReplayInDoubt(this.#state.appliedIndex, replayEnd));
     // A replay is no write, so that a start with the wrong code does not make its state permanent.
     const writeIndex = this.#machine.definition?.lastWriteIndex() ?? 0;
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
@@ -306,7 +301,7 @@ export class NodeStore {
   }
 
   #announceTimes(): void {
-    if (!this.#isHostAwaitingTimes || !this.#state.takesTimes) return;
+    if (!this.#isHostAwaitingTimes || this.#state.takesTimes !== true) return;
     this.#isHostAwaitingTimes = false;
     this.#host.post({ kind: 'timesAllowed' });
   }

@@ -174,8 +174,6 @@ export interface StateStoreConfig {
   readonly keepsRules?: true;
   /** The option `compareResults` of a user's state machine. */
   readonly checksResults?: boolean;
-  /** See `NodeStoreOptions`. */
-  readonly snapshotsOnlyOnRequest?: boolean | undefined;
 }
 
 // ---------------------------------------------------------------- control planes (comlink)

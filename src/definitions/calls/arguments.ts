@@ -48,7 +48,7 @@ export function schemasOf(
   return args !== undefined && Object.hasOwn(args, call) ? args[call] : undefined;
 }
 
-/** A warning about the calls that have `args` only in an earlier version, or null. */
+/** Sentences about the calls that have `args` only in an earlier version, or null. */
 export function describeLostChecks(definition: AnyDefinition): string | null {
   const versions = versionsOf(definition);
   const lost = callNamesOf(definition).filter((call) => versions.findIndex((each) => schemasOf(each, call)) > 0);

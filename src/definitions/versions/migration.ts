@@ -4,12 +4,13 @@ import type { Warn } from '../../consensus/state-machine/state-machine.js';
 import { messageOf } from '../../base/errors/errors.js';
 import { isPlainObject } from '../../base/input/objects.js';
 import { asSentence } from '../../base/text/words.js';
+import { describeLostChecks } from '../calls/arguments.js';
 import { findDroppedField } from './added-fields.js';
 import type { AnyDefinition } from '../definition.js';
 import { findDifference } from '../values/difference.js';
 import { compositeOf, hasItems, itemsOf } from '../values/items.js';
 import { copyToStore, warnOfLostFields } from '../values/lost-fields.js';
-import { copyValue, kindOf, rootPath } from '../values/values.js';
+import { childPath, copyValue, formatPath, kindOf, rootPath, type Path } from '../values/values.js';
 import { adopt, initialState, requireVersion, versionOf, type DeclaredState, type Upgrade } from './versions.js';
 
 const STATE = rootPath('state');
@@ -33,40 +34,52 @@ export interface MigrationOptions {
   readonly warn: Warn;
 }
 
-/** Throws if a migration does, and warns if two runs give different states. */
+/** Throws if a migration does, or if the upgrade would do harm. A logged upgrade is never refused for the latter. */
 export function tryMigration(upgrade: Upgrade, options: MigrationOptions): void {
-  const first = migrate(upgrade, options, 'first trial');
-  warnOfOtherTypes(first.state, requireVersion(options.definition, upgrade.to), options.warn);
-  if (stepsOf(upgrade, options.definition).every((step) => step.migrate === undefined)) return;
+  const target = requireVersion(options.definition, upgrade.to);
+  const { state } = migrate(upgrade, options, 'first trial');
+  const problem =
+    describeOtherType(state, initialState(target).state, STATE) ??
+    describeSecondTrial(state, upgrade, options) ??
+    describeLostChecks(target);
+  if (problem === null) return;
+  const stays = `Version ${String(upgrade.from)} stays in force.`;
+  throw new Error(`The upgrade of "${target.name}" to version ${upgrade.to} was refused. ${problem} ${stays}`);
+}
+
+/** Null if it gives the same state. */
+function describeSecondTrial(first: object, upgrade: Upgrade, options: MigrationOptions): string | null {
+  if (stepsOf(upgrade, options.definition).every((step) => step.migrate === undefined)) return null;
   let difference: string;
   try {
-    const path = findDifference(first.state, migrate(upgrade, options, 'second trial').state, STATE);
-    if (path === null) return;
+    const path = findDifference(first, migrate(upgrade, options, 'second trial').state, STATE);
+    if (path === null) return null;
     difference = `their results differ at ${path}`;
   } catch {
     difference = 'only the second run threw';
   }
-  options.warn(
-    'two trials that differ',
-    `The upgrade of "${options.definition.name}" to version ${upgrade.to} ran migrate() twice on the same state, and ${difference}. ` +
-      'So replicas and replays can get different states. Compute the new state from the old state alone.',
+  return (
+    `It ran migrate() twice on the same state, and ${difference}. ` +
+    'So replicas and replays would get different states. Compute the new state from the old state alone.'
   );
 }
 
-/** A top-level field whose collection differs from that in `state()` probably lacks its conversion. */
-function warnOfOtherTypes(state: object, definition: AnyDefinition, warn: Warn): void {
-  for (const [name, initial] of Object.entries(initialState(definition).state)) {
-    const stored: unknown = Reflect.get(state, name);
-    if (!hasItems(stored) || !hasItems(initial)) continue;
-    const found = kindOf(stored, STATE);
-    const declared = kindOf(initial, STATE);
-    if (found === declared) continue;
-    warn(
-      `the type of state.${name}`,
-      `After the upgrade, state.${name} has the type ${found}, but state() of version ${versionOf(definition)} declares ${declared}. ` +
-        'If your commands need that type, convert the field with migrate in a further version, since an upgrade runs only once.',
-    );
+/**
+ * A field whose collection differs from that in `state()` lacks its conversion. Below the top level, an array may stand
+ * for an object and the reverse, since commands often store any JSON there.
+ */
+function describeOtherType(state: object, initial: object, parent: Path): string | null {
+  for (const [name, declared] of Object.entries(initial)) {
+    const stored: unknown = Object.hasOwn(state, name) ? Reflect.get(state, name) : undefined;
+    if (!hasItems(stored) || !hasItems(declared)) continue;
+    const path = childPath(parent, initial, name);
+    const [found, wanted] = [kindOf(stored, path), kindOf(declared, path)];
+    if (found !== wanted && (parent === STATE || [found, wanted].some((kind) => kind === 'Map' || kind === 'Set')))
+      return `${formatPath(path)} would have the type ${found}, but state() declares ${wanted}. Convert that field in migrate().`;
+    const nested = found === 'Object' && wanted === 'Object' ? describeOtherType(stored, declared, path) : null;
+    if (nested !== null) return nested;
   }
+  return null;
 }
 
 /**

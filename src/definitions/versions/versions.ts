@@ -74,6 +74,24 @@ export function adopt(definition: AnyDefinition, stored: DeclaredState): Declare
   return { declared, state: withAddedFields(stored.state, stored.declared, state) as object };
 }
 
+/**
+ * Throws if the snapshot and its version each declare a top-level field that the other lacks. One of these alone is an
+ * added or a dropped field, which a rollback needs.
+ */
+export function refuseRenamedField(definition: AnyDefinition, version: number, stored: DeclaredFields): void {
+  const running = findVersion(definition, version);
+  if (running === undefined || stored === null) return;
+  const present = Object.keys(initialState(running).state);
+  const dropped = [...stored.keys()].find((name) => !present.includes(name));
+  const added = present.find((name) => !stored.has(name));
+  if (dropped === undefined || added === undefined) return;
+  throw new Error(
+    `The snapshot has the field state.${dropped}, but state() of version ${version} of "${definition.name}" has state.${added} instead, which would start empty. ` +
+      'If that is a renamed field, keep the former code as previous, and convert the field in the migrate() of a new version. ' +
+      'Otherwise the snapshot belongs to another service.',
+  );
+}
+
 /** The first entry of a new log. */
 export function firstUpgrade(definition: AnyDefinition): Upgrade {
   const commands = definition.version === undefined ? null : Object.keys(definition.commands);

@@ -14,15 +14,12 @@ import { connectStateMachine } from '../../../src/index.js';
 import { runCommand, startUp as up, type CommandResult } from '../../support/cli/command.js';
 import { runInProcess } from '../../support/cli/in-process.js';
 import { eventually } from '../../support/deadline.js';
-import { keysInEtcd } from '../../support/etcd/etcd-gateway.js';
-import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import slow from '../../support/machines/slow-machine.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { ask, codeIn, withService } from '../../support/service/service.js';
 import { SEATS_MODULE } from '../../support/machines/seats-machine.js';
 import { moduleOf, v1, type v2 } from '../../support/machines/till.js';
-import { whileWriting } from '../../support/clusters.js';
 
 const test = suite('up --state-machine');
 const withEtcd = onEtcd(test, 'a state machine of the command on etcd', { size: 1 });
@@ -274,9 +271,8 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
       const { stderr } = await inProcess('call', name, '--url', newer.url);
       assert.match(stderr, /is in force.* conclave upgrade --url/);
     }
-    const upgraded = await conclave('upgrade', ...place, '--state-machine', till('v2'));
+    const upgraded = await conclave('upgrade', '--url', newer.url);
     assert.match(upgraded.stdout, 'now has version 2; it had version 1', upgraded.stderr);
-    assert.match(String(await keysInEtcd(endpoints[0] ?? '', '/till/')), /snapshot/, 'previous can be removed');
     assert.equal(
       [await call('tip', { requestId: 'tip' }), await call('tip'), await call('cents')],
       [1, 'CallNotFound', 100],
@@ -292,25 +288,8 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
   }
 });
 
-withEtcd('upgrade changes nothing if its own replay has diverged', async ({ endpoints }) => {
-  const options = { engine: 'etcd', endpoints, prefix: '/ledger', proposalTimeoutMs: 60_000 } as const;
-  await using service = await connectStateMachine({ ...options, stateMachine: ledgerAt() });
-  const client = service.client(ledger);
-  // After a large snapshot, the next one is not due for a long time.
-  await client.fill(5_000);
-  await service.takeSnapshot();
-  const { index } = await client.add(1);
-  const hashKeys = () => keysInEtcd(endpoints[0] ?? '', '/ledger/result-hashes/');
-  await eventually(async () => (await hashKeys()).some((key) => key.endsWith(String(index))), 'the hash of the result');
-  const changed = write('changed.mjs', `export { default } from '${ledgerAt('version=2&refused=1').href}';`);
-  const place = ['--endpoints', endpoints.join(), '--prefix', '/ledger'];
-  const { exitCode, stderr } = await conclave('upgrade', ...place, '--state-machine', changed);
-  assert.match(stderr, 'Nothing was upgraded');
-  assert.equal([exitCode, await client.amounts(), (await service.status()).version], [1, [1], 1]);
-});
-
 withEtcd('upgrade refuses a prefix without a log, and creates none', async ({ endpoints }) => {
-  const words = ['upgrade', '--endpoints', endpoints.join(), '--prefix', '/typo', '--state-machine', till('v2')];
+  const words = ['upgrade', '--endpoints', endpoints.join(), '--prefix', '/typo'];
   for (const attempt of ['first', 'second']) {
     const { exitCode, stdout, stderr } = await conclave(...words);
     assert.is(exitCode, 1, `${attempt}: ${stdout}`);
@@ -395,14 +374,11 @@ withEtcd(
           await upgradeAfter(12, '--dry-run'),
           /^1 .*warning: migrate\(\) calls Math.random.*\n.*13 is unlucky/,
         );
-        assert.match(
-          await upgradeAfter(1, '--dry-run'),
-          /^1 .*gave 2 warnings[^]*Math\.random[^]*differ at state\.salt/,
-        );
+        assert.match(await upgradeAfter(1, '--dry-run'), /^1 [^]*differ at state\.salt/);
         const headers = { Authorization: 'Bearer caller' };
         assert.is((await ask(service, 'POST /v1/upgrade/dry-run', { headers })).status, 403);
         assert.is((await ask(service, 'POST /v1/calls/refund', { headers })).status, 400, 'a call of a later version');
-        assert.match(await upgradeAfter(1, '-o', 'json'), /^0 {"from":1,"to":2}\n.*Math\.random.*\n.*state\.salt/);
+        assert.match(await upgradeAfter(1, '-o', 'json'), /^1 [^]*state\.salt.*Version 1 stays/);
       },
     );
     const { exitCode, stderr } = await inProcess('upgrade', '--dry-run', '--prefix=/tried');
@@ -410,27 +386,14 @@ withEtcd(
   },
 );
 
-withEtcd('with nothing to upgrade, the command saves nothing, and it ignores CONCLAVE_URL', async ({ endpoints }) => {
-  const options = {
-    engine: 'etcd',
-    endpoints,
-    prefix: '/busy',
-    proposalTimeoutMs: 60_000,
-    snapshotEntries: 1e6,
-  } as const;
-  await using service = await connectStateMachine({ ...options, stateMachine: ledgerAt() });
-  await service.client(ledger).fill(5_000);
-  const { index } = await service.takeSnapshot();
-  const module = write('same.mjs', `export { default } from '${ledgerAt().href}';`);
-  const words = ['upgrade', '--endpoints', endpoints.join(), '--prefix', '/busy', '--state-machine', module];
-  const { stdout, stderr } = await whileWriting(
-    () => service.client(ledger).add(1),
-    () => runCommand(words, { CONCLAVE_URL: 'no url', CONCLAVE_TOKEN: 'no token' }),
-  );
-  assert.match(stdout, 'already has version 1', stderr);
-  assert.match(stderr, 'own code and environment count');
-  await service.client(ledger).add(1);
-  assert.is((await service.status()).snapshotIndex, index);
+withEtcd('upgrade runs no module itself, and ignores CONCLAVE_URL', async ({ endpoints }) => {
+  await (
+    await connectStateMachine({ engine: 'etcd', endpoints, prefix: '/own', stateMachine: moduleOf('v1') })
+  ).close();
+  const words = ['upgrade', '--endpoints', endpoints.join(), '--prefix', '/own'];
+  assert.is((await inProcess(...words, '--state-machine', till('v2'))).exitCode, 2);
+  const { stderr } = await runCommand(words, { CONCLAVE_URL: 'no url', CONCLAVE_TOKEN: 'no token' });
+  assert.match(stderr, 'pass only the --url of one of its processes');
 });
 
 test('up says that it has created a state, and warns of refused names', async () => {

@@ -12,7 +12,6 @@ import { withCluster } from '../../support/clusters.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { seats, seats2, SEATS_MODULE } from '../../support/machines/seats-machine.js';
 import { ask, withService } from '../../support/service/service.js';
-import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('service: arguments by name');
 const withEtcd = onEtcd(test, 'arguments by name on etcd', { size: 1 });
@@ -61,17 +60,18 @@ test('wrong names and values are refused, and inherited properties are no argume
     }),
   ));
 
-test('a retry may use either form after an upgrade, whose start names the call that has lost its checks', async () => {
+test('a retry may use either form after an upgrade', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'conclave-named-'));
-  const warnings = await warningsOf(async () => {
+  try {
     await withCluster('version 1', { nodes: 1, dataDir, ...V1 }, (runner) =>
       withService({ name: 'seats', definition: seats, runner }, {}, beforeUpgrade),
     );
     await withCluster('version 2', { nodes: 1, dataDir, ...V2 }, (runner) =>
       withService({ name: 'seats', definition: seats2, runner }, {}, afterUpgrade),
     );
-  }).finally(() => rmSync(dataDir, { recursive: true }));
-  assert.equal(warnings.join().match(/has no args.*?, so/g), ['has no args for note(), so']);
+  } finally {
+    rmSync(dataDir, { recursive: true });
+  }
 });
 
 withEtcd('the version in force orders the names until the upgrade', async ({ endpoints }) => {

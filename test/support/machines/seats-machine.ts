@@ -41,7 +41,11 @@ export const seats2 = defineStateMachine({
   version: 2,
   previous: seats,
   state: seats.state,
-  args: { hold: { ...seats.args?.['hold'], buyer: text }, swap: { show: text, to: text, from: text } },
+  args: {
+    hold: { ...seats.args?.['hold'], buyer: text },
+    swap: { show: text, to: text, from: text },
+    note: {},
+  },
   commands: { hold: record, swap: record, note: record, settle: record },
 });
 
