@@ -3,12 +3,22 @@
  * keeps the state, the exactly-once tables and the log position.
  */
 import { isDefinitionName } from '../consensus/storage/data-folder.js';
-import { invalid } from '../base/errors/errors.js';
+import { invalid, messageOf } from '../base/errors/errors.js';
 import { warn } from '../base/errors/warn.js';
 import { refuseUnknown } from '../base/input/known-names.js';
 import type { StateMachineDefinition } from '../definitions/definition.js';
 import { isDefinition, storedNameOf } from '../definitions/calls/methods.js';
-import { copySnapshot } from './copy-snapshot.js';
+import { joinBytes } from '../consensus/state-machine/canonical-json.js';
+import { createReplicatedState } from '../consensus/state-machine/exactly-once.js';
+import { findMachinePart } from '../consensus/state-machine/replicated-snapshot.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import { openSnapshotFile, readSnapshotContent } from '../consensus/storage/snapshot-files.js';
+import { Date } from '../base/time/real-time.js';
+import { assert } from '../base/errors/assert.js';
+import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
+import { withRewoundGroups } from '../metadata/rewind-groups.js';
+import { readSnapshot, writeSnapshot } from '../metadata/snapshot.js';
+import { copySnapshot, saveContent } from './copy-snapshot.js';
 import { inspectSnapshot, type SnapshotInspection } from './inspect-snapshot.js';
 import { DEFAULT_NODES } from '../consensus/raft/limits.js';
 import { checkNodes, makeCluster } from './make-cluster.js';
@@ -27,13 +37,9 @@ export interface RestoreReport {
   index: number;
 }
 
-const LOST_MESSAGES = [
-  'The snapshot has no messages and no schemas, so every partition begins again at offset 0. Groups keep their committed offsets, and would skip new messages.',
-  'Start the cluster without a schema registry. Then, before any consumer starts, run:',
-  '  conclave partition elect --unclean --all',
-  '  conclave group list                            # repeat until no group has members',
-  '  conclave group reset-offsets GROUP --to start  # for each group',
-].join('\n');
+const LOST_MESSAGES =
+  'The snapshot has no messages and no schemas, so every partition and every group begins again at offset 0. ' +
+  'Start the cluster without a schema registry, and run:\n  conclave partition elect --unclean --all';
 
 /**
  * Creates a new cluster from a snapshot file. Rejects with `InvalidArgument` (also if the folder contains a cluster, or
@@ -51,20 +57,57 @@ export async function restoreSnapshot(
   checkNodes(nodes);
   const inspection = await inspectSnapshot(file);
   checkMachine(inspection, stateMachine);
+  if (isDefinition(options.stateMachine)) await checkFields(inspection, options.stateMachine);
   const { index, term } = inspection;
+  const hasOwnBrokers = Object.values(inspection.state?.brokers ?? {}).some(({ logs }) => logs !== undefined);
+  const rewound = hasOwnBrokers ? rewindGroups(inspection) : null;
   const clusterId = await makeCluster(
     dataDir,
     { nodes, stateMachine: stateMachine ?? null },
     {
       index,
       term,
-      save: (disk, folder, header) => copySnapshot(disk, inspection.file, folder, header),
+      save: (disk, folder, header) =>
+        rewound === null
+          ? copySnapshot(disk, inspection.file, folder, header)
+          : saveContent(disk, folder, header, rewound),
     },
   );
-  if (Object.values(inspection.state?.brokers ?? {}).some(({ logs }) => logs !== undefined)) warn(LOST_MESSAGES);
+  if (hasOwnBrokers) warn(LOST_MESSAGES);
   if (isDefinitionName(stateMachine ?? null)) warn(describeRepeatedIndexes(index));
   if (isDefinition(options.stateMachine)) warnOfOtherVersion(inspection, options.stateMachine);
   return { clusterId, index };
+}
+
+/** Returns the content of the snapshot for brokers whose logs are empty. */
+function rewindGroups({ file, index, term }: SnapshotInspection): Uint8Array[] {
+  const machine = createMetadataMachine();
+  const restore = (bytes: Uint8Array): void =>
+    machine.restore(joinBytes(writeSnapshot(withRewoundGroups(readSnapshot(bytes), Date.now()))));
+  const configuration = { voters: [], learners: [] };
+  const state = createReplicatedState({ ...machine, restore }, configuration);
+  const isRestored = state.restore(readSnapshotContent(createNodeDisk(), file), { index, term, configuration });
+  assert(isRestored, 'the snapshot was inspected');
+  return [...state.capture().serialize()];
+}
+
+/** A snapshot does not name its definition, so only its fields show a mix-up. */
+async function checkFields({ file, version }: SnapshotInspection, definition: StateMachineDefinition): Promise<void> {
+  const details = { reason: 'otherStateMachine' };
+  if (version === undefined)
+    throw invalid(`${file} is no snapshot of a definition that this release can read.`, details);
+  // A static import would load the serializer of definitions with the public API.
+  const { decodeSnapshot } = await import('../definitions/snapshots/snapshot.js');
+  const { refuseRenamedField } = await import('../definitions/versions/versions.js');
+  const snapshot = openSnapshotFile(createNodeDisk(), file);
+  try {
+    const { offset, length } = findMachinePart(snapshot);
+    refuseRenamedField(definition, version, decodeSnapshot(snapshot.read(offset, length)).declared);
+  } catch (error) {
+    throw invalid(`Cannot restore ${file}: ${messageOf(error)}`, details);
+  } finally {
+    snapshot.close();
+  }
 }
 
 /** Someone who undoes an upgrade could otherwise repeat it with the next start. */

@@ -32,7 +32,7 @@ test('the printed commands are those of the guide, and let a group read every ne
     const { stderr } = await runInProcess(['snapshot', 'restore', file, '--data', dataDir, '--nodes=1']);
     const guide = readCodeBlocks(readProjectFile('src/docs/guides/operate.md') ?? '');
     const commands = guide.flatMap(({ code }) => commandsIn(code));
-    assert.equal(commandsIn(stderr.replace('GROUP', 'billing')), commands);
+    assert.equal(commandsIn(stderr), commands);
     const refused = await runCommand([...WITH_REGISTRY, '--data', dataDir]);
     assert.is(refused.exitCode, 1);
     assert.match(refused.stderr, /Start without the registry, .*--unclean --all/);
