@@ -8,7 +8,7 @@ import { ClusterError } from '../base/errors/errors.js';
 const PART_BYTES = 256 * 1024;
 
 /** `folder`: the temporary one beside the backup. Throws `StorageFailed`. */
-export function demandRoom(disk: Disk, folder: string, bytes: number): void {
+function demandRoom(disk: Disk, folder: string, bytes: number): void {
   if (leavesReserve(disk, folder, bytes)) return;
   const file = dirname(folder);
   throw new ClusterError(

@@ -1,7 +1,7 @@
-/** The error and the warning for a user's state machine that a tool has run to replay a log. */
+/** The errors for a user's state machine that a tool has run to replay a log. */
 import { describeDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
 import { isStateMachineError, isUnsupportedVersion } from '../consensus/state-machine/state-machine.js';
-import { ClusterError } from '../base/errors/errors.js';
+import { ClusterError, invalid } from '../base/errors/errors.js';
 import { throwAtCaller } from '../base/errors/user-frames.js';
 
 /** Turns the failure of a user's method into an error with a code. */
@@ -12,9 +12,11 @@ export function blameMachine(error: unknown): never {
   throwAtCaller(new ClusterError(code, message, { method, index }, { cause }));
 }
 
-export function explainDivergedCopy(difference: ResultDifference): string {
-  return (
-    `The copy has diverged from its source: ${describeDifference(difference)}. The source is unchanged. ` +
-    'Discard the copy, and make another with the code and the environment of the service, such as its time zone.'
+export function refuseDivergedCopy(difference: ResultDifference): ClusterError {
+  return invalid(
+    `Nothing was written, since the replay has diverged from its source: ${describeDifference(difference)}. ` +
+      'Run this again with the code and the environment of the service, such as its time zone. ' +
+      'If no code can reproduce that result, see "What is detected" in the guide operate.md.',
+    { reason: 'replayDiffers', index: difference.index },
   );
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inspectSnapshot, saveSnapshot } from '../../src/index.js';
+import { inspectSnapshot } from '../../src/index.js';
 import { receiveSnapshot } from '../../src/offline/receive-snapshot.js';
 import { replaceFile } from '../../src/offline/replace-file.js';
 import { writeBackup } from '../../src/offline/write-backup.js';
@@ -38,7 +38,6 @@ test('of a running cluster, a stopped folder, a replay with short writes, and a 
       await cluster.node(1).takeSnapshot();
       await assertSynced(folder, (file) => cluster.saveSnapshot(file));
     });
-    await assertSynced(folder, (file) => saveSnapshot(dataDir, file));
     const replay = (file: string) => replaceFile(file, (own) => writeBackup(dataDir, own, {}));
     await assertSynced(folder, replay);
     await withShortTransfers(11, () => replay(join(folder, 'backup')));

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
-import { saveSnapshot } from '../../src/index.js';
 import { backUp } from '../../src/offline/back-up.js';
 import { replaceFile } from '../../src/offline/replace-file.js';
 import { writeBackup } from '../../src/offline/write-backup.js';
@@ -99,22 +98,16 @@ test('it removes the temporary folder of an ended process, and no other', () =>
     assert.equal(fs.readdirSync(folder), ['backup', 'unfinished-snapshot-remote', 'unfinished-snapshot-running']);
   }));
 
-test('every kind of backup leaves the logs their room, and a retry is not a missing write', () =>
+test('every kind of backup leaves the logs their room', () =>
   withDataDir(async (folder) => {
     const dataDir = join(folder, 'data');
     const file = join(folder, 'backup');
     await save(file, 'earlier');
     await withCluster('room', { nodes: 1, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
-      const register = (id: number) => cluster.store().registerBroker({ id, addr: `b:${id}` }, { requestId: `r${id}` });
-      await register(1);
-      await cluster.node(1).takeSnapshot();
-      for (const id of [1, 2, 2]) await register(id);
       await refusesWithoutRoom(() => cluster.saveSnapshot(file));
     });
-    await refusesWithoutRoom(() => saveSnapshot(dataDir, file));
     await refusesWithoutRoom(() => replaceFile(file, (own) => writeBackup(dataDir, own, {})));
     assert.equal([fs.readdirSync(folder), fs.readFileSync(file, 'utf8')], [['backup', 'data'], 'earlier']);
-    assert.match((await warningsOf(() => saveSnapshot(dataDir, file))).join(), 'lacks 1 later write.');
   }));
 
 if (!onWindows)
@@ -122,6 +115,7 @@ if (!onWindows)
     withDataDir(async (folder) => {
       const dataDir = join(folder, 'data');
       await withCluster('mode', { nodes: 1, dataDir }, (cluster) => cluster.node(1).takeSnapshot());
+      const options = { signal: new AbortController().signal, onProgress: () => undefined };
       const usual = fs.statSync(join(dataDir, 'cluster.json')).mode & 0o777;
       for (const [ofFolder, allowed] of [
         [0o755, 0o644],
@@ -129,12 +123,9 @@ if (!onWindows)
         [0o744, 0o600],
       ] as const) {
         fs.chmodSync(dataDir, ofFolder);
-        await saveSnapshot(dataDir, `${folder}/${ofFolder}`);
+        await backUp({ dataDir, stateMachine: null }, `${folder}/${ofFolder}`, options);
         assert.is(fs.statSync(`${folder}/${ofFolder}`).mode & 0o644, usual & allowed);
       }
-      const options = { signal: new AbortController().signal, onProgress: () => undefined };
-      await backUp({ dataDir, stateMachine: null }, `${folder}/replayed`, options);
-      assert.is(fs.statSync(`${folder}/replayed`).mode & 0o077, 0);
     }));
 
 test.run();

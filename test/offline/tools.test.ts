@@ -13,10 +13,11 @@ import {
   recover,
   repair,
   restoreSnapshot,
-  saveSnapshot,
   type ClusterMetadata,
   type DumpedEntry,
 } from '../../src/index.js';
+import { createStandIn } from '../../src/offline/stored-state.js';
+import { saveFolder } from '../support/storage/save-folder.js';
 import { must } from '../../src/base/errors/assert.js';
 import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../support/clusters.js';
 import { damageEntries, recordsOf } from '../support/storage/damaged-files.js';
@@ -110,7 +111,7 @@ test('a snapshot is saved, inspected, and restored as a new cluster of another s
   withDataDir(async (dataDir) => {
     const state = await filled(dataDir, true);
     const file = join(dataDir, 'saved');
-    const { index, node } = await saveSnapshot(dataDir, file);
+    const { index, node } = await saveFolder(dataDir, file);
     const inspection = await inspectSnapshot(file);
     assert.equal(
       [inspection.index, inspection.node, inspection.voters, inspection.learners],
@@ -127,13 +128,12 @@ test('a snapshot is saved, inspected, and restored as a new cluster of another s
 
 test('a snapshot is refused over an existing cluster, from a damaged file, and for another state machine', () =>
   withDataDir(async (dataDir) => {
-    assert.is(await codeOf(saveSnapshot(dataDir, join(dataDir, 'saved'))), 'InvalidArgument');
+    assert.is(await codeOf(saveFolder(dataDir, join(dataDir, 'saved'))), 'InvalidArgument');
     await filled(dataDir);
-    assert.is(await codeOf(saveSnapshot(dataDir, join(dataDir, 'saved'))), 'InvalidArgument', 'none was taken yet');
     await filled(`${dataDir}/second`, true);
     const file = join(dataDir, 'saved');
-    assert.is(await codeOf(saveSnapshot(`${dataDir}/second`, dataDir)), 'InvalidArgument', 'no file to be replaced');
-    await saveSnapshot(`${dataDir}/second`, file);
+    assert.is(await codeOf(saveFolder(`${dataDir}/second`, dataDir)), 'InvalidArgument', 'no file to be replaced');
+    await saveFolder(`${dataDir}/second`, file);
     const target = join(dataDir, 'target');
     assert.is(await codeOf(restoreSnapshot(file, dataDir)), 'InvalidArgument');
     assert.is(await codeOf(restoreSnapshot(file, target, { nodes: 0 })), 'InvalidArgument');
@@ -161,7 +161,7 @@ test('a snapshot of a machine of your own is restored under its name', () =>
       await cluster.node(1).takeSnapshot();
     });
     const file = join(dataDir, 'saved');
-    await saveSnapshot(options.dataDir, file);
+    await saveFolder(options.dataDir, file, { own: { name: 'counter', machine: createStandIn() } });
     assert.is((await inspectSnapshot(file)).state, null);
     const target = join(dataDir, 'second');
     assert.is(await codeOf(restoreSnapshot(file, target, { nodes: 1 })), 'InvalidArgument');
@@ -173,12 +173,7 @@ test('a snapshot of a machine of your own is restored under its name', () =>
 
 test('an invalid path is InvalidArgument', async () => {
   for (const path of [undefined, null, 7, '', 'a\0b'] as string[]) {
-    const calls: Promise<unknown>[] = [
-      repair(path),
-      saveSnapshot(path, 'x'),
-      saveSnapshot('x', path),
-      inspectSnapshot(path),
-    ];
+    const calls: Promise<unknown>[] = [repair(path), saveFolder('x', path), inspectSnapshot(path)];
     calls.push(recover(path, { fromNode: 1, acceptDataLoss: true }), restoreSnapshot(path, 'x'));
     for (const call of calls) assert.is(await codeOf(call), 'InvalidArgument', JSON.stringify(path));
     assert.throws(

@@ -8,7 +8,7 @@ import { sealRules } from '../../src/consensus/state-machine/envelope.js';
 import { makeNewFolder, takeNewFolders } from '../../src/consensus/storage/data-folder.js';
 import { createLogFiles } from '../../src/consensus/storage/log-files.js';
 import { must } from '../../src/base/errors/assert.js';
-import { recover, repair, restoreSnapshot, saveSnapshot } from '../../src/index.js';
+import { recover, repair, restoreSnapshot } from '../../src/index.js';
 import { changeStoredCluster, contentOf, readStoredNode } from '../../src/offline/stored-cluster.js';
 import { NEWEST_RULES } from '../../src/base/versions/rules.js';
 import { codeOf, registerBrokers, withCluster } from '../support/clusters.js';
@@ -43,9 +43,12 @@ for (const [what, valid, invalid] of [
     withDataDir(async (dataDir) => {
       await fill(dataDir);
       rewriteSnapshot(dataDir, 1, (content) => content.replace(valid, invalid));
-      const file = join(dataDir, 'saved');
+      const node = join(dataDir, 'node-1');
+      const file = join(
+        node,
+        fs.readdirSync(node).find((name) => name.startsWith('snapshot-'))!,
+      );
       const target = join(dataDir, 'restored');
-      await saveSnapshot(dataDir, file);
       assert.is(await codeOf(restoreSnapshot(file, target)), 'CorruptLog');
       assert.not(fs.existsSync(target));
     }));

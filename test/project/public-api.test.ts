@@ -38,7 +38,6 @@ const values = [
   'recover',
   'repair',
   'restoreSnapshot',
-  'saveSnapshot',
   'startCluster',
   'topicConfigOf',
   'upgradeRules',

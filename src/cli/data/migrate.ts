@@ -54,13 +54,11 @@ function contentText(state: MigratedState, { stateMachine }: MigrateRequest): st
   return stateMachine === undefined ? `${countsText(state)}; ${known}` : known;
 }
 
-function sidesText({ source, target, divergence }: MigrateReport, from: string, to: string, colours: Colours): string {
+function sidesText({ source, target }: MigrateReport, from: string, to: string, colours: Colours): string {
   const row = (side: string, name: string, { index, stateHash }: MigratedState): string[] => {
     return [side, printable(name), String(index), stateHash];
   };
-  // The source's hash is that of the replay, so it would match the copy's.
-  const shown = divergence ? { ...source, stateHash: `differs from the copy since entry ${divergence.index}` } : source;
-  const rows = [row('from', from, shown), row('to', to, target)];
+  const rows = [row('from', from, source), row('to', to, target)];
   const headings = [[''], ['PLACE'], ['ENTRY', 'right'], ['STATE HASH']] as const;
   return table(headings, rows, colours);
 }

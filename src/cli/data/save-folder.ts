@@ -28,11 +28,7 @@ export async function saveFolder(request: SaveFolderRequest, terminal: Terminal)
       limit?.end();
       progress.stop();
     });
-  const { index, divergence } = report;
-  const summary =
-    divergence === null
-      ? `${file} holds the state up to entry ${index}`
-      : `${file} holds a replay up to entry ${index}, which differs from the acknowledged results at entry ${divergence.index}`;
+  const summary = `${file} holds the state up to entry ${report.index}`;
   stdout.write(`${output === 'json' ? printableJson(report) : printable(summary)}\n`);
   return ExitCode.ok;
 }

@@ -16,6 +16,10 @@ const REASONS: Readonly<Record<SkippedNode['reason'], string>> = {
 
 export async function verifyRunning(remote: Remote): Promise<VerbResult> {
   const report = (await remote.getSlow('/verify')) as VerifyReport;
+  // One node, or a state machine with bytes, could never be compared.
+  const nodes = report.compared.length + report.skipped.length;
+  const hasMissedAll =
+    report.equal === null && nodes > 1 && report.skipped.some(({ reason }) => reason !== 'notComparable');
   const lines = [
     verdictOf(report),
     ...report.skipped.map(({ node, reason }) => `! node ${node} was not compared: ${REASONS[reason]}`),
@@ -24,7 +28,7 @@ export async function verifyRunning(remote: Remote): Promise<VerbResult> {
   return {
     json: report,
     text: () => lines.map((line) => printable(line)).join('\n'),
-    exitCode: report.equal === false ? ExitCode.failure : ExitCode.ok,
+    exitCode: report.equal === false || hasMissedAll ? ExitCode.failure : ExitCode.ok,
   };
 }
 

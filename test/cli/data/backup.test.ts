@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { restoreSnapshot, saveSnapshot } from '../../../src/index.js';
+import { restoreSnapshot } from '../../../src/index.js';
 import { backUp } from '../../../src/offline/back-up.js';
 import { copySnapshot } from '../../../src/offline/copy-snapshot.js';
 import { makeCluster, type FirstState } from '../../../src/offline/make-cluster.js';
@@ -45,7 +45,7 @@ function withShop(body: (folder: string, save: string[]) => Promise<void>): Prom
 
 test("a backup has the log's tail with its request ids, and is restored by the definition", () =>
   withShop(async (folder, save) => {
-    assert.match(await printed(...save, '-o', 'json'), /"divergence": ?null/);
+    await printed(...save);
     const dataDir = `${folder}/restored`;
     for (const stateMachine of [SHOP_MODULE, null, 7, { name: 'shop' }, () => shop] as never[])
       await rejects(restoreSnapshot(`${folder}/backup`, dataDir, { stateMachine }), /stateMachine must be/);
@@ -57,15 +57,14 @@ test("a backup has the log's tail with its request ids, and is restored by the d
     });
   }));
 
-test('a replay with other results warns, and so does a copy of the snapshot alone', () =>
+test('a replay with other results fails, and writes nothing', () =>
   withShop(async (folder, save) => {
-    const { exitCode, stdout, stderr } = await runCommand(save, { SHOP: 'closed' });
-    assert.is(exitCode, 0);
-    assert.match(stderr, /Warning: The copy has diverged.*"sell" at log index \d+/);
-    assert.match(stdout, 'differs from the acknowledged results');
-    assert.match(
-      (await warningsOf(() => saveSnapshot(`${folder}/data`, `${folder}/backup`))).join(),
-      'lacks 3 later writes',
+    fs.writeFileSync(`${folder}/backup`, 'earlier');
+    const { exitCode, stderr } = await runCommand(save, { SHOP: 'closed' });
+    assert.match(`${exitCode} ${stderr}`, /^1 .*Nothing was written.*"sell" at log index \d+/);
+    assert.equal(
+      [fs.readdirSync(folder), fs.readFileSync(`${folder}/backup`, 'utf8')],
+      [['backup', 'data'], 'earlier'],
     );
   }));
 
@@ -75,8 +74,8 @@ test('later results that agree do not hide a difference', () =>
     await crashShop(dataDir);
     await withCluster('restarted', { stateMachine: SHOP_MODULE, dataDir }, (cluster) => cluster.client(shop).sales());
     const save = ['snapshot', 'save', `${folder}/backup`, '--data', dataDir];
-    const { stdout } = await runCommand([...save, '--state-machine', fileURLToPath(SHOP_MODULE)], { SHOP: 'closed' });
-    assert.match(stdout, 'differs from the acknowledged results');
+    const { stderr } = await runCommand([...save, '--state-machine', fileURLToPath(SHOP_MODULE)], { SHOP: 'closed' });
+    assert.match(stderr, 'the replay has diverged');
   }));
 
 test('Ctrl-C or --timeout ends a replay that is stuck, and the earlier backup stays', () =>

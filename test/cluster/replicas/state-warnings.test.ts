@@ -48,7 +48,7 @@ test('a replay that differs warns once, and can be undone even after a switch of
     const wrong = { dataDir, stateMachine: ledgerAt('refused=2&version=2'), snapshotEntries: 5 };
     assert.match(
       await run(wrong, has([1, 3])),
-      /^replayDiffers: .*"add" at log index \d+ differs.*Stop the cluster.*\nThe backup .* replayDiffers.*$/,
+      /^replayDiffers: .*"add" at log index \d+ differs.*Stop the cluster.*$/,
     );
     assert.is(newestSnapshotIndexIn(dataDir), 0);
     assert.is(await run({ dataDir, stateMachine: ledgerAt('version=2') }, has([1, 2, 3])), '');

@@ -5,6 +5,7 @@
 import { rejects } from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ClusterError } from '../../../src/index.js';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { leaderAndFollowers, registerBrokers, snapshotAll, whileWriting, withCluster } from '../../support/clusters.js';
@@ -12,7 +13,6 @@ import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import { rewriteSnapshot } from '../../support/storage/damaged-files.js';
-import { warningsOf } from '../../support/warnings.js';
 import till from '../../support/machines/till-machine.js';
 
 const test = suite('verify');
@@ -52,15 +52,18 @@ test('under load it names the nodes and the path of a difference, and the cluste
     await cluster.waitForHealthy();
   }));
 
-test('the status keeps one warning of a difference until all nodes are equal, and backups repeat it', () =>
+test('the status keeps one warning of a difference until all nodes are equal, and backups are doubtful', () =>
   withDataDir((folder) =>
     withCluster('remembered', OPTIONS, async (cluster) => {
       const client = cluster.client(ledger);
       const verify = async () => {
         const { equal } = await cluster.verify();
         const { stateWarnings = [] } = await cluster.status();
-        const warnings = await warningsOf(() => cluster.saveSnapshot(join(folder, 'backup')));
-        assert.is(warnings.length, stateWarnings.length);
+        const reason = await cluster.saveSnapshot(join(folder, 'backup')).then(
+          () => null,
+          ({ details }: ClusterError) => details['reason'],
+        );
+        assert.is(reason, stateWarnings.length === 0 ? null : 'doubtfulBackup');
         return [equal, ...stateWarnings.map(({ kind }) => kind)];
       };
       await client.drift(2, 0);
@@ -75,7 +78,7 @@ test('the status keeps one warning of a difference until all nodes are equal, an
     }),
   ));
 
-test('a backup of the metadata warns of a difference too', () =>
+test('a backup of the metadata is doubtful after a difference too', () =>
   withDataDir(async (dataDir) => {
     const options = { dataDir, proposalTimeoutMs: 60_000 };
     await withCluster('filling', options, async (cluster) => {
@@ -85,7 +88,7 @@ test('a backup of the metadata warns of a difference too', () =>
     rewriteSnapshot(dataDir, 2, (content) => content.replaceAll(':9092', ':9093'));
     await withCluster('different', options, async (cluster) => {
       assert.is((await cluster.verify()).equal, false);
-      assert.match((await warningsOf(() => cluster.saveSnapshot(join(dataDir, 'backup')))).join(), 'snapshotsDiffer');
+      await rejects(cluster.saveSnapshot(join(dataDir, 'backup')), /backup\.doubtful.*snapshotsDiffer/);
     });
   }));
 

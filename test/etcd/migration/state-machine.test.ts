@@ -3,11 +3,12 @@
  * @long It starts etcd, and runs the command.
  */
 import { rejects } from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, migrateFromEtcd, migrateToEtcd, type MigrateReport } from '../../../src/index.js';
+import { connectStateMachine, migrateFromEtcd, migrateToEtcd } from '../../../src/index.js';
 import { printed, runCommand } from '../../support/cli/command.js';
 import { withCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
@@ -84,7 +85,7 @@ onCluster('the version moves with the state, and older code cannot move it', (et
   }),
 );
 
-onCluster('a copy whose replay has other results is reported, in both directions', (etcd) =>
+onCluster('a copy whose replay has other results writes nothing, in both directions', (etcd) =>
   withDataDir(async (folder) => {
     const migrate = (direction: string, prefix: string, data: string): string[] => {
       const place = ['--endpoints', etcd.endpoints.join(), '--prefix', prefix];
@@ -100,10 +101,8 @@ onCluster('a copy whose replay has other results is reported, in both directions
       ];
     };
     await crashShop(join(folder, 'first'));
-    const wrong = await runCommand(migrate('--to', '/wrong-shop', 'first'), { SHOP: 'closed' });
-    assert.is(wrong.exitCode, 0);
-    assert.match(wrong.stderr, /Warning: The copy has diverged.*"sell"/);
-    assert.match(wrong.stdout, 'differs from the copy');
+    const wrong = await runCommand(migrate('--to', '/shop', 'first'), { SHOP: 'closed' });
+    assert.match(`${wrong.exitCode} ${wrong.stderr}`, /^1 .*Nothing was written.*"sell"/);
     const right = await runCommand(migrate('--to', '/shop', 'first'));
     assert.is(right.exitCode, 0, right.stderr);
     assert.not.match(right.stdout + right.stderr, /differs|diverged/);
@@ -114,15 +113,14 @@ onCluster('a copy whose replay has other results is reported, in both directions
     });
     await replica.client(shop, { timeoutMs: 60_000 }).sell();
     let copies = 0;
-    const copy = async (SHOP: string): Promise<MigrateReport> => {
-      const words = [...migrate('--from', '/shop', `copy-${(copies += 1)}`), '--nodes', '1', '-o', 'json'];
-      const { exitCode, stdout, stderr } = await runCommand(words, { SHOP });
-      const report = JSON.parse(stdout) as MigrateReport;
-      assert.equal([exitCode, report.equal, stderr.includes('"sell"')], [0, true, report.divergence !== null]);
-      return report;
+    const isRefused = async (SHOP: string): Promise<boolean> => {
+      const copy = `copy-${(copies += 1)}`;
+      const { exitCode, stderr } = await runCommand([...migrate('--from', '/shop', copy), '--nodes', '1'], { SHOP });
+      assert.equal([stderr.includes('"sell"'), existsSync(join(folder, copy))], [exitCode === 1, exitCode === 0]);
+      return exitCode === 1;
     };
-    await eventually(async () => (await copy('closed')).divergence?.command === 'sell', 'the published hash', 60_000);
-    assert.is((await copy('open')).divergence, null);
+    await eventually(() => isRefused('closed'), 'the published hash', 60_000);
+    assert.not.ok(await isRefused('open'));
   }),
 );
 

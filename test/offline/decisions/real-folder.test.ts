@@ -38,15 +38,14 @@ test('a copy of snapshots that differ names the node whose state it has', () =>
       dataDir,
       ['1', '2'].map((suffix) => ({ log: '+a', snapshot: '+a', suffix })),
     );
-    const warnings: string[] = [];
-    const read = () =>
-      readStoredState(dataDir, { own: ownMachine(), warn: (...warning) => warnings.push(warning.join()) });
-    const { state, identity } = await read();
+    const read = () => readStoredState(dataDir, { own: ownMachine() });
+    const { state, identity, doubt } = await read();
     assert.is(textOf(state), `a${identity.member.id}`);
-    assert.match(warnings.pop() ?? '', new RegExp(`^snapshots.*state\\.text.*node ${identity.member.id}\\.$`));
+    assert.match(doubt ?? '', new RegExp(`that of node ${identity.member.id}\\..*state\\.text`));
     assert.is((await verifyFolder(dataDir)).divergence?.index, 2);
     await recover(dataDir, { fromNode: 2, acceptDataLoss: true });
-    assert.equal([textOf((await read()).state), warnings], ['a2', []]);
+    const recovered = await read();
+    assert.equal([textOf(recovered.state), recovered.doubt], ['a2', undefined]);
   }));
 
 test.run();

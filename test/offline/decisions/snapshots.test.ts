@@ -3,7 +3,6 @@ import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { RECOVER_FROM_NODE } from '../../../src/consensus/state-machine/state-difference.js';
-import { chooseSnapshot } from '../../../src/offline/choose-snapshot.js';
 import { compareStoredSnapshots } from '../../../src/offline/compare-snapshots.js';
 import { verifyNodes } from '../../../src/offline/verify-folder.js';
 import { folderOf, type DataFolder, type NodeFiles } from './data-folder.js';
@@ -92,34 +91,6 @@ test('damaged and foreign snapshots are no difference, and hide none', () => {
 
 test('the snapshots of a state machine with bytes may differ', () => {
   assert.is(compare(folderOf([at('+a'), at('+a', '!')], 'bytes')), null);
-});
-
-function choose({ cluster }: DataFolder): object {
-  const { node, missing } = chooseSnapshot(cluster);
-  return { node, missing };
-}
-
-test('a copy takes the newest intact snapshot, and counts the later writes without their retries', () => {
-  const folder = folderOf([at('+a'), at('+ab'), { log: '+abbcc+d', snapshot: '+' }, null]);
-  assert.equal(choose(folder), { node: 2, missing: 2 });
-  assert.equal(choose(folder.damageFile(2, 'snapshot', 'a.b.')), { node: 1, missing: 3 });
-  assert.equal(choose(folderOf([at('+a')])), { node: 1, missing: 0 });
-  assert.equal(choose(folderOf([{ log: '+abc+de', snapshot: '+a' }]).damageEntries(1, 4)), { node: 1, missing: 3 });
-});
-
-test('a snapshot is copied even if the log cannot be read', () => {
-  const folder = folderOf([at('+a'), '+ab']).failReadsOf(2);
-  assert.equal(choose(folder), { node: 1, missing: 0 });
-});
-
-test('the later writes are counted even if they cannot be replayed', () => {
-  assert.equal(choose(folderOf([{ log: '+abc', snapshot: '+a', content: 'no state' }])), { node: 1, missing: 2 });
-});
-
-test('a missing, a damaged and an unreadable snapshot fail with different codes', () => {
-  throws(() => choose(folderOf(['+a'])), { code: 'InvalidArgument' });
-  throws(() => choose(folderOf([at('+a')]).damageFile(1, 'snapshot')), { code: 'CorruptLog' });
-  throws(() => choose(folderOf([at('+a'), at('+ab')]).failReadsOf(2)), { code: 'StorageFailed' });
 });
 
 test('a check counts only the nodes that could start', () => {

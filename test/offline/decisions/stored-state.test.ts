@@ -12,16 +12,20 @@ import { folderOf, ownMachine, type DataFolder } from './data-folder.js';
 
 const test = suite('stored state');
 
-/** The text, followed by the causes of the warnings. */
+/** The text, followed by the causes of the warnings, and any doubt. */
 function read(folder: DataFolder, options: ReplayOptions = {}): unknown[] {
   const causes: string[] = [];
-  const { state } = readState(folder.readOnly().cluster, {
+  const { state, doubt } = readState(folder.readOnly().cluster, {
     own: ownMachine(),
     warn: (cause) => causes.push(cause),
     ...options,
   });
   assert.is(folder.disk.openFiles, 0);
-  return [textOf(state), ...causes];
+  return [
+    textOf(state),
+    ...causes,
+    ...(doubt === undefined ? [] : [doubt.startsWith('No majority') ? 'majority' : doubt]),
+  ];
 }
 
 function ordersOf<Item>(items: readonly Item[]): Item[][] {
@@ -57,6 +61,13 @@ test('a minority may be wiped or damaged, but not half of the nodes', () => {
     throws(() => read(folderOf(nodes)), { code: 'InvalidArgument' });
 });
 
+test('a backup takes a minority, with a doubt', () => {
+  const options = { acceptsMinority: true };
+  assert.equal(read(folderOf(['+a', null, null]), options), ['a', 'majority']);
+  assert.equal(read(folderOf(['+a', '+a', null]).damageEntries(1, 2), options), ['a', 'damage', 'majority']);
+  throws(() => read(folderOf([null]), options), { code: 'InvalidArgument' });
+});
+
 test('a failing disk is not taken for damage', () => {
   const { cluster } = folderOf(['+a', '+a', '+a']).failReadsOf(2);
   throws(() => readState(cluster, { own: ownMachine() }), { code: 'StorageFailed' });
@@ -71,14 +82,13 @@ test('only the voters of the latest configuration count towards a majority', () 
   assert.equal(read(folderOf([joined, '+a', null])), ['ab']);
 });
 
-test('the first result that differs from the acknowledged one is reported', () => {
+test('the first result that differs from the acknowledged one is refused', () => {
   const folder = folderOf(['+ab']);
   const resultFile = new ResultFile(folder.disk, '/data');
   new DrivenStore({ resultFile }).commit('+ab');
   resultFile.close();
   assert.equal(read(folder), ['ab']);
-  assert.equal(read(folder, { own: ownMachine('!') }), ['a!b!', 'replay']);
-  assert.equal(readState(folder.cluster, { own: ownMachine('!') }).divergence, { index: 2, command: 'add' });
+  throws(() => read(folder, { own: ownMachine('!') }), { message: /"add" at log index 2 / });
 });
 
 test('progress leads from the snapshot to the last entry', () => {

@@ -5,7 +5,7 @@
 import kafkajs from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { restoreSnapshot, saveSnapshot, type Cluster } from '../../../../src/index.js';
+import { restoreSnapshot, type Cluster } from '../../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.js';
 import { withDataDir } from '../../../support/storage/data-dirs.js';
 import { eventually } from '../../../support/deadline.js';
@@ -144,9 +144,8 @@ if (isInFull)
       await withCluster('aged', { ...options, dataDir: `${folder}/first` }, async (cluster) => {
         await cluster.topic('t').send('old');
         await cluster.age(6 * DAY);
-        await cluster.node(1).takeSnapshot();
+        await cluster.saveSnapshot(`${folder}/saved`);
       });
-      await saveSnapshot(`${folder}/first`, `${folder}/saved`);
       await restoreSnapshot(`${folder}/saved`, `${folder}/second`, { nodes: 1 });
       await withCluster('restored', { ...options, dataDir: `${folder}/second` }, async (cluster) => {
         await cluster.store().electLeaders('unclean');

@@ -1,0 +1,8 @@
+/** Backs up a stopped folder in this thread, as `conclave snapshot save --data` does in another. */
+import { replaceFile } from '../../../src/offline/replace-file.js';
+import type { ReplayOptions } from '../../../src/offline/stored-state.js';
+import { writeBackup } from '../../../src/offline/write-backup.js';
+
+export function saveFolder(dataDir: string, file: string, options: ReplayOptions = {}) {
+  return replaceFile(file, (folder) => writeBackup(dataDir, folder, options));
+}
