@@ -36,7 +36,15 @@ export interface BrowsedTopic {
 
 export interface BrowsedPartition extends Pick<
   PartitionInfo,
-  'topic' | 'partition' | 'leader' | 'leaderEpoch' | 'replicas' | 'isr' | 'addingReplicas' | 'removingReplicas'
+  | 'topic'
+  | 'partition'
+  | 'leader'
+  | 'leaderEpoch'
+  | 'partitionEpoch'
+  | 'replicas'
+  | 'isr'
+  | 'addingReplicas'
+  | 'removingReplicas'
 > {
   problems: PartitionReason[];
 }
@@ -173,12 +181,14 @@ class Found {
 }
 
 function rowOf(info: PartitionInfo, problems: PartitionReason[]): BrowsedPartition {
-  const { topic, partition, leader, leaderEpoch, replicas, isr, addingReplicas, removingReplicas } = info;
+  const { topic, partition, leader, leaderEpoch, partitionEpoch, replicas, isr, addingReplicas, removingReplicas } =
+    info;
   return {
     topic,
     partition,
     leader,
     leaderEpoch,
+    partitionEpoch,
     replicas,
     isr,
     problems,

@@ -3,7 +3,6 @@
  * checked values are the ones sent.
  */
 import { invalid } from '../../base/errors/errors.js';
-import { warnOnce } from '../../base/errors/warn.js';
 import { unknownName } from '../../base/input/known-names.js';
 import type { Shape } from './known-arguments.js';
 import { clientLimits } from '../../consensus/client/limits.js';
@@ -24,7 +23,7 @@ export function pickForTopic(name: string, given: unknown, shape: Shape): Record
   const fields = checkNames(given, shape);
   const { name: other = name } = fields;
   if (other !== name && !isReturnedField('name', fields, shape.records))
-    warnOnce('The field "name" has no effect, since the first argument names the topic. Remove it.');
+    throw invalid('The field "name" would have no effect, since the first argument names the topic. Remove it.');
   const picked = readFields(fields, shape, 'name');
   picked['name'] = name;
   return picked;
@@ -39,7 +38,10 @@ function checkNames(given: unknown, { fields, names, records, aliases }: Shape):
     if (Object.hasOwn(fields, name) || isReturnedField(name, given, records)) continue;
     if (LEFT_OUT.has(typeof (given as Fields)[name]) || Object.values(aliases ?? {}).includes(name)) continue;
     if (!records.some((record) => record.fields.has(name))) throw invalid(unknownName(name, names, 'field'));
-    warnOnce(`The field "${name}" has no effect in an argument that takes ${names.join(', ')}. Remove it.`);
+    const advice = name.endsWith('Epoch') ? ' An update takes its condition as the option expect.' : '';
+    throw invalid(
+      `The field "${name}" would have no effect in an argument that takes ${names.join(', ')}. Remove it.${advice}`,
+    );
   }
   return given as Fields;
 }
@@ -58,7 +60,7 @@ function readField(fields: Fields, name: string, shape: Shape | null): unknown {
   const other = fields[alias];
   if (value === undefined) return other;
   if (other !== undefined && other !== value && !isReturnedField(alias, fields, shape?.records ?? []))
-    warnOnce(`The field "${alias}" has no effect, since "${name}" is also given. Remove one of them.`);
+    throw invalid(`The field "${alias}" would have no effect, since "${name}" is also given. Remove one of them.`);
   return value;
 }
 

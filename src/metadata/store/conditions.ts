@@ -28,12 +28,14 @@ const COMPUTED_FIELDS = ['lastHeartbeat', 'state', 'counts', 'problems', 'settin
 const WHOLE_RECORDS = [BROKER_FIELDS, TOPIC_FIELDS, PARTITION_FIELDS].map((fields) => fieldsWith(fields, 'defining'));
 
 /** Throws like `plainCopy`. */
-export function withCondition(operation: PlainOperation, expect: unknown): PlainOperation {
-  const data = { operation, expect: plainCopy(listExpected(expect)) };
-  return { type: 'conditional_write' satisfies OperationType, data };
+export function withCondition({ type, data }: PlainOperation, expected: readonly ExpectedField[]): PlainOperation {
+  return {
+    type: 'conditional_write' satisfies OperationType,
+    data: { operation: { type, data }, expect: plainCopy(expected) },
+  };
 }
 
-function listExpected(expect: unknown): ExpectedField[] {
+export function listExpected(expect: unknown): ExpectedField[] {
   if (!isPlainObject(expect))
     throw invalid('expect must be an object with fields of the record, such as { replicas }.');
   const isWhole = WHOLE_RECORDS.some((fields) => fields.every((field) => Object.hasOwn(expect, field)));

@@ -10,11 +10,11 @@ import { isObject } from '../../base/input/objects.js';
 import type { OperationResult } from '../operation-result.js';
 import type { TopicInfo } from '../model.js';
 import type { PlainOperation } from '../operation-codec.js';
-import type { ConditionalType, OperationType } from '../operations.js';
+import type { ConditionalType, ExpectedField, OperationType } from '../operations.js';
 import type { ControllerRequestType, QueryType } from '../queries/queries.js';
 import { Date } from '../../base/time/real-time.js';
 import type { ResultForm, Call } from '../../consensus/client/call.js';
-import { withCondition } from './conditions.js';
+import { listExpected, withCondition } from './conditions.js';
 import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';
 import { METHOD_FORMS } from './method-forms.js';
 import type { MetadataView } from './metadata-view.js';
@@ -24,10 +24,10 @@ import { pick, plainCopy } from './arguments.js';
 import { OPERATION, OPERATIONS, QUERIES, type Shape } from './known-arguments.js';
 import type { Read } from '../../consensus/client/reads.js';
 import type { MetadataRouter } from './metadata-router.js';
-import { withStaleRecordCheck } from './stale-records.js';
 import { StoreViews } from './store-views.js';
 import type { Holding } from './store-views.js';
 import type { Watch } from './watch.js';
+import { blameFixedField, conditionOfRecord } from './whole-records.js';
 import type { Write, Writer } from '../../consensus/client/write.js';
 import { isMisplaced } from '../../consensus/client/misplaced-argument.js';
 
@@ -132,17 +132,17 @@ export class MetadataCalls {
     return this.#submit(() => copyData(type, data()), options, { usage: METHOD_FORMS[type], form });
   }
 
-  /** A write that takes the option `expect`. */
+  /** A write that takes the option `expect`. `change`: the argument that may be a whole record. */
   writeIfExpected<Value>(
     type: ConditionalType,
     data: () => object,
     options: unknown,
-    form: keyof Forms<Call> = 'valueAlone',
+    { form = 'valueAlone', change }: { readonly form?: keyof Forms<Call>; readonly change?: unknown } = {},
   ): Promise<Value> {
     const operation = (): CopiedOperation => {
-      const copied = copyData(type, data());
+      const { plain } = copyData(type, data());
       const expect = (options as { readonly expect?: unknown } | undefined)?.expect;
-      return expect === undefined ? copied : { ...copied, plain: withCondition(copied.plain, expect) };
+      return conditional(plain, change, expect === undefined ? null : listExpected(expect));
     };
     return this.#submit(operation, options, { usage: METHOD_FORMS[type], form, more: CONDITION_OPTIONS });
   }
@@ -265,10 +265,14 @@ export class MetadataCalls {
   #submit<Value>(read: () => CopiedOperation, o: unknown, { usage, form, more }: Method): Promise<Value> {
     try {
       const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
-      const { plain, givenType, givenData } = read();
+      const { plain, fixed } = read();
       const command = encodeOperation(plain, this.#encoding);
       if (this.#closed) throw stopped();
-      const checkedForm = withStaleRecordCheck(this.#writeForms[form], givenType, givenData);
+      const usualForm = this.#writeForms[form];
+      const checkedForm: ResultForm<Write> =
+        fixed === undefined
+          ? usualForm
+          : (index, result, write) => usualForm(index, blameFixedField(result as OperationResult, fixed), write);
       return this.#router.propose(this.#writer, command, call, checkedForm) as Promise<Value>;
     } catch (thrown) {
       return refuse(thrown, usage);
@@ -294,23 +298,34 @@ function shapeIn(shapes: Readonly<Record<string, Shape>>, type: unknown): Shape 
 
 interface CopiedOperation {
   readonly plain: PlainOperation;
-  /** The type of the write itself, even if it has a condition. */
-  readonly givenType: unknown;
-  /** The caller's own object, which still has the fields that the copy omits. */
-  readonly givenData: unknown;
+  /** See `Condition`. */
+  readonly fixed?: readonly string[];
 }
 
-function copyData(type: OperationType, givenData: object): CopiedOperation {
-  return { plain: { type, data: plainCopy(givenData, OPERATIONS[type]) }, givenType: type, givenData };
+function copyData(type: OperationType, data: object): CopiedOperation {
+  return { plain: { type, data: plainCopy(data, OPERATIONS[type]) } };
 }
 
-function copyOperation(given: unknown): CopiedOperation {
+/** Adds the caller's condition, and that of a whole record. `change` still has the fields that the copy omits. */
+function conditional(plain: PlainOperation, change: unknown, given: readonly ExpectedField[] | null): CopiedOperation {
+  // The state machine refuses an empty condition.
+  const implied = given?.length === 0 ? null : conditionOfRecord(plain, change, given ?? []);
+  if (implied !== null) return { plain: withCondition(plain, implied.expected), fixed: implied.fixed };
+  return { plain: given === null ? plain : withCondition(plain, given) };
+}
+
+/** `expected`: the condition of the conditional write around this operation. */
+function copyOperation(given: unknown, expected: readonly ExpectedField[] | null = null): CopiedOperation {
   const { data, ...operation } = pick(given, OPERATION);
   const copy = plainCopy(operation) as PlainOperation;
   const plain = Object.assign(copy, { data: plainCopy(data, shapeIn(OPERATIONS, copy.type)) });
-  if (copy.type === 'conditional_write' && isObject(plain.data))
-    plain.data['operation'] = copyOperation(plain.data['operation']).plain;
-  return { plain, givenType: copy.type, givenData: data };
+  const wrapper = copy.type === 'conditional_write' && expected === null && isObject(plain.data) ? plain.data : {};
+  const { operation: inner, expect } = wrapper;
+  const copied =
+    Array.isArray(expect) && expect.every(isObject)
+      ? copyOperation(inner, expect as unknown as ExpectedField[])
+      : conditional(plain, copy.type === 'update_topic' || !isObject(data) ? data : data['change'], expected);
+  return { ...copied, plain: Object.assign(plain, { type: copied.plain.type, data: copied.plain.data }) };
 }
 
 function plainQuery(given: unknown): unknown {

@@ -35,7 +35,7 @@ export interface MetadataStore extends AsyncDisposable {
   registerBroker(broker: NewBroker, o?: CallOptions): Promise<BrokerInfo>;
   /** The broker's replicas remain, offline. Rejects with `BrokerNotFound`. */
   unregisterBroker(id: number, o?: ConditionalOptions<BrokerInfo>): Promise<void>;
-  /** Rejects with `BrokerNotFound`. */
+  /** The broker's whole record needs `expect`. Rejects with `BrokerNotFound`. */
   updateBroker(id: number, change: BrokerChange, o?: ConditionalOptions<BrokerInfo>): Promise<BrokerInfo>;
   /**
    * Sends a heartbeat to the leader's controller. Call it several times within `brokerSessionTimeoutMs`. After its
@@ -56,7 +56,7 @@ export interface MetadataStore extends AsyncDisposable {
   createTopics(topics: readonly ({ name: string } & NewTopic)[], o?: ValidateOptions): Promise<TopicResult[]>;
   /** Deletes the topic and its partitions. Rejects with `TopicNotFound`. */
   deleteTopic(name: string, o?: ConditionalOptions<TopicInfo>): Promise<void>;
-  /** Merges the change into the topic's settings. Rejects with `TopicNotFound`. */
+  /** Merges the change into the topic's settings. Rejects with `TopicNotFound`, or `StaleEpoch` for an old record. */
   updateTopic(
     name: string,
     change: { config: Partial<TopicConfig> },
@@ -172,10 +172,10 @@ export interface MetadataStore extends AsyncDisposable {
   /**
    * Yields one item for each log index that changed something: in order, without gaps or duplicates, even when the
    * leader changes. Begins now, so that all later calls are included, or after `fromIndex`. Items are frozen and shared
-   * by all watches. Ends with `Compacted` if the changes after `fromIndex` are no longer kept (`details.oldestIndex`:
-   * the lowest index still possible), with `SlowConsumer` if too many items were unread (`details.resumeFrom`), and
-   * with `NoLeader` if a majority is lost for good. Ends without an error when it is aborted, or when the store or
-   * cluster ends. Throws `InvalidArgument`, `Stopped`.
+   * by all watches. Ends with `Compacted` if `fromIndex` is beyond the log, or if the changes after it are no longer
+   * kept (`details.oldestIndex`: the lowest index still possible), with `SlowConsumer` if too many items were unread
+   * (`details.resumeFrom`), and with `NoLeader` if a majority is lost for good. Ends without an error when it is
+   * aborted, or when the store or cluster ends. Throws `InvalidArgument`, `Stopped`.
    */
   watch(options?: WatchOptions): AsyncIterable<WatchedChange>;
   /** A copy of the metadata in this thread that is kept up to date. Resolves once it is complete. */

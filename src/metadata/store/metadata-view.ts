@@ -2,8 +2,7 @@
  * `store.view()`: a copy of the metadata in the caller's own thread, kept up to date. `view-feed.ts` creates the image,
  * which all views of a host share. The results of a store's calls wait here until its views have caught up.
  */
-import { ClusterError } from '../../base/errors/errors.js';
-import { warnOnce } from '../../base/errors/warn.js';
+import { ClusterError, invalid } from '../../base/errors/errors.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
 import type { CallLimits, Interruption } from '../../consensus/client/call.js';
 import { readCallArguments, readLogIndex, unreadable } from '../../consensus/client/options.js';
@@ -70,8 +69,8 @@ export class OpenView implements MetadataView {
 
   getBroker(id: number): Readonly<BrokerInfo> | undefined {
     if (typeof id === 'string')
-      warnOnce(
-        "view.getBroker() got a string, and finds no broker, since a broker's id is a number. For the key of an event, pass Number(event.key).",
+      throw invalid(
+        "view.getBroker() got a string, but a broker's id is a number. For the key of an event, pass Number(event.key).",
       );
     return this.feed.image.brokers.get(id);
   }

@@ -1,10 +1,10 @@
 /**
  * The records that the store returns, and that a caller may pass back as an argument. A call then omits the fields that
- * it has no use for. In any other object the same fields also get a warning, since the caller expects an effect.
+ * it has no use for. In any other object the same fields are refused, since the caller expects an effect.
  */
 import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../groups/queries.js';
 import type { BrowsedBroker } from '../queries/browse.js';
-import { BROKER_FIELDS, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.js';
+import { BROKER_FIELDS, fieldsWith, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.js';
 
 export interface ReturnedRecord {
   /** An argument counts as this record if it has all of these fields. */
@@ -23,6 +23,7 @@ export function isReturnedField(name: string, argument: object, records: readonl
 
 export const BROKER_RECORDS = [
   record(['registeredAt', 'lastHeartbeat'], [...Object.keys(BROKER_FIELDS), 'state', 'counts']),
+  record(fieldsWith(BROKER_FIELDS, 'defining'), [...Object.keys(BROKER_FIELDS), 'state', 'counts']),
   record<keyof BrowsedBroker>(['id', 'addr', 'rack', 'status'], []),
 ];
 
@@ -34,11 +35,8 @@ export const TOPIC_RECORDS = [
 
 export const PARTITION_RECORDS = [
   record(['createdAt', 'modifiedAt'], Object.keys(PARTITION_FIELDS)),
-  // A row of `browse`.
-  record(
-    ['problems', 'leaderEpoch'],
-    Object.keys(PARTITION_FIELDS).filter((name) => !name.endsWith('At')),
-  ),
+  // This includes a row of `browse`.
+  record(fieldsWith(PARTITION_FIELDS, 'defining'), [...Object.keys(PARTITION_FIELDS), 'problems']),
   // A reassignment that was read from a file.
   record(['topic', 'partition', 'replicas'], []),
 ];

@@ -65,11 +65,11 @@ export class RoutedStore implements MetadataStore {
   }
 
   unregisterBroker(id: number, o?: ConditionalOptions<BrokerInfo>): Promise<void> {
-    return this.#calls.writeIfExpected('unregister_broker', () => ({ id }), o, 'noValue');
+    return this.#calls.writeIfExpected('unregister_broker', () => ({ id }), o, { form: 'noValue' });
   }
 
   updateBroker(id: number, change: BrokerChange, o?: ConditionalOptions<BrokerInfo>): Promise<BrokerInfo> {
-    return this.#calls.writeIfExpected('update_broker', () => ({ id, change }), o);
+    return this.#calls.writeIfExpected('update_broker', () => ({ id, change }), o, { change });
   }
 
   heartbeat(beat: BrokerHeartbeat, o?: CallOptions): Promise<HeartbeatAnswer> {
@@ -85,7 +85,7 @@ export class RoutedStore implements MetadataStore {
   }
 
   deleteTopic(name: string, o?: ConditionalOptions<TopicInfo>): Promise<void> {
-    return this.#calls.writeIfExpected('delete_topic', () => ({ name }), o, 'noValue');
+    return this.#calls.writeIfExpected('delete_topic', () => ({ name }), o, { form: 'noValue' });
   }
 
   updateTopic(
@@ -93,7 +93,8 @@ export class RoutedStore implements MetadataStore {
     change: { config: Partial<TopicConfig> },
     o?: ConditionalOptions<TopicInfo>,
   ): Promise<TopicInfo> {
-    return this.#calls.writeIfExpected('update_topic', () => pickForTopic(name, change, OPERATIONS.update_topic), o);
+    const data = (): object => pickForTopic(name, change, OPERATIONS.update_topic);
+    return this.#calls.writeIfExpected('update_topic', data, o, { change });
   }
 
   alterTopicConfigs(name: string, changes: readonly ConfigChange[], o?: ValidateOptions): Promise<TopicInfo> {
@@ -131,7 +132,7 @@ export class RoutedStore implements MetadataStore {
     change: PartitionChange,
     o?: ConditionalOptions<PartitionInfo>,
   ): Promise<PartitionInfo> {
-    return this.#calls.writeIfExpected('update_partition', () => ({ topic, partition, change }), o);
+    return this.#calls.writeIfExpected('update_partition', () => ({ topic, partition, change }), o, { change });
   }
 
   updateLeader(...call: Parameters<MetadataStore['updateLeader']>): Promise<PartitionInfo> {

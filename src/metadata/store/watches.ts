@@ -2,7 +2,7 @@
  * All watches of a host. Those that are up to date share one feed for each node asked. A watch that begins further back
  * first catches up in a feed of its own, and then joins them.
  */
-import type { ClusterError } from '../../base/errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import type { AbortWatch } from '../../consensus/client/call.js';
 import { ChangeFeed } from './change-feed.js';
 import { stopped } from '../../consensus/client/outcomes.js';
@@ -54,6 +54,7 @@ export class Watches implements WatchOwner {
     if (signal !== undefined) this.#host.aborts.add(signal, watch);
     if (fromIndex !== undefined) {
       this.#begin(watch, fromIndex, false);
+      if (fromIndex > 0) this.#checkIndex(watch, fromIndex);
       return watch;
     }
     const begin = (index: number): void => this.#begin(watch, index, true);
@@ -93,6 +94,19 @@ export class Watches implements WatchOwner {
     if (feed === null || !feed.isUnused) return;
     feed.close();
     if (this.#feeds.get(watch.nodeId) === feed) this.#feeds.delete(watch.nodeId);
+  }
+
+  /**
+   * An index of another log, such as that of an earlier run in memory, would skip all changes up to it. A follower may
+   * only lag, so the read is linearizable. If it fails, the watch goes on, and its feed reports what concerns it.
+   */
+  #checkIndex(watch: Watch, fromIndex: number): void {
+    const compare = (index: number): void => {
+      if (index >= fromIndex) return;
+      const message = `Cannot watch from index ${fromIndex}, since the log ends at ${index}. That index belongs to another log, such as that of an earlier run. Read the metadata again, and watch from its index.`;
+      watch.end(new ClusterError('Compacted', message, { fromIndex }));
+    };
+    this.#host.now(watch.signal).then(compare, () => undefined);
   }
 
   #begin(watch: Watch, index: number, isNow: boolean): void {

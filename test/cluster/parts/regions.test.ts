@@ -120,15 +120,6 @@ test('one region for all nodes gets a warning, and so does an election timeout b
   assert.is(doubtsOf({}) + doubtsOf({ regions: [[1, 2]], linkDelayMs: 5_000 }), '');
 });
 
-test('a store that is bound to a node says that it ignores a timeout', async () => {
-  const warnings = await warningsOf(() =>
-    withCluster('bound store', { nodes: 1 }, (cluster) =>
-      cluster.store({ node: 1, timeoutMs: 1 } as never).listBrokers(),
-    ),
-  );
-  assert.match(warnings.join(), 'store() ignores the option timeoutMs');
-});
-
 test('the health names the election timeout if delays prevent an election', () =>
   withCluster('slow regions', { linkDelayMs: 1_000, electionTimeoutMs: 300 }, async (cluster) => {
     await (await cluster.waitForLeader()).kill();

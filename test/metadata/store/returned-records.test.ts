@@ -1,4 +1,4 @@
-/** The fields of returned records are valid in arguments. One that the caller wrote without effect gets a warning. */
+/** The fields of returned records are valid in arguments. One that the caller wrote without effect is refused. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
@@ -14,18 +14,8 @@ const topic = { partitions: 1, replicationFactor: 1 };
 const place = { topic: 't', partition: 0 };
 const member = { groupId: 'g', memberId: 'm' };
 
-const emitWarning = process.emitWarning.bind(process);
-let warnings: string[] = [];
-test.before.each(() => {
-  warnings = [];
-  process.emitWarning = (warning) => void warnings.push(String(warning));
-});
-test.after.each(() => {
-  process.emitWarning = emitWarning;
-});
-
 test(
-  'records that the API returned are accepted without a warning',
+  'records that the API returned are accepted',
   withBench(async (bench) => {
     const store = await storeWithBrokers(bench);
     const info = await store.createTopic('t', { ...topic, assignment: 'none' });
@@ -33,21 +23,19 @@ test(
     await store.createTopic('copy', { ...info, partitions: info.numPartitions, assignment: [[1]] });
     const [fromFile] = await readKafkaTopics(writeKafkaTopics([info]));
     assert.is((await store.createTopic('renamed', fromFile as never)).name, 'renamed');
-    await store.updateTopic('t', info);
-    await store.updatePartition('t', 0, partition);
+    await store.updateTopic('copy', info);
+    await store.updatePartition('copy', 0, partition);
     await store.alterReassignments([{ ...partition, replicas: [2] }]);
     await store.electLeaders('preferred', [partition]);
     const { rows } = (await store.query({ type: 'browse', of: 'brokers' })).value as BrowsePage<BrowsedBroker>;
     const row = must(rows[0], 'a broker');
     assert.is((await store.updateBroker(row.id, { ...row, rack: 'b' })).rack, 'b');
     const broker = must(await store.getBroker(3), 'broker 3');
-    await store.updateBroker(3, broker);
     await store.unregisterBroker(3);
     await store.registerBroker(broker);
     await store.groups.commitOffsets({ groupId: 'g', offsets: [{ ...place, offset: 1 }] });
     const offsets = await store.groups.fetchOffsets('g');
     await store.groups.commitOffsets({ groupId: 'h', offsets });
-    assert.equal(warnings, []);
   }),
 );
 
@@ -69,18 +57,21 @@ const withoutEffect: [keyof typeof OPERATIONS, string, (more: object) => object]
 ];
 
 for (const [type, field, dataWith] of withoutEffect) {
-  test(`${type} omits the caller's own field ${field}, and warns once`, () => {
-    for (const value of [2, 3]) assert.equal(plainCopy(dataWith({ [field]: value }), OPERATIONS[type]), dataWith({}));
-    assert.is(warnings.length, 1);
-    assert.match(warnings.join(), `The field "${field}" has no effect`);
+  test(`${type} refuses the caller's own field ${field}`, () => {
+    assert.equal(plainCopy(dataWith({ [field]: undefined }), OPERATIONS[type]), dataWith({}));
+    assert.throws(
+      () => plainCopy(dataWith({ [field]: 2 }), OPERATIONS[type]),
+      new RegExp(`"${field}" would have no effect`),
+    );
   });
 }
 
-test('the first argument names the topic, and another name gets a warning', () => {
-  pickForTopic('u', { ...topic, name: 'u' }, OPERATIONS.create_topic);
-  assert.equal(warnings, []);
-  assert.is(pickForTopic('u', { ...topic, name: 'v' }, OPERATIONS.create_topic)['name'], 'u');
-  assert.match(warnings.join(), 'The field "name" has no effect');
+test('the first argument names the topic, and another name is refused', () => {
+  assert.is(pickForTopic('u', { ...topic, name: 'u' }, OPERATIONS.create_topic)['name'], 'u');
+  assert.throws(
+    () => pickForTopic('u', { ...topic, name: 'v' }, OPERATIONS.create_topic),
+    /"name" would have no effect/,
+  );
 });
 
 test.run();

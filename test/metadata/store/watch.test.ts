@@ -105,6 +105,8 @@ test(
     const present = node.replica.index;
     const items = iteratorOf(bench.store().watch({ fromIndex: 1 }));
     await node.receivesSubscription();
+    await node.receivesReads(1);
+    node.reply(present, () => undefined);
     const credits = (): number => node.subscribing.filter(({ kind }) => kind === 'subscription:credit').length;
     assert.equal(await read(items, watchLimits.maxChangesPerMessage), upTo(watchLimits.maxChangesPerMessage + 1, 2));
     assert.is(credits(), 0);
@@ -112,7 +114,7 @@ test(
     await eventually(() => credits() === 1, 'credit for what was read');
     // The shared feed begins, and the watch joins it at the first change that both deliver.
     const others = iteratorOf(bench.store().watch());
-    await node.receivesReads(1);
+    await node.receivesReads(2);
     node.reply(present, () => undefined);
     await eventually(() => node.subscriptions === 2, 'two subscriptions');
     assert.equal(
