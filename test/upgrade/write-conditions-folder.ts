@@ -1,7 +1,8 @@
 /**
- * Writes the fixture of `conditions-folder.test.ts` with the first build that has rules 17:
+ * Writes the fixture of `conditions-folder.test.ts` with the first build that has rules 17, or that of
+ * `moves-folder.test.ts` with the first that has rules 18:
  *
- *     node dist/test/upgrade/write-conditions-folder.js BUILT_CLONE FIXTURE_FILE
+ *     node dist/test/upgrade/write-conditions-folder.js BUILT_CLONE FIXTURE_FILE [moves]
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';
@@ -12,8 +13,10 @@ import { registerBrokers, snapshotAll } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { writeConditionally } from './conditional-writes.js';
 import { keepFiles, type ConditionsFixture } from './fixture.js';
+import { moveAndChange } from './moves-and-times.js';
 
-const [clone = '', file = ''] = process.argv.slice(2);
+const [clone = '', file = '', kind] = process.argv.slice(2);
+const write = kind === 'moves' ? moveAndChange : writeConditionally;
 const old = (await import(pathToFileURL(resolve(clone, 'dist/library/index.js')).href)) as {
   startCluster: typeof startCluster;
 };
@@ -22,9 +25,9 @@ await withDataDir(async (dataDir) => {
   const cluster = await old.startCluster({ nodes: 3, dataDir, proposalTimeoutMs: 60_000 });
   const store = cluster.store();
   await registerBrokers(store, 5);
-  const inSnapshot = await writeConditionally(store, 'in-snapshot', 4);
+  const inSnapshot = await write(store, 'in-snapshot', 4);
   await snapshotAll(cluster);
-  const inLog = await writeConditionally(store, 'in-log', 5);
+  const inLog = await write(store, 'in-log', 5);
   const metadata = await store.metadata();
   await cluster.stop();
   const fixture: ConditionsFixture = { files: keepFiles(dataDir), inSnapshot, inLog, metadata };
