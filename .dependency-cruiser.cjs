@@ -237,7 +237,7 @@ const withCluster = [
   '^src/cli/up/(fill-cluster|print-cluster|start-and-serve|start-kafka|stay-up|up-check)\\.ts$',
   '^src/cli/up/(up|up-config|up-etcd|up-machine|start-nodes|machine-module|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
   '^src/cli/(up/provision|up/run-brokers|run/run|run/run-trace|run/drill|run/test-runner|run/known-failures|run/service-command|run/fresh-start|launch/cluster-pool|input/import-file)\\.ts$',
-  '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|save-folder|verify-folder|upgrade)\\.ts$',
+  '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|save-folder|topic-batches|verify-folder|upgrade)\\.ts$',
 ];
 
 /** Forbids every import of a project file, from the files that match `from`, that `may` does not allow. */
@@ -392,7 +392,7 @@ const packages = [
   packagesOnlyIn({
     name: 'yaml-only-where-it-is-loaded-late',
     packages: ['yaml'],
-    in: '^src/metadata/formats/parse-kafka-topics\\.ts$|^test/',
+    in: '^src/metadata/formats/(parse-kafka-topics|yaml-aliases)\\.ts$|^test/',
     comment: 'The parser takes as long to load as a quarter of the start of a cluster.',
   }),
   packagesOnlyIn({

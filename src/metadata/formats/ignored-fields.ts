@@ -1,14 +1,22 @@
-/** Finds the fields of Kubernetes resources that an import ignores, although they probably describe a topic. */
+/** Finds the fields of Kubernetes resources that an import would ignore, although they are probably a mistake. */
 import { editDistance, nearestName } from '../../base/input/known-names.js';
+import { TOPIC_SETTINGS } from '../settings/topic-settings.js';
 
 export interface IgnoredField {
   readonly message: string;
   /** The position in the file. */
   readonly offset: number;
+  /** The topic would be wrong without this field, so the file is refused. */
+  readonly describesTopic?: boolean;
 }
 
 /** Finds a field of one resource in the file. */
-export type Locate = (path: readonly string[]) => { offset: number; hasAnchor: boolean; isNumber: boolean };
+export type Locate = (path: readonly string[]) => {
+  offset: number;
+  hasAnchor: boolean;
+  isAliased: boolean;
+  isNumber: boolean;
+};
 
 export const SPEC_FIELDS = ['topicName', 'partitions', 'replicas', 'config'];
 /** A name with at most this many wrong letters counts as misspelt. */
@@ -56,7 +64,7 @@ export function findIgnoredInTopic(locate: Locate, resource: unknown): IgnoredFi
     ...find(['status'], (key) => NOT_OF_STATUS.includes(key)),
     ...(spec instanceof Map
       ? []
-      : [{ message: 'spec is ignored, since it is not a mapping of fields.', offset: locate(['spec']).offset }]),
+      : [{ message: 'spec must be a mapping of fields.', offset: locate(['spec']).offset, describesTopic: true }]),
   ];
 }
 
@@ -78,13 +86,19 @@ function findIgnored(mapping: Mapping, isIgnored: (key: string, value: unknown) 
   if (!(fields instanceof Map)) return [];
   return [...(fields as Map<unknown, unknown>)].flatMap(([key, value]) => {
     if (typeof key !== 'string' || !isIgnored(key, value)) return [];
-    const { offset, hasAnchor } = locate([...path, key]);
+    const { offset, hasAnchor, isAliased } = locate([...path, key]);
+    const isOfSpec = SPEC_FIELDS.includes(key) || key === 'spec';
     // Such a field exists for the aliases that refer to it.
-    if (hasAnchor && !SPEC_FIELDS.includes(key) && key !== 'spec') return [];
+    if (isAliased || (hasAnchor && !isOfSpec)) return [];
     const shown = key.slice(0, MAX_SHOWN);
+    const isMisspeltSpec = value instanceof Map && editDistance(shown.toLowerCase(), 'spec') <= MAX_MISSPELT;
+    const describesTopic =
+      isOfSpec || TOPIC_SETTINGS.has(key) || (isMisspeltSpec && SPEC_FIELDS.some((name) => value.has(name)));
+    const name = JSON.stringify([...path, shown].join('.'));
     return {
-      message: `The field ${JSON.stringify([...path, shown].join('.'))} is ignored.${adviceOn(shown, known)}`,
+      message: `The field ${name} ${describesTopic ? 'would be ignored' : 'is ignored'}.${adviceOn(shown, known)}`,
       offset,
+      describesTopic,
     };
   });
 }

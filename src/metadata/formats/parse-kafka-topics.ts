@@ -3,7 +3,7 @@
  * that takes a quarter of a cluster's start. It checks the structure and the settings. The store checks names and
  * counts.
  */
-import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
+import { isCollection, isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Document, Node, YAMLMap } from 'yaml';
 import { invalid, messageOf, type ClusterError } from '../../base/errors/errors.js';
 import { editDistance, unknownName } from '../../base/input/known-names.js';
@@ -19,6 +19,7 @@ import {
   type Locate,
 } from './ignored-fields.js';
 import { withoutWrapping } from './pasted-text.js';
+import { expandAliases } from './yaml-aliases.js';
 
 /** One topic as described in the text. */
 export interface RequestedTopic {
@@ -185,6 +186,10 @@ function hasPartitions(resource: unknown): boolean {
 /** For a part that is neither a KafkaTopic nor a list. A resource of another kind, or an empty part, is no mistake. */
 function describeSkipped(part: unknown, offset: number): IgnoredField[] {
   if (part === null) return [];
+  if (part instanceof Map && part.size > 0 && [...part.keys()].every((key) => SPEC_FIELDS.includes(String(key))))
+    return [
+      { message: 'These fields are outside any resource. They belong under spec.', offset, describesTopic: true },
+    ];
   const kind = fieldOf(part, 'kind');
   if (typeof kind !== 'string')
     return [{ message: 'This part is ignored, since it is not a resource with a kind.', offset }];
@@ -194,20 +199,23 @@ function describeSkipped(part: unknown, offset: number): IgnoredField[] {
 
 /** Every KafkaTopic of a document, in file order. Adds to `ignored`. */
 function resourcesIn(document: Document, ignored: IgnoredField[]): Resource[] {
-  // Throws if an alias has no anchor, or if a few lines expand to millions. Keys must not be converted to text, because
-  // the time for that doubles with each level of nested keys.
-  document.toJS({ mapAsMap: true });
   spellOutIntegers(document.contents);
-  const note = (fields: readonly IgnoredField[]): void => fields.forEach((field) => ignored.push(field));
-  const collect = (given: unknown, outer: Parameters, list?: unknown): Resource[] => {
-    const node = isAlias(given) ? given.resolve(document) : given;
+  const aliased = expandAliases(document, (message, offset) => new ResourceError(message, offset));
+  const note = (fields: readonly IgnoredField[]): void => {
+    for (const field of fields) {
+      if (field.describesTopic === true) throw new ResourceError(field.message, field.offset);
+      ignored.push(field);
+    }
+  };
+  const collect = (node: unknown, outer: Parameters, list?: unknown): Resource[] => {
     if (!isNode(node)) return [];
+    // Keys must not be converted to text, because the time for that doubles with each level of nested keys.
     const value: unknown = node.toJS(document, { mapAsMap: true });
     const offset = offsetOf(node);
     if (isMap(node)) {
       const kind = fieldOf(value, 'kind');
       if (kind === KIND) {
-        note(findIgnoredInTopic((path) => locate(node, path), value));
+        note(findIgnoredInTopic((path) => locate(node, path, aliased), value));
         return [{ offset, value, parameters: outer }];
       }
       checkKind(node, value, list);
@@ -218,7 +226,7 @@ function resourcesIn(document: Document, ignored: IgnoredField[]): Resource[] {
   };
   const collectItems = (node: YAMLMap, list: unknown, outer: Parameters): Resource[] => {
     const isTemplate = fieldOf(list, 'kind') === 'Template';
-    note(findIgnoredInList((path) => locate(node, path), list, isTemplate));
+    note(findIgnoredInList((path) => locate(node, path, aliased), list, isTemplate));
     const name = isTemplate ? 'objects' : 'items';
     const items = node.get(name);
     const parameters = isTemplate ? parametersOf(fieldOf(list, 'parameters')) : outer;
@@ -301,8 +309,8 @@ function configOf(settings: Iterable<readonly [string, string]>, subject: string
   }
 }
 
-/** A field that comes from an alias has the position of the nearest field around it. */
-function locate(resource: YAMLMap, path: readonly string[]): ReturnType<Locate> {
+/** A field that comes from a merge has the position of the nearest field around it. */
+function locate(resource: YAMLMap, path: readonly string[], aliased: ReadonlySet<unknown>): ReturnType<Locate> {
   let offset = offsetOf(resource);
   let node: unknown = resource;
   for (const name of path) {
@@ -311,7 +319,7 @@ function locate(resource: YAMLMap, path: readonly string[]): ReturnType<Locate> 
     node = pair?.value;
   }
   const isNumber = isScalar(node) && node.type === 'PLAIN' && /^\d+$/.test(String(node.value));
-  return { offset, hasAnchor: isNode(node) && node.anchor !== undefined, isNumber };
+  return { offset, hasAnchor: isNode(node) && node.anchor !== undefined, isAliased: aliased.has(node), isNumber };
 }
 
 function offsetOf({ range }: Node): number {

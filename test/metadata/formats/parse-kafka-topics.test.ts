@@ -232,7 +232,20 @@ test('an unknown compression type is refused with the known ones', () => {
 test('broken YAML is refused with its line: a bad indent, a key twice, an alias of nothing', () => {
   assert.match(refusal('kind: KafkaTopic\nmetadata:\n  name: [a\n'), /^\d+: Invalid YAML: /);
   assert.match(refusal(`${kafkaTopic('a')}kind: List\n`), /^5: Invalid YAML: Map keys must be unique/);
-  assert.match(refusal('kind: List\nitems:\n- *nothing\n'), /^Unresolved alias .*: nothing$/);
+  assert.match(refusal('kind: List\nitems:\n- *nothing\n'), /^3: The alias \*nothing has no anchor/);
+});
+
+test('any number of topics may share an anchor', () => {
+  const item = (at: number): string =>
+    `- { kind: KafkaTopic, metadata: { name: t${at} }, spec: { config: ${at === 0 ? '&week { retention.ms: 7 }' : '{ <<: *week }'} } }\n`;
+  const topics = parseKafkaTopics(`kind: List\nitems:\n${Array.from({ length: 3_000 }, (_, at) => item(at)).join('')}`);
+  assert.equal([topics.length, topics.at(-1)?.config, topics.at(-1)?.line], [3_000, { retentionMs: 7 }, 3_002]);
+});
+
+test('aliases that multiply or contain themselves are refused with their line', () => {
+  const levels = Array.from({ length: 30 }, (_, at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}]\n`);
+  assert.match(refusal(`a0: &a0 x\n${levels.join('')}`), /^\d+: Aliases make this document more than 100 times/);
+  assert.match(refusal('a: 1\nb: &b [*b]\n'), /^2: The alias \*b is inside its own anchor/);
 });
 
 test('a key within a key, and so on, is passed over like any other that is unknown', () => {
