@@ -6,7 +6,6 @@ import { MessageChannel } from 'node:worker_threads';
 import { ClusterError } from '../base/errors/errors.js';
 import { createActorSystem } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
-import { restrictToReadersOf } from './backup-mode.js';
 import { replaceFile, type WrittenFile } from './replace-file.js';
 import type { BackupReport } from './write-backup.js';
 
@@ -38,11 +37,7 @@ const NAME = 'the backup';
 
 /** Has no time limit. Rejects like `readMetadata` and `replaceFile`, and with `Aborted`. */
 export function backUp(source: BackupSource, file: string, options: BackupOptions): Promise<BackupReport> {
-  return replaceFile(file, async (folder) => {
-    const written = await writeInThread({ ...source, folder }, options);
-    restrictToReadersOf(source.dataDir, written.path);
-    return written;
-  });
+  return replaceFile(file, (folder) => writeInThread({ ...source, folder }, options));
 }
 
 async function writeInThread(

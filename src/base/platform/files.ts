@@ -13,6 +13,10 @@ const PAUSES_MS = [1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 800, 1_000];
 /** How Windows and its file systems refuse to open or to sync a folder. */
 const CANNOT_SYNC = ['EPERM', 'EACCES', 'EBUSY', 'EISDIR', 'EINVAL', 'ENOTSUP'];
 
+/** A state can hold credentials, so only its user may read what is created for it. Windows ignores these modes. */
+export const PRIVATE_FILE = 0o600;
+export const PRIVATE_FOLDER = 0o700;
+
 /** Returns the result of the call. On Windows it blocks for up to three seconds while the file is in use. */
 export function whenNotInUse<T>(call: () => T): T {
   for (const pauseMs of onWindows ? PAUSES_MS : []) {
@@ -27,7 +31,7 @@ export function whenNotInUse<T>(call: () => T): T {
 }
 
 export function openFile(path: string, flags: string): number {
-  return whenNotInUse(() => fs.openSync(path, flags));
+  return whenNotInUse(() => fs.openSync(path, flags, PRIVATE_FILE));
 }
 
 /** Replaces an existing file at `to`. The caller must have closed that file, or Windows refuses. */
@@ -81,7 +85,7 @@ export function syncFolder(path: string): void {
 
 /** Creates the folder and its parents, and flushes their entries to disk. */
 export function makeSyncedFolder(folder: string): void {
-  const first = fs.mkdirSync(folder, { recursive: true });
+  const first = fs.mkdirSync(folder, { recursive: true, mode: PRIVATE_FOLDER });
   if (first === undefined) return;
   // On Windows, Node may return the long form of the path.
   const isNew = (path: string): boolean => toNamespacedPath(path).length >= toNamespacedPath(first).length;

@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { BOOT_ID } from '../../base/platform/boot-id.js';
-import { openFile, removeAll, renamePath, syncFolder } from '../../base/platform/files.js';
+import { openFile, PRIVATE_FOLDER, removeAll, renamePath, syncFolder } from '../../base/platform/files.js';
 import { codeOf } from '../../base/errors/system-errors.js';
 import { diskFailure, type Disk, type DiskFile } from './disk.js';
 import type { DiskRecord } from './disk-record.js';
@@ -50,7 +50,7 @@ export function createNodeDisk({ lock, synced, record }: NodeDiskOptions = {}): 
     },
     list: (folder) => attempt('list', folder, () => (fs.existsSync(folder) ? fs.readdirSync(folder).sort() : [])),
     makeFolder(path) {
-      attempt('make', path, () => fs.mkdirSync(path, { recursive: true }));
+      attempt('make', path, () => fs.mkdirSync(path, { recursive: true, mode: PRIVATE_FOLDER }));
     },
     rename(from, to) {
       attempt('rename', from, () => renamePath(from, to));
