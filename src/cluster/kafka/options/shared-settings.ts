@@ -116,7 +116,6 @@ export function readAuthorization(
   return {
     superUsers: [...(given?.superUsers ?? []), ...listIn(settings.text('super.users'), ';')],
     isOpen: settings.flag('allow.everyone.if.no.acl.found') ?? (authorizer === undefined && given?.isOpen === true),
-    namesSubjects: authorizer !== undefined,
   };
 }
 

@@ -3,7 +3,6 @@ import { ErrorCode } from '../../protocol/error-codes.js';
 import { RejectedVersion, readRequest, writeResponse, type Request } from '../../protocol/frames.js';
 import { APIS } from '../apis/handlers.js';
 import { findProduceError, isWrittenAtOnce, wantsResponse } from '../apis/produce.js';
-import type { RequestContext } from '../apis/shared/handler.js';
 import { oldestInKafka } from '../apis/shared/old-versions.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings/findings.js';
@@ -51,19 +50,13 @@ export interface Transport extends Omit<ClientSocket, 'refuse' | 'later'>, Pick<
   logClosed(reason: string): void;
 }
 
-interface CertifiedUser {
-  readonly name: string;
-  /** Whether the listener has its own principal mapping rules. */
-  readonly isMapped: boolean;
-}
-
 export class ServedConnection implements Connection {
   readonly id: string;
   readonly host: string;
   readonly listenerInfo: Connection['listenerInfo'];
   readonly session: SaslSession | null;
   /** The user named by the client certificate. As in Kafka, it applies only on listeners without SASL. */
-  certified: CertifiedUser | null = null;
+  certified: string | null = null;
   readonly #serving: ServerContext;
   readonly #socket: Transport;
   readonly #requests: ClientConnection;
@@ -221,11 +214,11 @@ export class ServedConnection implements Connection {
  * Maps a certificate to a user. Throws `ClientRefused` if no mapping rule applies, since Kafka then closes the
  * connection.
  */
-function userOf({ settings }: Broker, listener: string, subject: string): CertifiedUser {
+function userOf({ settings }: Broker, listener: string, subject: string): string {
   const setting = settings.names.find((name) => isForListener(name, listener, NAME_RULES)) ?? NAME_RULES;
   const rules = settings.text(setting);
   const name = readNameRules(rules)(subject);
-  if (name !== null) return { name, isMapped: rules !== 'DEFAULT' };
+  if (name !== null) return name;
   throw new ClientRefused(`no rule of ${setting} applies to ${subject}; add one, or DEFAULT`, []);
 }
 
@@ -249,26 +242,13 @@ function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection):
     if (refusesLikeKafka(checked, 'unknown-acl-code', describe))
       throw new ClientRefused('an ACL request contains an unknown enum code', []);
   }
-  const client = { principal: `User:${session?.user ?? nameOf(checked, certified)}`, host, listenerInfo };
+  const client = { principal: `User:${session?.user ?? certified ?? 'ANONYMOUS'}`, host, listenerInfo };
   return {
     api,
     header,
     client,
     message: session?.user === null ? withoutExpectation(message as Values | null) : message,
   };
-}
-
-function nameOf(checked: Pick<RequestContext, 'broker' | 'header'>, certified: CertifiedUser | null): string {
-  if (certified === null) return 'ANONYMOUS';
-  const describe = (): string =>
-    `has a certificate, but is User:ANONYMOUS in ACLs; in Apache Kafka it is User:${certified.name}`;
-  const { authorization } = checked.broker.options;
-  const counts =
-    certified.isMapped ||
-    authorization === null ||
-    authorization.namesSubjects === true ||
-    refusesLikeKafka(checked, 'certificate-principal', describe);
-  return counts ? certified.name : 'ANONYMOUS';
 }
 
 /** Removes the cluster and broker ids from an ApiVersions request, since Kafka does not check them before a login. */

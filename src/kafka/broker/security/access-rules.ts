@@ -84,8 +84,6 @@ export interface AuthorizationConfig {
   readonly superUsers: readonly string[];
   /** Whether everybody may use a resource that no rule mentions. */
   readonly isOpen: boolean;
-  /** Whether a client with a certificate is named after its subject, even without `strict`. */
-  readonly namesSubjects?: boolean;
 }
 
 export interface Client {

@@ -68,8 +68,10 @@ function ownerOf(members: Fields, users: SaslUsers): TokenOwner | string {
 }
 
 /** Any client can claim an unknown key, so it must not get the identity of a user who has to prove it. */
-function unverifiedOwner(key: string, expiresAt: number, { verifiedUsers }: SaslUsers): TokenOwner | string {
-  if (verifiedUsers.names.has(key))
+function unverifiedOwner(key: string, expiresAt: number, users: SaslUsers): TokenOwner | string {
+  const { verifiedUsers } = users;
+  if (users.hasUsers) return 'its access key is not among the users';
+  if (users.hasPassword(key) || verifiedUsers.superUsers.has(key))
     return 'its access key names a super user or a configured user, but this listener has no secret for it';
   return { user: verifiedUsers.isOpenEnded ? `unverified:${key}` : key, expiresAt, accessKey: 'unverified' };
 }

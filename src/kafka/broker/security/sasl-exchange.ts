@@ -99,7 +99,10 @@ function bearer(users: SaslUsers): SaslExchange {
   let signedOwner = (): TokenOwner | string => 'it has not been checked';
   const ownerOf = (token: string): TokenOwner | string => {
     if (isOfMsk(token)) return readMskToken(token, users);
-    return checkSigned === null ? readUnsignedToken(token, users.unixMs()) : signedOwner();
+    if (checkSigned !== null) return signedOwner();
+    const owner = readUnsignedToken(token, users.unixMs());
+    if (typeof owner === 'string' || !users.hasPassword(owner.user)) return owner;
+    return `it has no signature, but user ${shown(owner.user)} has a password`;
   };
   const exchange = (message: string): SaslResponse => {
     if (problem !== null && message === SEPARATOR) throw new WrongCredentials(problem, INVALID_TOKEN);

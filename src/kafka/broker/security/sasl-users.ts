@@ -29,7 +29,8 @@ export interface SaslConfig {
 
 /** The users that an unverified login must not become, whichever listener verifies them. */
 export interface VerifiedUsers {
-  readonly names: ReadonlySet<string>;
+  readonly withPassword: ReadonlySet<string>;
+  readonly superUsers: ReadonlySet<string>;
   /** Signed tokens or client certificates may name any further user. */
   readonly isOpenEnded: boolean;
 }
@@ -41,9 +42,9 @@ interface ListenerSecurity {
 
 /** `superUsers` are principals such as `User:admin`. */
 export function verifiedUsersOf(listeners: readonly ListenerSecurity[], superUsers: readonly string[]): VerifiedUsers {
-  const withPassword = listeners.flatMap(({ sasl }) => [...(sasl?.passwords.keys() ?? [])]);
   return {
-    names: new Set([...withPassword, ...superUsers.map((principal) => principal.replace(/^User:/, ''))]),
+    withPassword: new Set(listeners.flatMap(({ sasl }) => [...(sasl?.passwords.keys() ?? [])])),
+    superUsers: new Set(superUsers.map((principal) => principal.replace(/^User:/, ''))),
     isOpenEnded: listeners.some(({ tls, sasl }) => (sasl === null ? tls?.requestCert : Boolean(sasl.tokenRules))),
   };
 }
@@ -79,7 +80,7 @@ export class SaslUsers {
     { mechanisms, passwords, lifetimesMs = {}, tokenRules = null }: SaslConfig,
     { randomBytes, unixMs, findKeys, readKeys, sleep, agedSince = () => 0, verifiedUsers }: SaslSources,
   ) {
-    this.verifiedUsers = verifiedUsers ?? { names: new Set(), isOpenEnded: false };
+    this.verifiedUsers = verifiedUsers ?? verifiedUsersOf([], []);
     this.agedSince = agedSince;
     this.mechanisms = mechanisms;
     this.lifetimesMs = lifetimesMs;
@@ -100,6 +101,16 @@ export class SaslUsers {
   secretOf(user: string): string | null | undefined {
     const hasKeys = (['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const).some((each) => this.#findKeys(user, each) !== null);
     return this.#passwords.get(user) ?? (hasKeys ? null : undefined);
+  }
+
+  /** Whether this listener is configured with users. */
+  get hasUsers(): boolean {
+    return this.#passwords.size > 0;
+  }
+
+  /** Also on another listener, or through the Admin API. */
+  hasPassword(user: string): boolean {
+    return this.verifiedUsers.withPassword.has(user) || this.secretOf(user) !== undefined;
   }
 
   /** Returns null if the user has no PLAIN password. The Admin API cannot set one. */

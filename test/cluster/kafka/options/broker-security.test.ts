@@ -159,7 +159,7 @@ if (isInFull)
     }
   });
 
-test('a strict broker knows a client by the subject of its certificate, and others report that', async () => {
+test('every broker knows a client by the subject of its certificate', async () => {
   const openssl = opensslProgram('principals of certificates');
   if (openssl === null) return;
   const own = makeCertificates(openssl, '/C=DE/O=Shop, Inc./OU=a+OU=b/CN= alice/emailAddress=a@b');
@@ -171,10 +171,7 @@ test('a strict broker knows a client by the subject of its certificate, and othe
     const brokers = { count: 1, strict, tls: { ...ssl, requestCert: true }, authorization: { superUsers: [name] } };
     await withCluster('principals', { nodes: 1, brokers }, async (cluster) => {
       const outcome = await refusalOf(write(clientOf(cluster, { ssl }), 'one'));
-      assert.match(outcome, strict ? 'it is not refused' : 'authorization failed');
-      if (strict) return;
-      const { rule, message } = must(await eventually(() => cluster.findings()[0], 'a finding'), 'a finding');
-      assert.equal([rule, message.endsWith(`User:${name}`)], ['certificate-principal', true]);
+      assert.match(outcome, 'it is not refused');
     });
   }
 });
@@ -194,6 +191,12 @@ test('with OAUTHBEARER, the subject of an unsigned token is the user; by default
   await withCluster('tokens', { nodes: 1, brokers }, async (cluster) => {
     assert.is(await writeAs(cluster, 'alice'), 'it is not refused');
     assert.match(await writeAs(cluster, 'bob'), 'authorization failed');
+  });
+  const withPassword = { ...brokers, sasl: { users, mechanisms: ['PLAIN', 'OAUTHBEARER'] } } as const;
+  await withCluster('tokens beside passwords', { nodes: 1, brokers: withPassword }, async (cluster) => {
+    // kafkajs ignores the challenge, and learns only that its next request comes too early.
+    assert.match(await writeAs(cluster, 'alice'), 'current SASL state');
+    assert.match(await writeAs(cluster, 'nobody'), 'authorization failed');
   });
   await withCluster('no tokens', { nodes: 1, brokers: { count: 1, sasl: { users } } }, async (cluster) => {
     assert.match(await writeAs(cluster, 'alice'), 'does not support the requested SASL mechanism');

@@ -19,8 +19,9 @@ const SIGNED = new URL(
 );
 const SIGNED_AT = Date.parse('2026-12-29T16:07:24Z');
 
-function usersAt(now: number, secret = 'a made-up/secret+'): SaslUsers {
-  const config = { mechanisms: ['AWS_MSK_IAM', 'OAUTHBEARER'], passwords: new Map([['AKIAMADEUP', secret]]) } as const;
+function usersAt(now: number, secret: string | null = 'a made-up/secret+'): SaslUsers {
+  const passwords = new Map<string, string>(secret === null ? [] : [['AKIAMADEUP', secret]]);
+  const config = { mechanisms: ['AWS_MSK_IAM', 'OAUTHBEARER'], passwords } as const;
   return new SaslUsers(config, { randomBytes: () => Buffer.alloc(16), unixMs: () => now, findKeys: () => null });
 }
 
@@ -53,9 +54,11 @@ test("a known key needs its signature, which covers all but the client's name", 
     assert.is(outcomeOf(changes), 'its signature is wrong');
 });
 
-test('another key is taken as it is, also with a fraction of a second', () => {
+test('another key is refused beside users, and else taken as it is, also with a fraction of a second', () => {
   const credential = String(SIGNED.searchParams.get('X-Amz-Credential')).replace('AKIAMADEUP', 'ASIAOTHER');
-  assert.is(outcomeOf({ 'X-Amz-Credential': credential, 'X-Amz-Expires': '61.233' }), 'ASIAOTHER for 61.233 s');
+  const changes = { 'X-Amz-Credential': credential, 'X-Amz-Expires': '61.233' };
+  assert.is(outcomeOf(changes), 'its access key is not among the users');
+  assert.is(outcomeOf(changes, usersAt(SIGNED_AT, null)), 'ASIAOTHER for 61.233 s');
 });
 
 test('an unknown key never becomes a super user, a user of another listener, or the subject of a signed token', () => {
@@ -76,7 +79,8 @@ test('an unknown key never becomes a super user, a user of another listener, or 
 test('a verified key cannot be renewed with an unknown one, but an unknown one can', () => {
   const renew = (...keys: string[]): string | null => {
     let now = SIGNED_AT;
-    const config = { mechanisms: ['AWS_MSK_IAM'], passwords: new Map([['AKIAMADEUP', 'a made-up/secret+']]) } as const;
+    const passwords = new Map<string, string>(keys[0] === 'AKIAMADEUP' ? [['AKIAMADEUP', 'a made-up/secret+']] : []);
+    const config = { mechanisms: ['AWS_MSK_IAM'], passwords } as const;
     const users = new SaslUsers(config, {
       randomBytes: () => Buffer.alloc(16),
       unixMs: () => now,
@@ -108,7 +112,7 @@ test('a verified key cannot be renewed with an unknown one, but an unknown one c
   };
   assert.is(renew('ASIAONE', 'ASIATWO', 'AKIAMADEUP', 'ASIATHREE'), 'ASIAONE');
   assert.is(renew('AKIAMADEUP', 'AKIAMADEUP'), 'AKIAMADEUP');
-  assert.throws(() => renew('AKIAMADEUP', 'ASIAOTHER'), /cannot be renewed with an unknown access key/);
+  assert.throws(() => renew('AKIAMADEUP', 'ASIAOTHER'), /not among the users/);
 });
 
 test('a login is valid from its date to its expiry', () => {

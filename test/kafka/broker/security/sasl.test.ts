@@ -276,7 +276,7 @@ test('a client of Amazon MSK renews its login with another key, and stays the sa
   const sources = { randomBytes: () => salt, unixMs: () => now, findKeys: () => null };
   const { receive, session } = createScenario(
     false,
-    new SaslUsers({ mechanisms: ['AWS_MSK_IAM'], passwords }, sources),
+    new SaslUsers({ mechanisms: ['AWS_MSK_IAM'], passwords: new Map() }, sources),
   );
   const logIn = (key: string): number => {
     const members = {
