@@ -32,8 +32,8 @@ test('every reason appears once, with all that it names, and each problem has on
     ],
     links: [
       link(1, 2, { state: 'cut', lastError: 'of an earlier connection' }),
-      link(2, 3),
-      link(1, 3, { state: 'connecting', lastError: 'refused' }),
+      link(2, 3, { state: 'connecting', lastError: 'refused' }),
+      link(1, 3, { state: 'connecting', lastError: 'node 1 has ended' }),
     ],
     failures: new Map([[4, 'it was killed']]),
     metadata: null,
@@ -46,7 +46,7 @@ test('every reason appears once, with all that it names, and each problem has on
     'node 3 is paused',
     'node 4 is stopped: it was killed',
     'link 1-2 is cut',
-    'link 1-3 is connecting: refused',
+    'link 2-3 is connecting: refused',
   ]);
   assert.equal(
     status.reasons.map(({ reason, count, names }) => [reason, count, names]),
@@ -56,7 +56,7 @@ test('every reason appears once, with all that it names, and each problem has on
       ['nodesNotVoting', 1, ['2']],
       ['laggingNodes', 1, ['2']],
       ['pausedNodes', 1, ['3']],
-      ['unconnectedLinks', 2, ['1-2', '1-3']],
+      ['unconnectedLinks', 2, ['1-2', '2-3']],
     ],
   );
   assert.is(status.reasons[1]?.detail, 'node 1 is stopped: it was stopped; node 4 is stopped: it was killed');
