@@ -7,7 +7,7 @@ import { clearTimeout, setImmediate, setTimeout } from '../base/time/real-time.j
 import { checkLength, parseBody } from './requests/body.js';
 import { errorBody, errorStatus, noRoute } from './requests/error-response.js';
 import type { ServiceLimits } from './limits.js';
-import { checkFields, checkQuery } from './api/parameters.js';
+import { checkFields, checkHeaders, checkQuery } from './api/parameters.js';
 import type { Context, Route } from './requests/route-table.js';
 
 export interface ServiceRequest {
@@ -66,6 +66,8 @@ function respond(
   const bytes = Buffer.from(request.body);
   checkLength(path, limits, bytes.length);
   checkQuery(route, Object.fromEntries(Array.from(query.keys(), (name) => [name, query.getAll(name)])));
+  const header = (name: string): string | undefined => request.headers[name];
+  checkHeaders(route, { header });
   const body = { ...(bytes.length > 0 && parseBody(path, bytes)), ...request.callbacks };
   checkFields(route, body);
   const values = Object.fromEntries(query);
@@ -74,7 +76,7 @@ function respond(
       url: url.href,
       param: (name) => decodeURIComponent(segments[route.path.split('/').indexOf(`:${name}`)] ?? ''),
       query: ((name?: string) => (name === undefined ? values : values[name])) as Context['req']['query'],
-      header: (name) => request.headers[name],
+      header,
     },
     var: { body },
     signal: () => signal,

@@ -35,9 +35,7 @@ export interface ApplicationOptions {
   callToken?: string | undefined;
   /** Further names that the Host header may have, in the form of a URL's `hostname`. */
   allowedHosts?: readonly string[] | undefined;
-  /** Whether the header Idempotency-Key serves as a call's request id. */
-  readsIdempotencyKey?: boolean | undefined;
-  /** Replaces the limit `callBodyBytes`. */
+  /** Replaces the limits `callBodyBytes` and `checkedCallBodyBytes`. */
   maxCallBytes?: number | undefined;
 }
 

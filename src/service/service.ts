@@ -6,6 +6,7 @@ import { createServer, type Server } from 'node:http';
 import { warn } from '../base/errors/warn.js';
 import { listen, type Listening } from '../base/platform/listen.js';
 import { clearTimeout, performance, setTimeout, withRealTicks } from '../base/time/real-time.js';
+import { versionsOf } from '../definitions/calls/methods.js';
 import { bracketed } from './http/bracketed.js';
 import { directCalls, type SendToService } from './direct-calls.js';
 import { errorBody } from './requests/error-response.js';
@@ -34,8 +35,13 @@ export async function startService(
   defaults: ServiceLimits = serviceLimits,
 ): Promise<Service> {
   const served = servedOf(given);
-  const limits = { ...defaults, callBodyBytes: options.maxCallBytes ?? defaults.callBodyBytes };
   const definition = served.machine?.definition;
+  const limits: ServiceLimits = {
+    ...defaults,
+    callBodyBytes: options.maxCallBytes ?? defaults.callBodyBytes,
+    checkedCallBodyBytes: options.maxCallBytes ?? defaults.checkedCallBodyBytes,
+    checkedCalls: new Set((definition ? versionsOf(definition) : []).flatMap(({ args = {} }) => Object.keys(args))),
+  };
   const stopping = new AbortController();
   const parts: CommonParts = {
     served,
@@ -76,7 +82,8 @@ function createHttpServer(load: () => Promise<HttpApp>, { options, limits }: Com
     keepAliveTimeout: limits.idleMs,
     connectionsCheckingInterval: limits.headersMs / 10,
   };
-  const server = createServer(timeouts, (incoming, outgoing) => {
+  // The guards refuse a request without `Host`, unless it is a probe.
+  const server = createServer({ ...timeouts, requireHostHeader: false }, (incoming, outgoing) => {
     outgoing.setHeader('Conclave-Version', options.version);
     outgoing.setHeader('Cache-Control', 'no-store');
     outgoing.setHeader('X-Content-Type-Options', 'nosniff');

@@ -4,5 +4,5 @@ import { servableOf, type Subject } from '../support/service/service.js';
 
 export function serve(subject: Subject): Promise<Service> {
   const options = { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' };
-  return startService(servableOf(subject), { ...options, readsIdempotencyKey: true });
+  return startService(servableOf(subject), { ...options });
 }

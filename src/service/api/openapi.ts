@@ -5,7 +5,6 @@ import { schemasOf } from '../../definitions/calls/arguments.js';
 import { callNamesOf } from '../../definitions/calls/methods.js';
 import { resultSchemaOf } from '../../definitions/calls/results.js';
 import type { StateMachineDefinition } from '../../definitions/definition.js';
-import type { ApplicationOptions } from '../parts.js';
 import type { ErrorBody } from '../requests/error-response.js';
 import { findMovedArguments } from '../requests/named-arguments.js';
 import { describeArguments } from '../results/declared-arguments.js';
@@ -35,7 +34,7 @@ const TIMEOUT = {
 const CALL_ROUTE = 'POST /v1/calls/:name';
 const CALL = must(OPERATIONS.get(CALL_ROUTE), CALL_ROUTE);
 const CALL_HEADERS = {
-  'Idempotency-Key': described(requestId, 'With up --idempotency-key, the request id of a call whose body has none.'),
+  'Idempotency-Key': described(requestId, 'The request id of a command whose body has none.'),
 };
 
 const { waitMs: _waitMs, after: _after, ...COMMAND_PARAMETERS } = CALL.query ?? {};
@@ -89,11 +88,7 @@ export function openApiDocument(version: string, definition?: StateMachineDefini
 }
 
 /** Only the calls of the version in force, with their arguments by name wherever the service takes names. */
-export function callsDocument(
-  definition: StateMachineDefinition,
-  inForce: StateMachineDefinition,
-  { readsIdempotencyKey = false }: ApplicationOptions = {},
-): object {
+export function callsDocument(definition: StateMachineDefinition, inForce: StateMachineDefinition): object {
   const paths = {};
   const schemas = new ArgumentSchemas({ marksDoubles: true });
   const { args: all } = describeArguments(inForce);
@@ -107,7 +102,7 @@ export function callsDocument(
     const isQuery = Object.hasOwn(inForce.queries, name);
     const result = resultSchemaOf(inForce, name);
     const response = result && schemas.asResponse(callId(name), result, isQuery ? { tag: schemaOf(TAG) } : {});
-    const headers = readsIdempotencyKey && !isQuery ? CALL_HEADERS : {};
+    const headers = isQuery ? {} : CALL_HEADERS;
     Object.assign(paths, callPath(name, inForce, all, { args, headers, response }));
   }
   return documentOf({ title: inForce.name, version: `${inForce.version ?? 1}` }, paths, [CALL], schemas);

@@ -1,11 +1,11 @@
 /**
- * Refuses query parameters and body fields that a route does not take, before the route does anything: if a `dryRun`
- * were ignored, the request would make the change that it should only check.
+ * Refuses query parameters, body fields and headers that a route does not take, before the route does anything: if a
+ * `dryRun` were ignored, the request would make the change that it should only check.
  */
 import { refuseUnknown } from '../../base/input/known-names.js';
 import { OPERATIONS } from './operations.js';
-import { invalid } from '../requests/error-response.js';
-import type { Route } from '../requests/route-table.js';
+import { invalid, Refusal } from '../requests/error-response.js';
+import type { Context, Route } from '../requests/route-table.js';
 
 type Named = Pick<Route, 'method' | 'path'>;
 
@@ -15,6 +15,25 @@ export function checkQuery({ method, path }: Named, given: Readonly<Record<strin
   for (const [name, values] of Object.entries(given)) {
     if (values.length > 1) throw invalid(`The query parameter "${name}" is given more than once.`);
   }
+}
+
+export function checkHeaders({ method, path }: Named, request: Pick<Context['req'], 'header'>): void {
+  const effect = method === 'GET' ? 'none' : OPERATIONS.get(`${method} ${path}`)?.effect;
+  if (effect === 'none' || effect === 'byName') return;
+  refusePrecondition(request);
+  if (effect === 'eachTime' && request.header('idempotency-key') !== undefined)
+    throw invalid(
+      'This route cannot honour the header Idempotency-Key, since a repeat takes effect again. Remove the header, and check the outcome before you retry.',
+    );
+}
+
+/** For a change. Nothing has an ETag or a modification date, so only `If-Match: *` can hold. It overrides a date. */
+export function refusePrecondition(request: Pick<Context['req'], 'header'>): void {
+  const tag = request.header('if-match');
+  if (tag === '*' || (tag ?? request.header('if-unmodified-since')) === undefined) return;
+  const header = tag === undefined ? 'If-Unmodified-Since' : 'If-Match';
+  const message = `The condition in ${header} cannot hold, since this service has no ETags or modification dates. Nothing was changed. Remove the header.`;
+  throw new Refusal('InvalidArgument', message, { status: 412, details: { reason: 'precondition' } });
 }
 
 export function checkFields({ method, path }: Named, body: object): void {

@@ -7,6 +7,8 @@ interface Environment {
   Variables: {
     /** For routes below `/v1/`. `{}` if the request has no body. */
     body: Readonly<Record<string, unknown>>;
+    /** As in the context of a route. */
+    isRestricted: boolean | undefined;
   };
 }
 

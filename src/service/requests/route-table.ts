@@ -20,8 +20,12 @@ export interface Context<Answer = unknown> {
     query(): Record<string, string | undefined>;
     header(name: string): string | undefined;
   };
-  /** `body` is `{}` if the request has none. */
-  readonly var: { readonly body: Readonly<Record<string, unknown>> };
+  readonly var: {
+    /** `{}` if the request has none. */
+    readonly body: Readonly<Record<string, unknown>>;
+    /** The service has a token, and the caller has not sent it, so it must not learn the cause of a failure. */
+    readonly isRestricted?: boolean | undefined;
+  };
   /** It aborts when the caller goes away. */
   signal(): AbortSignal;
   header(name: string, value: string): void;

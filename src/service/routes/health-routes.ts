@@ -10,11 +10,11 @@ import type { ServedStatus } from '../served.js';
 import type { RouteTable } from '../requests/route-table.js';
 import { whyNotReady } from '../readiness.js';
 
-/** The two probes respond with plain text, and need no token. */
+/** The two probes respond with plain text, and need no token. A cause can quote a crash, so only operators get it. */
 export function addHealthRoutes(app: RouteTable, { served }: CommonParts): void {
   app.get('/livez', (context) => context.text('ok'));
   app.get('/readyz', async (context) => {
-    const reason = await whyNotReady(served.handle);
+    const reason = await whyNotReady(served.handle, context.var.isRestricted);
     return reason === null ? context.text('ok') : context.text(reason, 503);
   });
   app.post('/v1/health/wait', async (context) => {

@@ -8,6 +8,7 @@ import type { Step } from '../../definitions/state-pages.js';
 import type { CommonParts } from '../parts.js';
 import { readInteger, waitOf } from '../requests/body.js';
 import { errorBody, errorStatus, invalid, Refusal } from '../requests/error-response.js';
+import { publicErrorBody } from '../requests/public-error.js';
 import type { Context, RouteTable } from '../requests/route-table.js';
 import type { Served, ServedMachine } from '../served.js';
 import { DEFAULT_ROWS, MAX_ROWS } from './browse-routes.js';
@@ -17,7 +18,7 @@ import { createMissingVersionCheck } from './missing-version.js';
 const BLAMES_CALLER: readonly number[] = [400, 404];
 
 export function addMachineRoutes(app: RouteTable, parts: CommonParts): void {
-  const { served, options } = parts;
+  const { served } = parts;
   const { machine } = served;
   let created: MachineCalls | undefined;
   const calls = (): MachineCalls => (created ??= new MachineCalls(defined(machine), parts));
@@ -25,14 +26,15 @@ export function addMachineRoutes(app: RouteTable, parts: CommonParts): void {
   app.get('/v1/calls', async (context) => context.json(await calls().list(context)));
   app.get('/v1/calls/openapi.json', async (context) => {
     const { callsDocument } = await import('../api/openapi.js');
-    return context.json(callsDocument(defined(machine).definition, await calls().versionInForce(context), options));
+    return context.json(callsDocument(defined(machine).definition, await calls().versionInForce(context)));
   });
   app.post('/v1/calls/:name', async (context) => {
     const missingVersion = findMissingVersion();
     try {
       return context.json(await calls().run(context));
     } catch (error) {
-      if (isUnavailable(error, served)) return context.json(errorBody(error), 503);
+      if (isUnavailable(error, served))
+        return context.json(context.var.isRestricted === true ? publicErrorBody(error, 503) : errorBody(error), 503);
       const missing = BLAMES_CALLER.includes(errorStatus(error)) ? await missingVersion : null;
       if (missing === null) throw error;
       const isExplained = error instanceof ClusterError && error.details['reason'] === 'notInVersion';

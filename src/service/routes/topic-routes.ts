@@ -10,7 +10,9 @@ import {
   type TopicInfo,
   type Wait,
 } from '../../index.js';
+import { isObject } from '../../base/input/objects.js';
 import { waitOf } from '../requests/body.js';
+import { errorBody, invalid } from '../requests/error-response.js';
 import { withSettings, type ServedSetting, type ServedTopic } from '../results/served-topics.js';
 import type { Parts } from '../parts.js';
 import type { RouteTable } from '../requests/route-table.js';
@@ -23,19 +25,33 @@ export function addMetadataRoutes(app: RouteTable, { store }: Parts): void {
   });
 }
 
-export function addTopicRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
+export function addTopicRoutes(app: RouteTable, { served: { cluster }, store, limits }: Parts): void {
   const serve = (topic: TopicInfo): ServedTopic => withSettings(topic, cluster?.topicDefaults);
   app.get('/v1/topic-defaults', (context) => context.json(cluster?.topicDefaults ?? { settings: {} }));
   app.get('/v1/topics', (context) =>
     context.longJson(async () => (await store.listTopics(waitOf(context))).map(serve)),
   );
-  app.post('/v1/topics', async (context) => {
-    const { name, ...given } = context.var.body;
+  const create = (
+    { name, numPartitions, ...given }: Readonly<Record<string, unknown>>,
+    wait: Wait,
+  ): Promise<TopicInfo> => {
     const { partitions = 1, replicationFactor = 1 } = cluster?.topicDefaults ?? {};
     // Any other value, such as Kafka's -1, leaves the default in force.
-    const hasCount = Number.isInteger(given['numPartitions']) && Number(given['numPartitions']) > 0;
-    const spec = { ...(!hasCount && { partitions }), replicationFactor, ...given } as NewTopic;
-    return context.json(serve(await store.createTopic(name as string, spec, waitOf(context))), 201);
+    const hasCount = Number.isInteger(numPartitions) && Number(numPartitions) > 0;
+    const spec = { ...(hasCount ? { numPartitions } : { partitions }), replicationFactor, ...given } as NewTopic;
+    return store.createTopic(name as string, spec, wait);
+  };
+  app.post('/v1/topics', async (context) => context.json(serve(await create(context.var.body, waitOf(context))), 201));
+  app.post('/v1/topic-batches', async (context) => {
+    const { topics } = context.var.body;
+    if (!Array.isArray(topics) || topics.length > limits.topicsPerBatch || !topics.every(isObject))
+      throw invalid(`topics must be an array of at most ${limits.topicsPerBatch} objects.`);
+    const wait = waitOf(context);
+    const results = topics.map(async (topic) => ({
+      name: topic['name'],
+      ...(await create(topic, wait).then(() => null, errorBody)),
+    }));
+    return context.json(await Promise.all(results));
   });
   app.get('/v1/topics/:name', (context) => {
     const name = context.req.param('name');

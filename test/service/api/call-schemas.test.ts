@@ -114,8 +114,7 @@ test('a call offers only the parameters that the service obeys for it', () => {
     const { paths } = document as { paths: Record<string, { post: { parameters: { name: string }[] } }> };
     return String(paths[`/v1/calls/${call}`]?.post.parameters.map(({ name }) => name));
   };
-  const withKey = callsDocument(definition, definition, { readsIdempotencyKey: true });
-  assert.is(namesIn(callsDocument(definition, definition), 'add'), 'consistency,Conclave-Timeout-Ms');
+  const withKey = callsDocument(definition, definition);
   assert.is(namesIn(withKey, 'add'), 'consistency,Conclave-Timeout-Ms,Idempotency-Key');
   assert.is(namesIn(withKey, 'count'), 'consistency,waitMs,after,Conclave-Timeout-Ms');
   for (const call of ['add', '{name}'])

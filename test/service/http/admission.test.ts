@@ -45,7 +45,10 @@ class GuardedApp {
   async ask(call: string, headers: Headers = {}, remoteAddress = '127.0.0.1'): Promise<string> {
     const [method = '', path = ''] = call.split(' ');
     const request = new Request(`http://${headers['host'] ?? 'localhost:7000'}${path}`, { method });
-    const bindings = { incoming: { method, headers, socket: { remoteAddress } }, outgoing: call };
+    const bindings = {
+      incoming: { method, headers: { host: 'localhost:7000', ...headers }, socket: { remoteAddress } },
+      outgoing: call,
+    };
     const known = this.refusals.length;
     const response = await this.#app.fetch(request, bindings);
     // The response to HEAD has no body.

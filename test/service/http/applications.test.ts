@@ -14,7 +14,6 @@ import type { Service } from '../../../src/service/service.js';
 import bank from '../../support/machines/bank-machine.js';
 import { eventually } from '../../support/deadline.js';
 import { ask, codeIn, withService, type Answer, type Asked } from '../../support/service/service.js';
-import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('service: the calls of applications');
 const TOKENS = { token: 'operator', callToken: 'caller' };
@@ -101,7 +100,7 @@ test('accepted calls are free, but wrong tokens use up the rate, which then hide
   }));
 
 test('Idempotency-Key is the request id if the body has none, with or without quotes, and in any form', () =>
-  withService(machine, { readsIdempotencyKey: true }, async (service) => {
+  withService(machine, {}, async (service) => {
     const likeGenerated = `${randomUUID()}:1`;
     const attempts = [
       ['"a\\"b"', undefined, 1],
@@ -118,13 +117,13 @@ test('Idempotency-Key is the request id if the body has none, with or without qu
     assert.is((await ask(service, 'POST /v1/calls/notes', { body: { args: null } })).status, 200);
   }));
 
-test('without the option, the header gets one warning, unless the body has a request id', () =>
+test('a command refuses a precondition, and a query ignores it and any Idempotency-Key', () =>
   withService(machine, {}, async (service) => {
-    assert.equal(await warningsOf(() => deposit(service, 'both', 'pay-1', 'pay-1')), []);
-    const warnings = await warningsOf(async () => {
-      for (const expected of [1, 2]) assert.is(await deposit(service, 'ignored', 'same'), expected);
-    });
-    assert.is(warnings.filter((warning) => warning.includes('--idempotency-key')).length, 1);
+    const statusOf = async (name: string, headers: Record<string, string>): Promise<number> =>
+      (await ask(service, `POST /v1/calls/${name}`, { headers, body: { args: ['conditions', 1] } })).status;
+    assert.is(await statusOf('deposit', { 'If-Match': '"a"' }), 412);
+    assert.is(await deposit(service, 'conditions', undefined), 1);
+    assert.is(await statusOf('balance', { 'If-Match': '"a"', 'Idempotency-Key': 'k'.repeat(300) }), 200);
   }));
 
 test('the refusal of a request id says why', () =>
