@@ -48,7 +48,7 @@ test('a refused topic: one line with its name, code and reason, exit 1', async (
     'spec: {replicas: 7}',
   );
   assertFailure(
-    await runCommand(['up', '--nodes', '1', '--brokers', '1', '--topics', file]),
+    await runCommand(['up', '--listen=127.0.0.1:0', '--nodes', '1', '--brokers', '1', '--topics', file]),
     1,
     /^conclave: Topic "greedy" was refused: NotEnoughBrokers: .+$/m,
   );
@@ -64,6 +64,7 @@ if (isInFull)
     ]);
     const result = await runCommand([
       'up',
+      '--listen=127.0.0.1:0',
       '--nodes',
       '1',
       '--brokers',
@@ -152,7 +153,7 @@ for (const [signal, code] of [
 }
 
 test('up -o json prints status, brokers and topics once, and stays up', async () => {
-  const command = startCommand(['up', '-o', 'json', '--nodes', '1', '--brokers', '3']);
+  const command = startCommand(['up', '--listen=127.0.0.1:0', '-o', 'json', '--nodes', '1', '--brokers', '3']);
   await command.waitForOutput('a line', (stdout) => stdout.endsWith('\n'));
   command.child.kill('SIGINT');
   const { exitCode, stdout } = await command.ended;

@@ -128,7 +128,16 @@ installed('the command prints its version, and passes its own failover check', a
 
 installed('the engine etcd needs no other package, and a missing etcd causes a single line', async () => {
   const [port = 0] = await findFreePorts(1);
-  const words = ['up', '--engine', 'etcd', '--endpoints', `http://127.0.0.1:${port}`, '--timeout', '2s'];
+  const words = [
+    'up',
+    '--listen=127.0.0.1:0',
+    '--engine',
+    'etcd',
+    '--endpoints',
+    `http://127.0.0.1:${port}`,
+    '--timeout',
+    '2s',
+  ];
   const error = await command(...words).catch((failed: unknown) => failed);
   assert.instance(error, Error);
   assert.match(

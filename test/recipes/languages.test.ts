@@ -148,6 +148,7 @@ test('the command, the variables and the health check of the compose file', asyn
   const ports: Record<string, number> = { 29092: internal, 9092: host, 7400: http };
   const text = read(folder, 'compose.yaml')
     .replace(/\b(?:29092|9092|7400)\b/g, (port) => String(ports[port]))
+    .replace(/\$\{CONCLAVE_TOKEN:\?\}/, 'secret')
     .replaceAll(/(?<=\/\/)kafka|0\.0\.0\.0/g, '127.0.0.1');
   const { command, environment, healthcheck } = (parse(text) as { services: { kafka: ComposeService } }).services.kafka;
   cpSync(here().tarball, join(folder, 'conclave.tgz'));

@@ -38,6 +38,17 @@ export function readArguments(words: readonly string[], declared: readonly Decla
   });
 }
 
+/** Returns the refusal of a bare number of undeclared type whose spelling would change, or null. It may be an id. */
+export function findRespelledWord(words: readonly string[], declared: readonly DeclaredArgument[] = []): string | null {
+  for (const [position, word] of words.entries()) {
+    const value = readArgument(word);
+    if (typeof value !== 'number' || declared[position]?.types !== undefined || JSON.stringify(value) === word.trim())
+      continue;
+    return `Argument ${position + 1} is ${word.trim()}, which would be sent as the number ${JSON.stringify(value)}. Write it like that, or for a string in both kinds of quotes: '"${word.trim()}"'`;
+  }
+  return null;
+}
+
 /** A sentence for each word with a number that is sent in another spelling, since it may be meant as an id. */
 export function listRespelledNumbers(words: readonly string[], declared: readonly DeclaredArgument[] = []): string[] {
   const values = readArguments(words, declared);

@@ -13,6 +13,8 @@ import {
 } from '../../index.js';
 import { printableJson } from '../../base/text/printable.js';
 import { asSentence, counted } from '../../base/text/words.js';
+import { NEWEST_RULES } from '../../base/versions/rules.js';
+import { completed as ended, isReassigning, reassigned as begun } from '../../metadata/partitions/reassignment.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { ImportRequest } from './file-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
@@ -124,9 +126,7 @@ function reassigning(all: readonly Reassignment[], found: ClusterMetadata, repor
   const nameOf = ({ topic, partition }: Reassignment): string => partitionId(topic, partition);
   const moves = all.filter((each) => targetOf(found.partitions[nameOf(each)]).join() !== each.replicas.join());
   report.reassigned = moves.map(nameOf);
-  report.underWay = moves
-    .filter((move) => !move.replicas.every((id) => found.partitions[nameOf(move)]?.isr.includes(id)))
-    .map(nameOf);
+  report.underWay = moves.filter((move) => hasToWait(found.partitions[nameOf(move)], move.replicas)).map(nameOf);
   return {
     report,
     remarks: [],
@@ -140,6 +140,10 @@ function reassigning(all: readonly Reassignment[], found: ClusterMetadata, repor
       }
     },
   };
+}
+
+function hasToWait(partition: PartitionInfo | undefined, target: readonly number[]): boolean {
+  return partition === undefined || isReassigning(ended(begun(partition, target), NEWEST_RULES));
 }
 
 /** The replicas that the partition will have in the end. */

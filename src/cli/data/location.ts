@@ -4,12 +4,13 @@
  */
 
 import { readMetadata, startCluster } from '../../index.js';
-import type { BrokerInfo, ClusterMetadata, MetadataStore, PartitionInfo, TopicInfo, Wait } from '../../index.js';
+import type { BrokerInfo, ClusterMetadata, MetadataStore, PartitionInfo, Wait } from '../../index.js';
 import { WITHOUT_HEARTBEATS } from '../up/heartbeats.js';
 import type { RunningBrokers } from '../input/topic-review.js';
 import type { Progress } from '../output/progress.js';
 import type { FilledStore } from '../up/provision.js';
 import { connect, segment, type Remote } from '../remote/remote.js';
+import { batchTopics } from './topic-batches.js';
 import { packageVersion } from '../version.js';
 
 /** A request with this many partitions stays within the size limit, whatever their names are. */
@@ -82,7 +83,7 @@ function running(remote: Remote): Location {
   };
 }
 
-/** Sends one call at a time, since each is a request, and services limit the rate of requests. */
+/** Sends one request at a time, since services limit their rate. */
 function storeAt(remote: Remote): ImportedStore {
   let last: Promise<unknown> = Promise.resolve();
   const send = <Result>(...request: Parameters<Remote['send']>): Promise<Result> => {
@@ -90,10 +91,11 @@ function storeAt(remote: Remote): ImportedStore {
     last = sent.catch(() => undefined);
     return sent;
   };
+  const createTopic = batchTopics((topics) => send('POST', '/topic-batches', { topics }));
   return {
     registerBroker: (broker) => send<BrokerInfo>('POST', '/brokers', broker),
     updateBroker: (id, change) => send<BrokerInfo>('PATCH', `/brokers/${id}`, change),
-    createTopic: (name, spec) => send<TopicInfo>('POST', '/topics', { name, ...spec }),
+    createTopic: (name, spec) => createTopic({ name, ...spec }),
     async createPartitions(partitions) {
       const created: PartitionInfo[] = [];
       for (let first = 0; first < partitions.length; first += PARTITIONS_AT_ONCE) {

@@ -11,6 +11,7 @@ import { printable, printableJson } from '../../base/text/printable.js';
 import { counted } from '../../base/text/words.js';
 import { callText } from '../../definitions/calls/call-text.js';
 import { countsOf } from '../up/check.js';
+import { commandLine } from '../../base/platform/shell.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { exportText } from './export.js';
 import type { ExportRequest, ImportRequest } from './file-commands.js';
@@ -113,7 +114,8 @@ async function restore(request: Extract<OfflineRequest, { command: 'snapshot res
     ...(machine && { stateMachine: machine.definition ?? machine.name }),
   };
   const { clusterId, index } = await restoreSnapshot(file, data, options);
-  const start = `start it: conclave up --data ${data}${stateMachine ? ` --state-machine ${fileURLToPath(stateMachine)}` : ''}`;
+  const ofMachine = stateMachine ? ['--state-machine', fileURLToPath(stateMachine)] : [];
+  const start = `start it: ${commandLine(['conclave', 'up', '--data', data, ...ofMachine])}`;
   return `${data} holds cluster ${clusterId} with the state up to entry ${index}; ${start}`;
 }
 
@@ -156,7 +158,7 @@ function repairText({ nodes, lastIndex, lost }: RepairReport, data: string, prin
     for (const { file, offset, reason } of damages) print(`  ${file} at offset ${offset}: ${reason}`);
   }
   if (lost.length > 0) {
-    const advice = `Nothing was changed. To keep the log of one node, run: conclave recover --data ${data} --from-node ID --accept-data-loss`;
+    const advice = `Nothing was changed. To keep the log of one node, run: conclave recover --data ${commandLine([data])} --from-node ID --accept-data-loss`;
     throw new CommandError(`Lost: ${lost.map(lostText).join(', ')}. ${advice}`, ExitCode.failure);
   }
   const repaired = nodes.filter(({ state }) => state === 'repaired').length;

@@ -1,4 +1,5 @@
 /** `conclave verify --data`: prints the state of each node's files, and the remedy for any damage. */
+import { commandLine } from '../../base/platform/shell.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import { verifyFolder, type FolderReport, type VerifiedNode } from '../../offline/verify-folder.js';
 import { printable, printableJson } from '../../base/text/printable.js';
@@ -51,7 +52,7 @@ function problemsOf({ nodes, hasMajority, divergence }: FolderReport, data: stri
   }
   const files = nodes.flatMap((each) => (each.state === 'damaged' ? [each.file] : []));
   if (files.length > 0) {
-    const remedy = `Copy the folder, and run conclave repair ${data}. If that reports lost entries, restore a backup.`;
+    const remedy = `Copy the folder, and run conclave repair ${commandLine([data])}. If that reports lost entries, restore a backup.`;
     problems.push(`Found damage in ${files.join(', ')}. ${remedy}`);
   } else if (!hasMajority) {
     problems.push(

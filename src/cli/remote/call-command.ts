@@ -5,6 +5,7 @@ import type { CallList } from '../../service/routes/machine-calls.js';
 import {
   declaredFor,
   findBrokenJson,
+  findRespelledWord,
   findUnsafeNumber,
   jsonTypeOf,
   labelOf,
@@ -31,8 +32,9 @@ Examples:
   $ conclave call deposit ann 5 --request-id payment-17
 
 Each argument is read as JSON, or else as a string. One that the definition's args declare as a
-string stays text, if the list of calls shows that type. The result is printed as JSON. If your
-code throws, its message goes to stderr, and the exit code is 1.`;
+string stays text, if the list of calls shows that type. Broken JSON is refused, and so is a
+number such as 1.10 whose type is not declared. The result is printed as JSON. If your code
+throws, its message goes to stderr, and the exit code is 1.`;
 
 type Row = readonly [name: string, kind: string];
 
@@ -74,12 +76,12 @@ async function listCalls(remote: Remote): Promise<VerbResult> {
 /** The declared types cost a further read, so it asks for them only if a word is doubtful, or a schema refuses one. */
 async function call(remote: Remote, request: CallRequest, warn: (text: string) => void): Promise<VerbResult> {
   const { name, words } = request;
-  const isDoubtful = warningsOf(words).length > 0 || findUnsafeNumber(readArguments(words)) !== null;
+  const isDoubtful = findRefusal(words) !== null || listRespelledNumbers(words).length > 0;
   const declared = isDoubtful ? await readDeclared(remote, name) : undefined;
   const args = readArguments(words, declared);
-  const problem = findUnsafeNumber(args);
+  const problem = findRefusal(words, declared);
   if (problem !== null) throw usageError(problem);
-  for (const warning of warningsOf(words, declared)) warn(warning);
+  for (const warning of listRespelledNumbers(words, declared)) warn(warning);
   return send(remote, request, args).catch(async (error: unknown) => {
     if (!(error instanceof ServiceError) || error.details['reason'] !== 'refusedArguments') throw error;
     // A refused call has not reached the log.
@@ -103,12 +105,10 @@ function withQuotingAdvice(
   throw new CommandError(`${asSentence(error.message)} ${advice}`, error.exitCode);
 }
 
-function warningsOf(words: readonly string[], declared?: readonly DeclaredArgument[]): string[] {
+function findRefusal(words: readonly string[], declared?: readonly DeclaredArgument[]): string | null {
   const broken = findBrokenJson(words, declared);
-  return [
-    ...(broken === null ? [] : [`${broken}, so it is sent as a string.`]),
-    ...listRespelledNumbers(words, declared),
-  ];
+  if (broken !== null) return `${broken}. Correct it, or write such a string in both kinds of quotes: '"[text]"'`;
+  return findUnsafeNumber(readArguments(words, declared)) ?? findRespelledWord(words, declared);
 }
 
 /** Undefined also if the cluster does not respond, which the call itself reports. */

@@ -34,11 +34,7 @@ interface DirectedOptions extends ParsedRemoteOptions {
   from?: number;
 }
 
-interface Delay {
-  readonly ms: NonNullable<LinkFaults['delayMs']>;
-  /** The first number that was given without a unit. */
-  readonly bareNumber: string | undefined;
-}
+type Delay = NonNullable<LinkFaults['delayMs']>;
 
 interface FaultOptions extends DirectedOptions {
   delay?: Delay;
@@ -159,8 +155,8 @@ function reorderOption(): Option {
 }
 
 function setFaults(ask: AskRemote, [a, b]: readonly [number, number], options: FaultOptions, outcome: string): void {
-  const { delay, drop: dropRate, duplicate: duplicateRate, reorder: reorderRate, from } = options;
-  const faults = { delayMs: delay?.ms, dropRate, duplicateRate, reorderRate };
+  const { delay: delayMs, drop: dropRate, duplicate: duplicateRate, reorder: reorderRate, from } = options;
+  const faults = { delayMs, dropRate, duplicateRate, reorderRate };
   const body: object = Object.fromEntries(Object.entries(faults).filter(([, value]) => value !== undefined));
   change(ask, options, { path: `/links/${a}/${b}/faults`, body: { ...body, ...direction(from, a, b) }, outcome });
 }
@@ -172,10 +168,8 @@ function change(
   { path, body, outcome }: { path: string; body: object | undefined; outcome: string },
 ): void {
   const side = options.from === undefined ? '' : ` from node ${options.from}`;
-  ask(options, async (remote, _print, takeOver) => {
+  ask(options, async (remote) => {
     const link = (await remote.send('POST', path, body)) as LinkStatus;
-    const bareNumber = options.delay?.bareNumber;
-    if (bareNumber !== undefined) remark(takeOver().stderr, `warning: ${explainBareNumber(bareNumber)}`);
     return done(link, `link ${nameOf(link)} ${outcome}${side}`);
   });
 }
@@ -200,24 +194,24 @@ function parseRate(text: string): number {
 
 /** Accepts "20ms", or a range such as "5ms..20ms". */
 function parseDelay(text: string): Delay {
-  const times = text.split('..');
-  const [shortest = '', longest, ...more] = times;
+  const [fromMs = 0, toMs, ...more] = text.split('..').map(parseDelayTime);
   if (more.length > 0) throw new InvalidArgumentError('It must be a time such as 20ms or 5ms..20ms.');
-  const bareNumber = times.find((time) => /\d$/.test(time));
-  const fromMs = parseDuration(shortest);
-  if (longest === undefined) return { ms: fromMs, bareNumber };
-  const toMs = parseDuration(longest);
-  if (fromMs <= toMs) return { ms: [fromMs, toMs], bareNumber };
-  const advice = bareNumber === shortest ? explainBareNumber(shortest) : 'Put the shorter time first.';
-  throw new InvalidArgumentError(`The range begins at ${fromMs} ms, but ends at ${toMs} ms. ${advice}`);
+  if (toMs === undefined) return fromMs;
+  if (fromMs <= toMs) return [fromMs, toMs];
+  throw new InvalidArgumentError(
+    `The range begins at ${fromMs} ms, but ends at ${toMs} ms. Put the shorter time first.`,
+  );
 }
 
-function explainBareNumber(number: string): string {
-  return `A number without a unit means seconds. For milliseconds, write ${number}ms.`;
+/** Requires a unit, since other flags read a bare number as seconds, which is rarely meant for a link. */
+function parseDelayTime(text: string): number {
+  if (/^0(ms|s)?$/.test(text)) return 0;
+  if (/^[\d.]+$/.test(text)) throw new InvalidArgumentError(`${text} needs a unit, such as ${text}ms or ${text}s.`);
+  return parseDuration(text);
 }
 
-function delayText({ ms }: Delay): string {
-  return `delayed by ${[ms]
+function delayText(delay: Delay): string {
+  return `delayed by ${[delay]
     .flat()
     .map((each) => (each % 1_000 === 0 ? `${each / 1_000} s` : `${each} ms`))
     .join(' to ')}`;

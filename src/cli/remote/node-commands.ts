@@ -121,8 +121,19 @@ async function act(
   [action, outcome]: readonly [string, string],
   body?: object,
 ): Promise<VerbResult> {
-  const id = await idOf(remote, name);
+  const id = await (action === 'resume' && name === 'leader' ? pausedLeader(remote) : idOf(remote, name));
   return done(await remote.send('POST', `/nodes/${id}/${action}`, body), `node ${id} ${outcome}`);
+}
+
+/** A pause ends a leadership, so "leader" soon names another node than the one that was paused. */
+async function pausedLeader(remote: Remote): Promise<number> {
+  const { leader, nodes } = ((await remote.get('/status')) as { status: ClusterStatus }).status;
+  const paused = nodes.filter((node) => node.paused).map(({ id }) => id);
+  if (leader !== null && (paused.includes(leader) || paused.length === 0)) return leader;
+  const problem =
+    leader === null ? 'No node is the leader at the moment.' : `The leader, node ${leader}, is not paused.`;
+  const advice = paused.map((id) => ` To resume the paused node ${id}, run: conclave node resume ${id}`).join('.');
+  throw new CommandError(`${problem}${advice}`, ExitCode.failure);
 }
 
 async function idOf(remote: Remote, name: NodeName): Promise<number> {

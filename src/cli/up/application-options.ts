@@ -4,13 +4,14 @@ import type { ApplicationOptions } from '../../service/parts.js';
 import { usageError } from '../errors.js';
 import { countUpTo } from '../options.js';
 import { parseTokenOf } from '../remote/verbs.js';
+import { isLoopback } from './serving.js';
 
 export interface ParsedApplicationOptions {
   token?: string;
   stateMachine?: URL;
   callToken?: string;
   allowHost?: string[];
-  idempotencyKey?: boolean;
+  check?: boolean;
   maxCallBytes?: number;
 }
 
@@ -26,10 +27,9 @@ export function addApplicationOptions(command: Command): Command {
         .env('CONCLAVE_ALLOW_HOST')
         .argParser(addHosts),
     )
-    .option('--idempotency-key', 'take the header Idempotency-Key as the request id of a call that has none')
     .option(
       '--max-call-bytes <bytes>',
-      'refuse a call with a larger body, such as 65536 (default and maximum: 1048576)',
+      'refuse a call with a larger body, up to 1048576 (default: that, or 131072 for a call with args)',
       countUpTo(1_048_576),
     );
 }
@@ -49,17 +49,17 @@ function parseHost(name: string): string {
 
 /** Throws a usage `CommandError`. */
 export function applicationOptionsOf(options: ParsedApplicationOptions): ApplicationOptions {
-  const { token, callToken, allowHost, idempotencyKey, maxCallBytes, stateMachine } = options;
+  const { token, callToken, allowHost, maxCallBytes, stateMachine } = options;
   if (callToken !== undefined) checkCallToken(callToken, token);
-  if (idempotencyKey === true && stateMachine === undefined)
-    throw usageError('--idempotency-key requires --state-machine.');
+  const published = allowHost?.find((name) => !isLoopback(name));
+  if (published !== undefined && token === undefined && options.check !== true)
+    throw usageError(`Other machines can reach the service under --allow-host ${published}, so --token is required.`);
   if (maxCallBytes !== undefined && stateMachine === undefined)
     throw usageError('--max-call-bytes requires --state-machine.');
   return {
     ...(maxCallBytes !== undefined && { maxCallBytes }),
     ...(callToken !== undefined && { callToken }),
     ...(allowHost !== undefined && { allowedHosts: allowHost }),
-    ...(idempotencyKey === true && { readsIdempotencyKey: true }),
   };
 }
 

@@ -56,7 +56,7 @@ export async function fillCluster(
   const store = cluster.store();
   const found = await store.metadata(wait);
   const recovered = countsOf(found);
-  const filling = requested.forStore(found);
+  const filling = requested.forStore(found, isNewState(run));
   if (options.runsOnlyNodes !== true && options.brokers !== null && recovered.brokers > options.brokers)
     remark(terminal.stderr, `the cluster keeps its ${recovered.brokers} brokers; --brokers says ${options.brokers}`);
   for (const line of differencesFrom(found, filling)) remark(terminal.stderr, line);
@@ -78,8 +78,7 @@ export async function fillCluster(
   progress.begin(`Creating ${counted(missing.topics.length, 'topic')}`);
   const createdAtMs = performance.now();
   await fill(store, { ...missing, brokers: records }, wait);
-  const standing = (await store.listBrokers(wait)).filter(({ id }) => !cluster.brokerIds.includes(id));
-  run.heartbeats.begin(store, standing.filter(isOwn));
+  await beginHeartbeats(run, cluster, store);
   const createMs = elapsedMs(createdAtMs);
   const created = [...missing.topics, ...missing.incomplete].reduce(
     (sum, { partitions, placed }) => sum + (placed?.length ?? partitions),
@@ -93,6 +92,17 @@ export async function fillCluster(
   progress.end(`${countsText(expected)} in ${createMs} ms`);
   await runRegistry(run, cluster);
   return { cluster, store, startMs, createMs, recovered: options.data === null ? null : recovered, expected };
+}
+
+function isNewState({ options, newFolder }: KafkaRun): boolean {
+  return options.data === null || newFolder !== null;
+}
+
+/** With `--brokers 0`, every broker is somebody else's, whatever its address is. */
+async function beginHeartbeats(run: KafkaRun, cluster: Cluster, store: MetadataStore): Promise<void> {
+  if (run.options.runsOnlyNodes === true) return;
+  const standing = (await store.listBrokers(run.wait)).filter(({ id }) => !cluster.brokerIds.includes(id));
+  run.heartbeats.begin(store, standing.filter(isOwn));
 }
 
 function describeRunning(

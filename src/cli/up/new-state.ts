@@ -14,7 +14,11 @@ export function noteNewFolder(stderr: Screen, newFolder: string | null): void {
   if (newFolder !== null) stderr.write(`Created a new state in ${printable(newFolder)}\n`);
 }
 
-/** A log begins when a process claims its first term. */
-export function noteNewPrefix(stderr: Screen, { head, controller, writer, prefix }: EtcdStatus): void {
-  if (head.term === 1 && controller === writer) stderr.write(`Created a new state under the prefix ${prefix}\n`);
+/** Whether this process has begun the log, which it does by claiming the first term. */
+export function isNewPrefix({ head, controller, writer }: EtcdStatus): boolean {
+  return head.term === 1 && controller === writer;
+}
+
+export function noteNewPrefix(stderr: Screen, status: EtcdStatus): void {
+  if (isNewPrefix(status)) stderr.write(`Created a new state under the prefix ${status.prefix}\n`);
 }

@@ -26,9 +26,9 @@ export interface Refusal {
 }
 
 /** The methods of a store that filling uses. */
-export type FilledStore = Pick<
+export type FilledStore = { createTopic(name: string, spec: NewTopic, wait?: Wait): Promise<unknown> } & Pick<
   MetadataStore,
-  'registerBroker' | 'updateBroker' | 'createTopic' | 'createPartitions' | 'deleteTopic' | 'alterReassignments'
+  'registerBroker' | 'updateBroker' | 'createPartitions' | 'deleteTopic' | 'alterReassignments'
 >;
 
 /** The part of a `ProvisioningPlan` that the cluster lacks: everything, or what an interrupted import left out. */

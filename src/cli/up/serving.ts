@@ -1,4 +1,5 @@
 /** Starts the HTTP service for `up`: its address, its access rules, and the messages about it. */
+import { get } from 'node:http';
 import { createServer, isIP } from 'node:net';
 import { ClusterError } from '../../base/errors/errors.js';
 import { isPortTaken, listen as listenAt } from '../../base/platform/listen.js';
@@ -11,9 +12,11 @@ import type { ListenAddress } from '../options.js';
 import type { Screen } from '../output/screen.js';
 
 const DEFAULT_ADDRESS: ListenAddress = { host: '127.0.0.1', port: 7400 };
+/** How long the program on the default port may take to show that it is Conclave. */
+const PROBE_MS = 2_000;
 
 interface Serving extends ApplicationOptions {
-  /** Null: the default address, or any free port if it is taken. */
+  /** Null: the default address, or any free port if another program has taken it. */
   listen: ListenAddress | null;
   token: string | null;
   readOnly: boolean;
@@ -38,25 +41,42 @@ export function checkServing(options: {
   }
 }
 
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
+export function isLoopback(host: string): boolean {
+  return ['localhost', '::1', '[::1]'].includes(host) || (isIP(host) === 4 && host.startsWith('127.'));
 }
 
 /** Checks the address before the cluster starts, and throws the same error as `serve`. */
-export async function checkAddress(listen: ListenAddress | null): Promise<void> {
-  if (listen === null) return;
-  const listening = await listenAt(createServer(), listen).catch((error: unknown) => {
-    throw cannotServe(listen, error);
+export async function checkAddress(listen: ListenAddress | null, usual = DEFAULT_ADDRESS): Promise<void> {
+  const listening = await listenAt(createServer(), listen ?? usual).catch((error: unknown) =>
+    checkMayMove(listen, usual, error),
+  );
+  await listening?.close();
+}
+
+/** Throws unless another program has the default port. Beside a Conclave, later commands would reach the wrong one. */
+async function checkMayMove(listen: ListenAddress | null, usual: ListenAddress, error: unknown): Promise<undefined> {
+  if (listen !== null || !isPortTaken(codeOf(error))) throw cannotServe(listen ?? usual, error);
+  if (!(await isConclaveAt(usual))) return;
+  throw new CommandError(
+    `Another Conclave serves at ${usual.host}:${usual.port}, where commands go by default. Stop it, or start this one with --listen 127.0.0.1:0 and pass its --url to each command.`,
+    ExitCode.failure,
+  );
+}
+
+function isConclaveAt({ host, port }: ListenAddress): Promise<boolean> {
+  return new Promise((resolve) => {
+    get({ host, port, path: '/livez', agent: false, signal: AbortSignal.timeout(PROBE_MS) }, (response) => {
+      resolve(response.headers['conclave-version'] !== undefined);
+      response.destroy();
+    }).on('error', () => resolve(false));
   });
-  await listening.close();
 }
 
 /** Starts the service and prints its address. */
 export async function serve(served: Servable, serving: Serving, stderr: Screen): Promise<Service> {
-  const { listen, token, readOnly, version, lending, callToken, allowedHosts, readsIdempotencyKey, maxCallBytes } =
-    serving;
+  const { listen, token, readOnly, version, lending, callToken, allowedHosts, maxCallBytes } = serving;
   const address = listen ?? DEFAULT_ADDRESS;
-  const forApplications = { callToken, allowedHosts, readsIdempotencyKey, maxCallBytes };
+  const forApplications = { callToken, allowedHosts, maxCallBytes };
   const options = { ...address, token, readOnly, version, ...forApplications, ...lending };
   // Loaded only now, since no other work of the command needs HTTP.
   const { startService } = await import('../../service/service.js');
@@ -65,7 +85,7 @@ export async function serve(served: Servable, serving: Serving, stderr: Screen):
     stderr.write(`Serving ${service.url}\n`);
     return service;
   } catch (error) {
-    if (listen !== null || !isPortTaken(codeOf(error))) throw cannotServe(address, error);
+    await checkMayMove(listen, DEFAULT_ADDRESS, error);
     const service = await startService(served, { ...options, port: 0 });
     stderr.write(`Serving ${service.url} (${address.host}:${address.port} is in use)\n`);
     stderr.write(`Commands go to port ${address.port} by default. For this cluster, pass --url ${service.url}\n`);

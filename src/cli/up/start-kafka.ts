@@ -40,7 +40,7 @@ export async function startKafka<Result>(
   );
   const options = { ...request, data: request.data ?? config.folder };
   if (options.schemas !== undefined) onWarning(await describeSchemas(options.schemas));
-  await checkAddress(options.listen);
+  if (options.listen !== null || !setup.defaults.hasFreePorts) await checkAddress(options.listen);
   const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
   const { wait } = limit;
   const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));

@@ -16,10 +16,10 @@ import { printableJson } from '../../base/text/printable.js';
 import { counted } from '../../base/text/words.js';
 import { countsOf, elapsedMs } from './check.js';
 import { engineFacts } from '../output/engine-text.js';
-import { remark } from '../errors.js';
+import { remark, usageError } from '../errors.js';
 import { withAdvice } from '../etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
-import { noteNewPrefix } from './new-state.js';
+import { isNewPrefix, noteNewPrefix } from './new-state.js';
 import { logWriter } from '../output/log-lines.js';
 import { reviewTopics } from '../input/topic-review.js';
 import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
@@ -54,7 +54,7 @@ async function startStore(run: Run, location: EtcdPlace, requested: UpFilling): 
   await prepare(run, store, requested);
   const heartbeats = new Heartbeats();
   run.defer(() => heartbeats.end());
-  heartbeats.begin(store, (await store.listBrokers(run.wait)).filter(isOwn));
+  if (run.options.brokers !== 0) heartbeats.begin(store, (await store.listBrokers(run.wait)).filter(isOwn));
   return { engine: 'etcd', handle: store };
 }
 
@@ -91,7 +91,11 @@ async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): P
   const { progress, wait, terminal } = run;
   progress.begin('Reading the state');
   let found = await store.metadata(wait);
-  const wanted = requested.forStore(found);
+  const wanted = requested.forStore(found, isNewPrefix(await store.status()));
+  if (missingFrom(found, wanted).topics.length > 0 && wanted.brokers.length + Object.keys(found.brokers).length === 0)
+    throw usageError(
+      'Topics need brokers for their replicas, but this store has none. Add --brokers 3 to register some.',
+    );
   for (const line of differencesFrom(found, wanted)) remark(terminal.stderr, line);
   reviewTopics(missingFrom(found, wanted).topics, null, (line) => remark(terminal.stderr, line));
   for (; ; found = await store.metadata(wait)) {

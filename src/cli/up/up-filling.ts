@@ -17,8 +17,11 @@ const DEFAULT_REPLICAS = 3;
 export interface UpFilling extends ProvisioningPlan {
   /** A file or the settings have chosen the ids of the brokers. */
   readonly hasGivenIds: boolean;
-  /** The part to add to a store that has these contents. No default adds to a store that was filled before. */
-  readonly forStore: (found: ClusterMetadata) => ProvisioningPlan;
+  /**
+   * The part to add to a store that has these contents. Unless this start has created the store, it may be a program's,
+   * so it gets no sample, and default brokers only if it has none and they run here.
+   */
+  readonly forStore: (found: ClusterMetadata, isNew: boolean) => ProvisioningPlan;
 }
 
 /** Combines the brokers of the topic file, the requested ones, and the topics. `runsBrokers`: false with etcd. */
@@ -50,10 +53,10 @@ export async function fillingOf(
   const twice = config.topics.find(({ name }) => plan.topics.filter((topic) => topic.name === name).length > 1);
   if (twice !== undefined) throw usageError(`Topic "${twice.name}" is named twice.`);
   const hasGivenIds = listed.length + config.ids.length > 0;
-  const forStore = (found: ClusterMetadata): ProvisioningPlan => {
+  const forStore = (found: ClusterMetadata, isNew: boolean): ProvisioningPlan => {
     const stored = Object.keys(found.brokers).length;
-    if (stored + Object.keys(found.topics).length === 0) return plan;
-    const keepsBrokers = count === null && !hasGivenIds && stored > 0;
+    if (isNew && stored + Object.keys(found.topics).length === 0) return plan;
+    const keepsBrokers = count === null && !hasGivenIds && (stored > 0 || !runsBrokers);
     const kept = keepsBrokers ? { brokers: [], fenced: [], topics: topicsFor(stored) } : plan;
     return isSample ? { ...kept, topics: [] } : kept;
   };

@@ -15,7 +15,6 @@ export const UP_FLAG_GROUPS = {
     'state-machine',
     'no-compare-results',
     'call-token',
-    'idempotency-key',
     'max-call-bytes',
     'max-pending-calls',
   ],
@@ -69,7 +68,7 @@ Examples:
   $ conclave up --check -o json | jq .failoverMs
 
 Without --check, the cluster runs until Ctrl-C; a second Ctrl-C ends it at once. It serves
-HTTP and the console; an address that other machines can reach requires a --token. With
+HTTP and the console; an address or name that others can reach requires a --token. With
 --engine etcd, all processes with the same --prefix share one store.
 
 With brokers, the first line of output has the bootstrap.servers for your Kafka client.

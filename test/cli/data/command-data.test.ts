@@ -29,16 +29,20 @@ const dataFolder = (name: string): string => join(folder, name);
 
 test('--data: the next start finds what a killed one created, and creates nothing twice', async () => {
   const data = dataFolder('killed');
-  const command = startCommand(['up', '--data', data, '--nodes', '3', '--brokers', '2']);
+  const command = startCommand(['up', '--listen=127.0.0.1:0', '--data', data, '--nodes', '3', '--brokers', '2']);
   await command.waitForOutput('the live status', (_, stderr) => stderr.includes('leads'));
-  assertFailure(await runCommand(['up', '--data', data]), 1, /^conclave: DataDirInUse: .+ in use by process \d+\.$/m);
+  assertFailure(
+    await runCommand(['up', '--listen=127.0.0.1:0', '--data', data]),
+    1,
+    /^conclave: DataDirInUse: .+ in use by process \d+\.$/m,
+  );
   command.child.kill('SIGKILL');
   await command.ended;
   const summary = summaryOf(await runInProcess(['up', '--data', data, '--check', '-o', 'json'])) as SummaryWithData;
   assert.equal(summary.recovered, { brokers: 2, topics: 12, partitions: 228 });
   assert.equal([summary.equal, summary.brokers, summary.topics, summary.partitions], [true, 2, 12, 228]);
   assertFailure(
-    await runInProcess(['up', '--data', data, '--nodes', '5']),
+    await runInProcess(['up', '--listen=127.0.0.1:0', '--data', data, '--nodes', '5']),
     1,
     /^conclave: InvalidArgument: nodes is 5, but the data folder holds 3\. Leave out nodes /m,
   );
@@ -106,7 +110,7 @@ test('--wipe: an intact node is wiped too, unless no majority would remain', asy
 
 test('--check refuses a stored cluster that is too small', async () => {
   const data = dataFolder('small');
-  const command = startCommand(['up', '--data', data, '--nodes', '1', ...ONE_BROKER]);
+  const command = startCommand(['up', '--listen=127.0.0.1:0', '--data', data, '--nodes', '1', ...ONE_BROKER]);
   await command.waitForOutput('the live status', (_, stderr) => stderr.includes('leads'));
   command.child.kill('SIGTERM');
   await command.ended;
@@ -119,7 +123,7 @@ test('--check refuses a stored cluster that is too small', async () => {
 
 test('folders: dump, save, inspect, restore, recover, repair', async () => {
   const data = dataFolder('tools');
-  const copy = dataFolder('copy');
+  const copy = dataFolder('May copy');
   const file = dataFolder('snapshot');
   summaryOf(await runInProcess(['up', '--data', data, '--brokers', '2', '--check', '-o', 'json']));
   const lines = (await printedInProcess('log', 'dump', data, '--node', '3')).trimEnd().split('\n');
@@ -136,7 +140,7 @@ test('folders: dump, save, inspect, restore, recover, repair', async () => {
   assert.is(Object.keys(inspection.state.topics).length, 12);
   const restoring = await runInProcess(['snapshot', 'restore', file, '--data', copy, '--nodes', '5']);
   assert.is(restoring.exitCode, 0);
-  assert.match(restoring.stdout, /start it: conclave up --data/);
+  assert.match(restoring.stdout, /start it: conclave up --data (['"]).*May copy\1/);
   assert.match(restoring.stderr, /Groups keep their committed offsets/);
   const restored = summaryOf(await runInProcess(['up', '--data', copy, '--check', '-o', 'json']));
   assert.equal([restored.nodes, restored.partitions, restored.equal], [5, 228, true]);

@@ -237,7 +237,7 @@ test('a folder without a cluster, and an invalid file: one line, and no cluster 
 
 test('up starts the brokers of a kcat file, and starts others only on request', async () => {
   const path = await file('up.json', KCAT);
-  const words = ['up', '--topics', path, '--broker-offset', '1', '--nodes', '1', '-o', 'json'];
+  const words = ['up', '--listen=127.0.0.1:0', '--topics', path, '--broker-offset', '1', '--nodes', '1', '-o', 'json'];
   for (const [more, brokers] of [
     [[], [1, 2, 3]],
     [

@@ -63,10 +63,14 @@ test('the command lists names and types, and a declared string stays text', asyn
   assert.match((await runInProcess(call('book', '42', 'two'))).stderr, 'nights is invalid');
 });
 
-test('the command warns when it respells a number, and takes no argument for --version', async () => {
-  const { stdout, stderr } = await runInProcess(call('echo', '1.10', '-5', '{"1.0":12e4}', '"1.0"'));
+test('the command refuses a bare number that it would respell, warns of one in JSON, and takes no argument for --version', async () => {
+  const { stdout, stderr } = await runInProcess(call('echo', '1.1', '-5', '{"1.0":12e4}', '"1.0"'));
   assert.equal(JSON.parse(stdout), [1.1, -5, { '1.0': 120_000 }, '1.0']);
-  assert.equal(stderr.match(/Argument \d has [^,]+/g), ['Argument 1 has 1.10', 'Argument 3 has 12e4']);
+  assert.equal(stderr.match(/Argument \d has [^,]+/g), ['Argument 3 has 12e4']);
+  for (const word of ['1.10', '12e4', '-0', '{"daily":9', ' [1,]']) {
+    const { exitCode, stdout: result } = await runInProcess(call('echo', '--', word));
+    assert.equal([exitCode, result], [2, ''], word);
+  }
   const refused = await runInProcess(call('echo', '-Vq81x'));
   assert.equal([refused.exitCode, refused.stderr.includes('put -- before it')], [2, true]);
   assert.equal(JSON.parse(await printedInProcess(...call('--request-id', '-Vx', 'echo', '--', '-Vq81x'))), ['-Vq81x']);
@@ -78,7 +82,7 @@ test('the refusal of a date says that JSON has none', async () => {
   assert.not.match((await ask(service, 'POST /v1/calls/nights')).text, 'JSON');
 });
 
-test('the command advises quotes for an unknown type, and warns of broken JSON where JSON is allowed', () =>
+test('the command advises quotes for an unknown type, and refuses broken JSON where JSON is allowed', () =>
   withCluster('seats', { nodes: 1, stateMachine: SEATS_MODULE }, (runner) =>
     withService({ name: 'seats', definition: seats, runner }, {}, async ({ url }) => {
       assert.match((await runInProcess(['call', '--url', url, 'note', '17'])).stderr, `'"17"'`);

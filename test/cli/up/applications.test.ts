@@ -19,7 +19,7 @@ const bank = fileURLToPath(new URL('../../support/machines/bank-machine.js', imp
 
 test('the variables give an application its token and its host names', () =>
   withUp(
-    ['--nodes=1', '--state-machine', bank, '--idempotency-key', '--max-call-bytes=100'],
+    ['--nodes=1', '--state-machine', bank, '--max-call-bytes=100'],
     async (up) => {
       const statuses: number[] = [];
       for (const Host of ['bank.default.svc:7400', 'bank.example', 'other.bank.example']) {
@@ -50,7 +50,8 @@ test('flags that would not do what they say are refused', () => {
     ['--call-token= --token=a', /is empty/],
     ['--allow-host=*.example', /wildcard/],
     ['--allow-host=bank.example:80', /port/],
-    ['--idempotency-key', /requires --state-machine/],
+    ['--allow-host=localhost,bank.example', /--allow-host bank.example, so --token is required/],
+    ['--allow-host=127.0.0.1.example', /--token is required/],
     ['--max-call-bytes=100', /requires --state-machine/],
     ['--max-call-bytes=1048577', /from 1 to 1048576/],
     ['--check --exit-when-unready=1s', /--check/],
@@ -61,6 +62,11 @@ test('flags that would not do what they say are refused', () => {
       message,
       flags,
     );
+});
+
+test('loopback names need no token', () => {
+  const output = { stdout: () => undefined, columns: 80 };
+  assert.not.throws(() => parseCommandLine(['up', '--allow-host=LocalHost,127.0.0.2,[::1]'], output));
 });
 
 withEtcd('a retry at a replica that an upgrade has ended gets 503', async ({ endpoints }) => {

@@ -55,9 +55,10 @@ test('link commands say what they have set', async () => {
     return stderr + stdout;
   };
   try {
-    assert.match(await link('delay 1 2 50'), /means seconds.* 50ms\.\nlink 1-2 delayed by 50 s\n/);
+    assert.match(await link('delay 1 2 50'), '50 needs a unit, such as 50ms');
+    assert.is(await link('delay 1 2 0'), 'link 1-2 delayed by 0 s\n');
     assert.is(await link('drop 1 2 1% --delay 5ms..20ms'), 'link 1-2 lossy and delayed by 5 ms to 20 ms\n');
-    assert.match(await link('delay 1 2 5..20ms'), /begins at 5000 ms.*write 5ms/);
+    assert.match(await link('delay 1 2 5..20ms'), '5 needs a unit');
     assert.match(await link('partition 1 2,3'), /^LINK/);
     assert.match(await link('partition 1,2 3'), 'adds to the earlier cuts of 1-2.');
   } finally {

@@ -87,6 +87,18 @@ test('status shows a network partition once', async () => {
   });
 });
 
+test('node resume leader names the paused node once another one leads', async () => {
+  await whileUp(['--brokers=0', '--nodes=3'], async (url) => {
+    const paused = /\d/.exec(await printedInProcess('node', 'pause', 'leader', '--url', url))?.[0];
+    const isReplaced = async (): Promise<boolean> =>
+      ![null, Number(paused)].includes(((await ask({ url }, 'GET /v1/health')).body as { leader: number }).leader);
+    await eventually(isReplaced, 'another leader');
+    const { exitCode, stderr } = await runInProcess(['node', 'resume', 'leader', '--url', url]);
+    assert.is(exitCode, 1);
+    assert.match(stderr, `conclave node resume ${paused}`);
+  });
+});
+
 test('the library moves a leader among registered brokers, as the command does', () =>
   withCluster('only nodes', { nodes: 1 }, async (cluster) => {
     await registerBrokers(cluster.store(), 3);

@@ -8,6 +8,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { checkAddress } from '../../../src/cli/up/serving.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { withDeadline } from '../../support/deadline.js';
 import { runCommand, startCommand, type RunningCommand } from '../../support/cli/command.js';
@@ -63,22 +64,18 @@ test('if the requested address is taken: one line, exit 1, and nothing is starte
   );
 });
 
-test('two processes without an address both serve, and the later one prints its own address', async () => {
-  const commands = [startCommand(small), startCommand(small)];
-  const [one, other] = await Promise.all(commands.map(urlOf));
-  assert.is.not(one?.url, other?.url);
-  const elsewhere = [one, other].filter((served) => served?.url !== 'http://127.0.0.1:7400');
-  assert.ok(elsewhere.length > 0);
-  for (const served of elsewhere) {
-    assert.match(served?.line ?? '', /^Serving http:\/\/127\.0\.0\.1:\d+ \(127\.0\.0\.1:7400 is in use\)$/);
-    assert.is((await ask({ url: served?.url ?? '' }, 'GET /readyz')).status, 200);
-  }
-  for (const { child, ended } of commands) {
-    child.kill('SIGTERM');
-    assert.is((await ended).exitCode, 143);
-  }
-  const printed = (await Promise.all(commands.map(({ ended }) => ended))).map(({ stderr }) => stderr).join('');
-  for (const served of elsewhere) assert.match(printed, `pass --url ${served?.url}`);
+test('a start may move from the default port if another program has it, but not if Conclave has', async () => {
+  const command = startCommand([...small, '--listen', '127.0.0.1:0', '--token', 'secret']);
+  const other = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(other, 'listening');
+  const outcomeAt = (port: number): Promise<string> =>
+    checkAddress(null, { host: '127.0.0.1', port }).then(() => 'it moves', String);
+  const { url } = await urlOf(command);
+  const outcomes = [await outcomeAt(Number(new URL(url).port)), await outcomeAt((other.address() as AddressInfo).port)];
+  other.close();
+  command.child.kill('SIGTERM');
+  await command.ended;
+  assert.match(outcomes.join('|'), /Another Conclave serves at .*--listen 127\.0\.0\.1:0.*\|it moves$/);
 });
 
 test('a token may come from the environment, and is then required', async () => {

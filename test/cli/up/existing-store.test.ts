@@ -1,0 +1,46 @@
+/**
+ * `conclave up` on a store that a program has created.
+ * @long It starts etcd and several processes.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connectStore } from '../../../src/index.js';
+import { runInProcess } from '../../support/cli/in-process.js';
+import { withUp } from '../../support/cli/up.js';
+import { withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
+import { ask } from '../../support/service/service.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+
+const test = suite("up on a program's store");
+const withEtcd = onEtcd(test, "up on a program's prefix", { size: 1 });
+
+test('an empty data folder gets no sample topics', () =>
+  withDataDir(async (dataDir) => {
+    await withCluster('program', { nodes: 1, dataDir }, () => Promise.resolve());
+    await withUp(['--data', dataDir, '--brokers=1', '--port=0'], async (up) =>
+      assert.equal((await ask(up, 'GET /v1/topics')).body, []),
+    );
+  }));
+
+withEtcd('an empty prefix gets only what the flags ask for', async ({ endpoints }) => {
+  await using store = await connectStore({ engine: 'etcd', endpoints, prefix: '/empty', proposalTimeoutMs: 60_000 });
+  const place = ['--engine=etcd', '--endpoints', endpoints.join(), '--prefix=/empty'];
+  const counts = async (): Promise<number[]> => [(await store.listBrokers()).length, (await store.listTopics()).length];
+  await withUp(place, async () => assert.equal(await counts(), [0, 0]));
+  assert.match((await runInProcess(['up', '--listen=127.0.0.1:0', ...place, '--topic=a'])).stderr, 'Add --brokers');
+  await withUp([...place, '--brokers=2'], async () => assert.equal(await counts(), [2, 0]));
+});
+
+withEtcd('with --brokers 0, a silent broker is fenced whatever its address is', async ({ endpoints }) => {
+  const options = { endpoints, prefix: '/silent', proposalTimeoutMs: 60_000, brokerSessionTimeoutMs: 3_000 };
+  await using store = await connectStore({ engine: 'etcd', ...options });
+  const { brokerEpoch } = await store.registerBroker({ id: 1, addr: '127.0.0.1:9092' });
+  await withUp(['--engine=etcd', '--endpoints', endpoints.join(), '--prefix=/silent', '--brokers=0'], async () => {
+    await store.heartbeat({ brokerId: 1, brokerEpoch });
+    await eventually(async () => (await store.getBroker(1))?.status === 'unreachable', 'the fencing');
+  });
+});
+
+test.run();
