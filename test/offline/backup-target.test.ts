@@ -59,8 +59,7 @@ if (!onWindows)
       await save(file);
       for (const [before, after] of [
         [0o600, 0o600],
-        [0o666, 0o644],
-        [0o660, 0o640],
+        [0o666, 0o600],
         [0o400, 0o400],
       ] as const) {
         fs.chmodSync(file, before);
@@ -111,21 +110,14 @@ test('every kind of backup leaves the logs their room', () =>
   }));
 
 if (!onWindows)
-  test('the backup of a stopped folder is no more readable than that folder', () =>
+  test('the backup of a stopped folder is private, even if that folder is not', () =>
     withDataDir(async (folder) => {
       const dataDir = join(folder, 'data');
       await withCluster('mode', { nodes: 1, dataDir }, (cluster) => cluster.node(1).takeSnapshot());
       const options = { signal: new AbortController().signal, onProgress: () => undefined };
-      const usual = fs.statSync(join(dataDir, 'cluster.json')).mode & 0o777;
-      for (const [ofFolder, allowed] of [
-        [0o755, 0o644],
-        [0o750, 0o640],
-        [0o744, 0o600],
-      ] as const) {
-        fs.chmodSync(dataDir, ofFolder);
-        await backUp({ dataDir, stateMachine: null }, `${folder}/${ofFolder}`, options);
-        assert.is(fs.statSync(`${folder}/${ofFolder}`).mode & 0o644, usual & allowed);
-      }
+      fs.chmodSync(dataDir, 0o755);
+      await backUp({ dataDir, stateMachine: null }, join(folder, 'backup'), options);
+      assert.is(fs.statSync(join(folder, 'backup')).mode & 0o777, 0o600);
     }));
 
 test.run();

@@ -121,15 +121,11 @@ test('up names a command that blocks the replay, and the corrected module opens 
   assert.is(stdout, '"7"\n');
 });
 
-test('call warns of broken JSON, and a throw in a built-in has the line of the command', async () => {
+test('up says that the state is only in memory, and a throw in a built-in has the line of the command', async () => {
   const { url, child, ended } = await up('--nodes=1', '--state-machine', gauge('gauge'));
-  const { stderr } = await inProcess('call', 'set', '{"a":1,}', '"[x"', '[]', '--url', url).finally(() => child.kill());
-  await ended;
-  assert.equal(
-    [stderr.match(/Argument \d .* is sent as a string/g)?.length, /Thrown at .*gauge\.mjs:5:/.test(stderr)],
-    [1, true],
-    stderr,
-  );
+  const { stderr } = await inProcess('call', 'set', '"{x"', '--url', url).finally(() => child.kill());
+  assert.match(stderr, /Thrown at .*gauge\.mjs:5:/);
+  assert.match((await ended).stderr, 'The state is kept only in memory');
 });
 
 test("call's help has the default timeout, and its errors name commands and flags", async () => {
@@ -312,9 +308,10 @@ withEtcd('a process without the version in force is not ready, until upgrade --u
   const newer = await up(...place, '--state-machine', till('v2Alone'), '--token=secret');
   let secondStart: string;
   try {
-    const { status, text } = await ask(newer, 'GET /readyz');
-    assert.match(`${status} ${text}`, /^503 .*version 1 is in force, and this process lacks it/);
     const headers = { Authorization: 'Bearer secret' };
+    const { status, text } = await ask(newer, 'GET /readyz', { headers });
+    assert.match(`${status} ${text}`, /^503 .*version 1 is in force, and this process lacks it/);
+    assert.is((await ask(newer, 'GET /readyz')).text, 'notJoined');
     // Only version 1 has tip().
     for (const name of ['refund', 'cents', 'cents?waitMs=1', 'tip']) {
       const refusal = await ask(newer, `POST /v1/calls/${name}`, { headers });
