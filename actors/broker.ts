@@ -20,6 +20,7 @@ import type { FaultReply } from '../src/kafka/broker/faults/fault-messages.js';
 import { ExceptionGuard } from '../src/kafka/broker/connection/exception-guard.js';
 import { ServedConnection, type Transport } from '../src/kafka/broker/connection/served-connection.js';
 import { boundTo, cannotListen, type Endpoint } from '../src/kafka/broker/endpoints.js';
+import { SyncFailed } from '../src/kafka/broker/log/flushing.js';
 import { flatten, unflatten, type FlatMessage } from '../src/kafka/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../src/kafka/broker/replication/peer-messages.js';
 import { SaslUsers, verifiedUsersOf } from '../src/kafka/broker/security/sasl-users.js';
@@ -252,11 +253,12 @@ class BrokerActor implements BrokerControl {
   }
 
   /**
-   * Reports an unexpected error without ending the broker, which ends only if it cannot start or has lost its data
-   * folder.
+   * Reports an unexpected error without ending the broker, which ends only if it cannot start, has lost its data
+   * folder, or could not sync its messages.
    */
   #report(error: unknown): void {
-    if (!this.#isServing || (error instanceof ClusterError && error.code === 'DataDirInUse')) {
+    const hasLostFolder = error instanceof ClusterError && error.code === 'DataDirInUse';
+    if (!this.#isServing || hasLostFolder || error instanceof SyncFailed) {
       this.#disconnect();
       this.#context.fail(error);
     } else

@@ -1,8 +1,9 @@
 /** The logs of one broker on its disk: their names, their checkpoints, the space that they take, and their failures. */
-import type { Disk } from '../../consensus/storage/disk.js';
+import { closingOnFailure, type Disk } from '../../consensus/storage/disk.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../protocol/error-codes.js';
 import { Checkpoints, type Checkpoint } from './log/checkpoints.js';
+import { SyncFailed } from './log/flushing.js';
 import { limitOpenFiles } from './log/open-files.js';
 import { PartitionLog } from './log/partition-log.js';
 import type { PartitionKey, PartitionState } from './log/partition-state.js';
@@ -84,7 +85,7 @@ export class LogFolder {
     known.set(key, message);
   }
 
-  /** Runs a disk operation. Returns undefined if the disk has failed or the log is damaged. */
+  /** Runs a disk operation. Returns undefined if the disk has failed or the log is damaged. Throws `SyncFailed`. */
   attempt<Result>(
     owner: (Pick<Replica, 'state'> & Partial<Pick<Replica, 'log'>>) | null,
     use: () => Result,
@@ -107,6 +108,7 @@ export class LogFolder {
 
   #handle(error: unknown, key: PartitionKey | null, isHalfChanged: boolean): void {
     if (!(error instanceof ClusterError && ['StorageFailed', 'CorruptLog'].includes(error.code))) throw error;
+    if (error instanceof SyncFailed) throw error;
     const cause = error.details['cause'];
     if (key !== null && (isHalfChanged || error.code === 'CorruptLog' || cause === 'ENOENT')) this.broken.add(key);
     this.#isFull ||= NO_SPACE.includes(cause);
@@ -135,6 +137,7 @@ export class LogFolder {
       log.close();
       log = open(true);
     }
+    closingOnFailure(log, () => log.syncFrom(checkpoint.highWatermark, state));
     if (this.broken.delete(state.key)) this.#recover(state.key);
     if (log.damage !== null) this.report(state, `is damaged or incomplete in ${this.#pathOf(state)}`);
     return { log, checkpoint };

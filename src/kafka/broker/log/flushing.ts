@@ -1,4 +1,6 @@
 /** Syncs the files of a log as often as `flush.messages` and `flush.ms` demand. By default, that is never. */
+import { ClusterError } from '../../../base/errors/errors.js';
+import { isStorageFailure } from '../../../consensus/storage/disk.js';
 import { countBefore } from './binary-search.js';
 import type { Segment } from './segment.js';
 
@@ -11,6 +13,9 @@ interface FlushedLog {
   readonly segments: readonly Segment[];
   readonly endOffset: number;
 }
+
+/** The system may have dropped the data, and report success for the next sync. So the broker must stop. */
+export class SyncFailed extends ClusterError {}
 
 export class FlushPolicy {
   readonly #log: FlushedLog;
@@ -38,7 +43,16 @@ export class FlushPolicy {
     if (unixMs - this.#unsyncedSinceMs >= flushMs) this.#sync(this.#unsyncedFrom);
   }
 
+  /** Throws `SyncFailed`. */
   #sync(from: number): void {
+    try {
+      this.#syncFiles(from);
+    } catch (error) {
+      throw isStorageFailure(error) ? new SyncFailed(error.code, error.message, error.details) : error;
+    }
+  }
+
+  #syncFiles(from: number): void {
     const { segments } = this.#log;
     const written = segments.slice(countBefore(segments, ({ endOffset }) => endOffset <= from));
     for (const segment of written) segment.sync();

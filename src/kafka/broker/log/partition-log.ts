@@ -206,7 +206,22 @@ export class PartitionLog {
     rolling.segment.append(batch, header);
     rolling.count(header);
     this.#count(header, () => batch);
-    this.#flushing.count(header.baseOffset, settings);
+    try {
+      this.#flushing.count(header.baseOffset, settings);
+    } catch (error) {
+      // After a restart, the batch would make the producer's retry count as a repetition.
+      try {
+        this.truncateTo(header.baseOffset);
+      } catch {
+        // The first error has the cause, and `syncFrom` covers a batch that stays.
+      }
+      throw error;
+    }
+  }
+
+  /** Syncs what an earlier run of the broker may have left unsynced, if `flush.messages` demands that. */
+  syncFrom(offset: number, settings: FlushSettings): void {
+    if (offset < this.#endOffset) this.#flushing.count(offset, settings);
   }
 
   /** By how much the message at this offset counts as older than its timestamp. */
