@@ -1,4 +1,5 @@
 /** The address and the credentials of etcd. */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
@@ -22,34 +23,62 @@ export interface EtcdAccess {
   readonly keyFile: string | null;
 }
 
-/** Null if no files were given. Rejects with `InvalidArgument` if one cannot be read. */
-export async function readCredentials({ caFile, certFile, keyFile }: EtcdAccess): Promise<GrpcTls | null> {
+/** Null if no files were given. Rejects with `InvalidArgument` if one cannot be read or used. */
+export async function readCredentials(access: EtcdAccess): Promise<GrpcTls | null> {
+  const { caFile, certFile, keyFile } = access;
   if (caFile === null) return null;
   const [ca, cert, key] = await Promise.all([caFile, certFile, keyFile].map(readPem));
-  return {
+  const tls = {
     ca: must(ca, 'a file that was named'),
     ...(cert === undefined ? {} : { cert }),
     ...(key === undefined ? {} : { key }),
   };
+  const mistake = findMistake(access, tls);
+  if (mistake !== null) throw invalid(mistake, { reason: 'tls' });
+  return tls;
+}
+
+/** Null if the files can be used together. */
+function findMistake({ caFile, certFile, keyFile }: EtcdAccess, tls: GrpcTls): string | null {
+  const { ca, cert, key } = tls;
+  if (!succeeds(() => new X509Certificate(ca))) return `The CA file ${caFile} has no certificate in PEM format.`;
+  if (cert === undefined || key === undefined) return null;
+  if (!succeeds(() => new X509Certificate(cert)))
+    return `The certificate file ${certFile} has no certificate in PEM format. Was it swapped with the key file?`;
+  // Without a passphrase, OpenSSL would ask for one.
+  if (!succeeds(() => createPrivateKey({ key, passphrase: '' })))
+    return key.includes('ENCRYPTED')
+      ? `The key file ${keyFile} has a passphrase. Write a copy without one: openssl pkey -in KEY -out COPY`
+      : `The key file ${keyFile} has no private key in PEM format.`;
+  if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
+    return `The key file ${keyFile} does not belong to the certificate in ${certFile}.`;
+  return succeeds(() => createSecureContext(tls))
+    ? null
+    : `OpenSSL refuses ${certFile} or ${keyFile}. Is the key too short, or the chain damaged?`;
+}
+
+function succeeds(parse: () => unknown): boolean {
+  try {
+    parse();
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /**
  * Reads the files again for a new connection, since they may have been renewed. A file that cannot be read, or a pipe,
  * keeps its previous content. So do all of them if they do not fit together, as in the middle of a renewal.
  */
-export function rereadCredentials({ caFile, certFile, keyFile }: EtcdAccess, previous: GrpcTls): GrpcTls {
+export function rereadCredentials(access: EtcdAccess, previous: GrpcTls): GrpcTls {
+  const { caFile, certFile, keyFile } = access;
   const renewed = {
     ...previous,
     ...rereadPem('ca', caFile),
     ...rereadPem('cert', certFile),
     ...rereadPem('key', keyFile),
   };
-  try {
-    createSecureContext(renewed);
-    return renewed;
-  } catch {
-    return previous;
-  }
+  return findMistake(access, renewed) === null ? renewed : previous;
 }
 
 function rereadPem(part: keyof GrpcTls, path: string | null): Partial<GrpcTls> {

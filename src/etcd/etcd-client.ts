@@ -37,6 +37,8 @@ export interface WatchListener {
 
 /** After this time a request counts as unanswered. */
 const REQUEST_TIMEOUT_MS = 2_000;
+const TOO_LARGE =
+  'the request is too large. Conclave needs a --max-request-bytes of at least 1572864, which is the default of etcd.';
 const NO_FIELDS = new Uint8Array();
 
 export class EtcdClient {
@@ -207,6 +209,8 @@ export class EtcdClient {
   #moveFrom(connection: GrpcConnection): void {
     if (connection !== this.#connection) return;
     this.#index += 1;
+    // A token names a Raft index. After a restore, etcd waits for that index instead of refusing the token.
+    this.#identity = null;
     if (this.#tls !== null) this.#tls = rereadCredentials(this.#access, this.#tls);
     this.#connection = this.#connect();
     connection.close();
@@ -227,6 +231,9 @@ function isDeclinedCheck(path: string, error: unknown): error is GrpcError {
 
 function toFailure(error: unknown): KvFailure {
   if (!(error instanceof GrpcError)) return { kind: 'unavailable', message: (error as Error).message };
+  // gRPC refuses a request that is far above the limit before etcd sees it.
+  if (/request is too large|received message larger than max/.test(error.message))
+    return { kind: 'refused', message: TOO_LARGE };
   return { kind: kindOf(error), message: error.message };
 }
 

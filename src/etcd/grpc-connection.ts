@@ -84,9 +84,12 @@ export class GrpcConnection {
       // Node also reports a connection that was given up while it was being made.
       if (!this.#session.destroyed) this.#session.setLocalWindowSize(WINDOW_BYTES);
     });
-    this.#session.on('error', (error: Error) => {
-      this.#failure = error;
-    });
+    const fail = (error: Error): void => {
+      this.#failure ??= error;
+    };
+    this.#session.on('error', fail);
+    // With TLS 1.3, the server refuses a certificate after the handshake. Node reports that only to open streams.
+    this.#session.socket.prependListener('error', fail);
   }
 
   /** Rejects with a `GrpcError`. */

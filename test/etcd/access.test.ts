@@ -83,9 +83,26 @@ onEtcd('TLS: a store needs a certificate of the authority, and the error names t
   assert.match(unsigned.message, /^The TLS connection .*caFile.*certificate/);
   const foreign = await refusalOf({ ...secured(otherCertificates), caFile: certificates.caFile });
   assert.is(foreign.code, 'NoLeader');
+  const anonymous = await refusalOf({ endpoints: etcd.secureEndpoints, caFile: certificates.caFile });
+  for (const { message } of [foreign, anonymous]) assert.match(message, /^The TLS connection/);
   const absent = await refusalOf({ ...secured(certificates), keyFile: `${certificates.keyFile}.absent` });
   assert.is(absent.code, 'InvalidArgument');
   assert.match(absent.message, /^Cannot read \S+\.absent: /);
+});
+
+onEtcd('TLS: a file that cannot be used is named', async () => {
+  const { certFile, keyFile } = certificates;
+  const mistakes = [
+    [{ keyFile: otherCertificates.keyFile }, /^The key file \S+ does not belong to the certificate/],
+    [{ certFile: keyFile, keyFile: certFile }, /^The certificate file \S+ has no certificate/],
+    [{ keyFile: certFile }, /^The key file \S+ has no private key/],
+    [{ caFile: keyFile }, /^The CA file \S+ has no certificate/],
+  ] as const;
+  for (const [files, message] of mistakes) {
+    const error = await refusalOf({ ...secured(certificates), ...files });
+    assert.is(error.code, 'InvalidArgument');
+    assert.match(error.message, message);
+  }
 });
 
 onEtcd('TLS: each connection uses the present files, unless they do not fit together', () =>

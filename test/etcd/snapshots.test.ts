@@ -91,6 +91,16 @@ onLimited('a refused snapshot gets one warning, and writes go on until one fits'
   assert.match(warnings.join(), /could not save a snapshot of its last writes.*request is too large/);
 });
 
+onLimited('a write above the limit of etcd names the least value, whether etcd or gRPC refuses it', async (etcd) => {
+  const stateMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
+  const options = optionsAt(etcd, 0, { prefix: '/large', proposalTimeoutMs: 20_000 });
+  await using replica = await connectStateMachine({ ...options, stateMachine });
+  for (const bytes of [200_000, 1_000_000]) {
+    const message = /--max-request-bytes of at least 1572864/;
+    await rejects(replica.propose(new Uint8Array(bytes)), { code: 'InvalidArgument', message });
+  }
+});
+
 onLimited('so does a refused snapshot of the metadata', async (etcd) => {
   const warnings = await warningsOf(async (soFar) => {
     await using store = await connectStore(optionsAt(etcd, 0, { prefix: '/metadata', snapshotEntries: 10 }));

@@ -114,9 +114,9 @@ export class FailureTracker {
   }
 }
 
-/** A failed TLS handshake is usually caused by this process's files. */
+/** A failed TLS handshake is usually caused by this process's files, unless the other side has just gone away. */
 function silenceError(message: string): ClusterError {
-  if (!/certificate|\bSSL|\bTLS/i.test(message))
+  if (!/certificate|\bSSL|\bTLS|\balert\b/i.test(message) || message.includes('socket disconnected'))
     return new ClusterError('NoLeader', `etcd does not respond: ${message}`);
   return new ClusterError('NoLeader', `The TLS connection to etcd failed, so ${ADVICE.tlsFiles}: ${message}`, {
     reason: 'tls',

@@ -45,8 +45,7 @@ export async function importState(etcd: EtcdKeys, state: ImportedState): Promise
   const name = `import ${randomUUID()}`;
   const claim = encodeJson({ name });
   const claimed: Comparison = { key: keys.import, value: claim };
-  const then = [put(keys.import, claim), forgetChunks];
-  if (!(await etcd.txn({ compare: noLog, then, else: [] })).succeeded) throw taken(etcd);
+  await claimPrefix(etcd, claim);
   try {
     await putWhole(etcd, state, { name, claimed });
   } catch (error) {
@@ -54,6 +53,23 @@ export async function importState(etcd: EtcdKeys, state: ImportedState): Promise
     // If this fails too, the next import removes the leftovers.
     await etcd.txn({ compare: [...noLog, claimed], then: forget, else: [] }).catch(() => undefined);
     throw error;
+  }
+}
+
+/**
+ * Replaces the claim of an interrupted import, and deletes its chunks. Each attempt names the claim that it replaces,
+ * so a copy that etcd performs late finds another one, and has no effect.
+ */
+async function claimPrefix(etcd: EtcdKeys, claim: Uint8Array): Promise<void> {
+  const then = [put(keys.import, claim), forgetChunks];
+  const otherwise = [keys.import, keys.head, keys.snapshot].map((key) => get(key));
+  for (let former: Uint8Array | null = null; former === null || Buffer.compare(former, claim) !== 0;) {
+    const compare: Comparison[] = [...noLog, { key: keys.import, value: former }];
+    const { succeeded, found } = await etcd.txn({ compare, then, else: otherwise });
+    if (succeeded) return;
+    const [claims = [], ...log] = found;
+    if (log.flat().length > 0) throw taken(etcd);
+    former = claims[0]?.value ?? null;
   }
 }
 

@@ -242,6 +242,26 @@ withEtcd('another import that begins meanwhile wins, and the two are not mixed',
   });
 });
 
+withEtcd(
+  'a late copy of any request changes nothing, with or without the leftovers of another import',
+  async (etcd) => {
+    for (const left of [[], [put(keys.import, Buffer.from('{}'))]]) {
+      await onKeys(at(etcd, `/late-${left.length}`), async (keyed) => {
+        await keyed.txn(unconditional(...left));
+        const sent: Txn[] = [];
+        const txn = async (next: Txn) => {
+          sent.push(next);
+          for (const earlier of sent) await keyed.txn(earlier);
+          return keyed.txn(next);
+        };
+        await importState({ prefix: keyed.prefix, txn }, state);
+        const { found } = await keyed.txn(everything);
+        assert.is(must(found[0], 'a range').filter(({ key }) => key.startsWith(keys.chunks)).length, 3);
+      });
+    }
+  },
+);
+
 withEtcd('an answer that is lost is not taken for another log', (etcd) =>
   withDataDir(async (dataDir) => {
     await fill(dataDir, ['orders']);
