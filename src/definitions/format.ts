@@ -11,17 +11,15 @@
  * that format in force for all later ones, and ends a process that knows only format 1.
  */
 import { parse, stringify } from 'devalue';
+import { copyArguments, MAX_CALL_BYTES } from './calls/copy-arguments.js';
 import type { AnyDefinition } from './definition.js';
 import type { FormatVersion } from './format-rules.js';
-import { copyValue, rootPath } from './values/values.js';
 import { firstUpgrade } from './versions/versions.js';
 
 export type { FormatVersion };
 
 export const NEWEST_FORMAT = 2;
 const HEADER = /^conclave\/(\d+) (\S+)\n/;
-/** A client refuses a longer call. */
-const MAX_CALL_BYTES = 2 ** 20;
 /** A little below V8's longest string. */
 const MAX_RESULT_BYTES = 500 * 2 ** 20;
 const MAX_BYTES_PER_CHARACTER = 3;
@@ -111,7 +109,7 @@ export function encodeCall(
   now = 0,
   version: FormatVersion = NEWEST_FORMAT,
 ): Uint8Array {
-  const text = encodeValue([name, ...(copyValue(args, rootPath('arguments')) as unknown[])]);
+  const text = encodeValue([name, ...copyArguments(args)]);
   // Calls that fit keep their bytes, from which the fingerprint of a request id is computed.
   const fits = Buffer.byteLength(text) <= MAX_CALL_BYTES;
   return toRecord(fits ? text : withoutHtmlEscapes(text), now, version);

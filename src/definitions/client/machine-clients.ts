@@ -1,5 +1,6 @@
 /** The typed clients of a defined state machine. Each method call becomes a proposal or a query with bytes. */
 import { ClusterError, invalid, messageOf } from '../../base/errors/errors.js';
+import { codeOf } from '../../base/errors/system-errors.js';
 import { refuseUnknown } from '../../base/input/known-names.js';
 import { isObject } from '../../base/input/objects.js';
 import { performance } from '../../base/time/real-time.js';
@@ -7,7 +8,7 @@ import { findRefusals, type RefusalsByVersion } from '../calls/arguments.js';
 import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../definition.js';
 import type { Description, Failure, Format, FormatVersion } from '../format.js';
 import { createMethods, formatOf, handlersOf, notInVersion, queriesOf } from '../calls/methods.js';
-import { copyValue, rootPath } from '../values/values.js';
+import { copyArguments } from '../calls/copy-arguments.js';
 import { Caller, CallSites } from '../../consensus/client/call-sites.js';
 import { readOptions, readSignal, type CallOptions, type ReadOptions } from '../../consensus/client/options.js';
 import { uncounted } from '../../consensus/client/uncounted.js';
@@ -101,7 +102,7 @@ export class MachineClients {
       throwIfRefused(refusals, running.version);
     };
     const methods = createMethods(queries, (name, givenArgs) => {
-      const args = copyArguments(givenArgs);
+      const args = copyIfValid(givenArgs);
       const decode = (outcome: unknown): unknown => toResult(client.format, name, outcome);
       const query = {
         prepare: (until: AbortSignal) => prepare(name, args, until),
@@ -170,9 +171,9 @@ export class MachineClients {
 }
 
 /** A watch encodes its arguments for each run, and must not follow the caller's later changes of them. */
-function copyArguments(args: unknown[]): unknown[] {
+function copyIfValid(args: unknown[]): unknown[] {
   try {
-    return copyValue(args, rootPath('arguments')) as unknown[];
+    return copyArguments(args);
   } catch {
     // The first `next()` rejects with the reason.
     return args;
@@ -215,7 +216,8 @@ function encode({ format, entryFormat }: Client, name: string, args: unknown[], 
   try {
     return format.encodeCall(name, args, now, entryFormat);
   } catch (error) {
-    throw invalid(`Cannot call ${name}(): ${messageOf(error)}`);
+    const code = codeOf(error) === 'TooLarge' ? 'TooLarge' : 'InvalidArgument';
+    throw new ClusterError(code, `Cannot call ${name}(): ${messageOf(error)}`);
   }
 }
 

@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { checkLength, maxBodyBytes, parseBody } from '../requests/body.js';
 import type { ServiceLimits } from '../limits.js';
+import { chargeChunk } from './body-budget.js';
 import type { Context } from './web.js';
 
 /** Decides by the headers, since the length of a chunked body is unknown. */
@@ -20,7 +21,7 @@ export async function readBody(
   return parseBody(path, bytes);
 }
 
-/** Stops collecting after the chunk that exceeds `maxBytes`. Events cost less than the stream's iterator. */
+/** Stops collecting after the chunk that exceeds `maxBytes` or the budget. Events cost less than the stream's iterator. */
 function receive(incoming: IncomingMessage, maxBytes: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
@@ -29,8 +30,10 @@ function receive(incoming: IncomingMessage, maxBytes: number): Promise<Buffer> {
     const collect = (chunk: Buffer): void => {
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes <= maxBytes) return;
+      const refusal = bytes > maxBytes ? null : chargeChunk(incoming, chunk);
+      if (bytes <= maxBytes && refusal === null) return;
       incoming.off('data', collect);
+      if (refusal !== null) reject(refusal);
       finish();
     };
     incoming.on('data', collect).on('end', finish).on('error', reject);

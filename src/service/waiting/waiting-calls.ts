@@ -45,17 +45,20 @@ export class WaitingCalls {
     const { waitMs, after, options, signal } = request;
     if (after === undefined) return await this.#read(query, options);
     // Waiting calls have their own limit, so `maxPendingCalls` does not refuse them.
-    const read = (): Promise<TaggedResult> => this.#read(query, uncounted(options));
+    let reading: Promise<TaggedResult> | undefined;
+    const read = (): Promise<TaggedResult> => (reading = this.#read(query, uncounted(options)));
     if (this.#stopping.aborted) throw serviceStopping();
     if (signal.aborted) throw hungUp();
     if (this.#calls.size >= this.#maxCalls) return await this.#respondWithoutWaiting(query, request);
     const deadline = performance.now() + waitMs;
-    return await this.#admit(signal, async (ended) => {
+    const responding = this.#admit(signal, async (ended) => {
       const first = await Promise.race([read(), ended]);
       const leftMs = deadline - performance.now();
       if (first.tag !== after || leftMs <= 0) return first;
       return (await this.#awaitChange(query, after, leftMs, ended)) ?? (await Promise.race([read(), ended]));
     });
+    // A running query holds the arguments, so its request keeps its share of the budget for bodies until then.
+    return await responding.finally(() => (signal.aborted ? reading?.catch(() => undefined) : undefined));
   }
 
   #read({ key, run }: WaitedQuery, options: WaitRequest['options']): Promise<TaggedResult> {

@@ -1,0 +1,50 @@
+/** Copies the arguments of a call, and stops early for ones whose encoding cannot fit into a call. */
+import { ClusterError } from '../../base/errors/errors.js';
+import { copyValue, isPrimitive, kindOf, rootPath, type Copy, type Kind } from '../values/values.js';
+
+/** A client refuses a longer call. */
+export const MAX_CALL_BYTES = 2 ** 20;
+/** Each item is encoded as an index and a comma, at the least. */
+const ITEM_BYTES = 2;
+/** The number of items bounds the size of shorter strings. */
+const LONG_STRING = 32;
+
+/** Throws like `copyValue`, and `TooLarge`. It counts a lower bound of the size, so it refuses no call that fits. */
+export function copyArguments(args: readonly unknown[]): unknown[] {
+  let leftBytes = MAX_CALL_BYTES;
+  /** Equal strings are encoded once. */
+  let strings: Set<string> | undefined;
+  const count = (bytes: number): void => {
+    leftBytes -= bytes;
+    if (leftBytes < 0) throw new ClusterError('TooLarge', `The arguments can have at most ${MAX_CALL_BYTES} bytes.`);
+  };
+  const countString = (item: unknown): void => {
+    if (typeof item !== 'string' || item.length < LONG_STRING || strings?.has(item) === true) return;
+    count(item.length);
+    (strings ??= new Set()).add(item);
+  };
+  const copy: Copy = (value, path) => {
+    if (isPrimitive(value)) return value;
+    const kind = kindOf(value, path);
+    count(ITEM_BYTES + leastBytesOf(value as object, kind));
+    const copied = copyValue(value, path, copy);
+    for (const item of itemsOf(copied as object, kind)) countString(item);
+    return copied;
+  };
+  return copy(args, rootPath('arguments')) as unknown[];
+}
+
+/** Without its items' own encodings. */
+function leastBytesOf(value: object, kind: Kind): number {
+  if (kind === 'Object') return Object.keys(value).reduce((sum, name) => sum + name.length + 2 * ITEM_BYTES, 0);
+  if (kind === 'Array') return ITEM_BYTES * (value as unknown[]).length;
+  if (kind === 'Map') return 2 * ITEM_BYTES * (value as Map<unknown, unknown>).size;
+  if (kind === 'Set') return ITEM_BYTES * (value as Set<unknown>).size;
+  return kind === 'Date' ? 0 : (value as Uint8Array).length;
+}
+
+function itemsOf(copied: object, kind: Kind): Iterable<unknown> {
+  if (kind === 'Object') return Object.values(copied);
+  if (kind === 'Map') return [...(copied as Map<unknown, unknown>)].flat();
+  return kind === 'Array' || kind === 'Set' ? (copied as Iterable<unknown>) : [];
+}
