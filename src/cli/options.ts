@@ -31,7 +31,7 @@ export function offsetOption(whose: string): Option {
 
 export function timeoutOption(what: string): Option {
   return new Option('--timeout <duration>', `${what}: seconds, or 500ms, 30s, 2m`)
-    .argParser(parseDuration)
+    .argParser(parseTimeout)
     .default(60_000, '60s');
 }
 
@@ -107,6 +107,11 @@ export function parseListenAddress(typed: string): ListenAddress {
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 export const MAX_TIMEOUT_MS = 2_147_483_647; // the longest delay of Node's timers
+
+/** Like `parseDuration`, but a longer time than any timer allows counts as that time. */
+export function parseTimeout(text: string): number {
+  return millisecondsIn(text) > MAX_TIMEOUT_MS ? MAX_TIMEOUT_MS : parseDuration(text);
+}
 
 /** "30" means seconds. Units: ms, s, m, h. */
 export function parseDuration(text: string): number {

@@ -1,7 +1,7 @@
 /** Checks the options of a drill, and fills in the defaults. */
 import { invalid } from '../base/errors/errors.js';
 import { readFlag } from '../consensus/client/options.js';
-import { integer, MAX_DELAY_MS, signalOption } from '../consensus/client/start-options.js';
+import { integer, timeoutOption, signalOption } from '../consensus/client/start-options.js';
 import { FAULTS } from './faults/list.js';
 import { fits } from '../base/text/wildcards.js';
 import { readChoice } from './places/places.js';
@@ -60,7 +60,7 @@ export function readOptions(given: GivenOptions, owns?: Selection['owns']): Opti
   const choices = (option: 'only' | 'skip'): Selection['only'] =>
     textsIn(given[option], option).flatMap((text) => text.split(',').map((each) => readChoice(each, names)));
   const time = (option: 'timeoutMs' | 'budgetMs'): number | null =>
-    given[option] === undefined ? null : integer(given[option], option, 0, [1, MAX_DELAY_MS]);
+    given[option] === undefined ? null : timeoutOption(given[option], option, 0);
   const clients = textsIn(given.client, 'client');
   const isAll = readFlag(given, 'all');
   const ofService = choices('only').find(({ fault }) =>

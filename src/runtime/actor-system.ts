@@ -7,7 +7,7 @@ import { transfer, wrap, type Remote as ComlinkProxy } from 'comlink';
 import { ClusterError, toClusterError } from '../base/errors/errors.js';
 import { warn } from '../base/errors/warn.js';
 import { capitalized } from '../base/text/words.js';
-import { clearTimeout, setImmediate, setTimeout } from '../base/time/real-time.js';
+import { REAL_CLOCK } from '../base/time/clock.js';
 import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
 import { forwardRecords, isTracing, type HostLogger } from './logger.js';
@@ -276,7 +276,7 @@ function unlessEnded(name: string, ended: Promise<ActorEnd>): UnlessEnded {
   return <T>(start: () => Promise<T>, what: string, timeoutMs: number) =>
     new Promise<T>((resolve, reject) => {
       const settled = (): void => {
-        clearTimeout(timeout);
+        cancelTimeout();
         waiting.delete(notify);
       };
       const notify = (end: ActorEnd): void => {
@@ -291,8 +291,7 @@ function unlessEnded(name: string, ended: Promise<ActorEnd>): UnlessEnded {
           new ClusterError('Timeout', `Timed out after ${timeoutMs} ms waiting for ${name} to respond to "${what}".`),
         );
       };
-      // A response that arrived while this thread was blocked must win, so the ports are polled first.
-      const timeout = setTimeout(() => setImmediate(expire), timeoutMs);
+      const cancelTimeout = REAL_CLOCK.after(timeoutMs, expire);
       if (known !== null) {
         notify(known);
         return;

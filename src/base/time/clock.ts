@@ -9,12 +9,15 @@ export interface Clock {
   after(ms: number, work: () => void): () => void;
 }
 
+/** Node turns a longer timer into one of 1 ms. */
+export const MAX_DELAY_MS = 2_147_483_647;
+
 export const REAL_CLOCK: Clock = {
   now: () => performance.now(),
   unixMs: () => Date.now(),
   after(ms, work) {
     // A response that arrived while this thread was blocked must win, so the ports are polled first.
-    const timeout = setTimeout(() => void setImmediate(work), ms);
+    const timeout = setTimeout(() => void setImmediate(work), Math.min(ms, MAX_DELAY_MS));
     return () => clearTimeout(timeout);
   },
 };

@@ -2,7 +2,7 @@
 import { Option, type Command } from 'commander';
 import { usageError } from '../errors.js';
 import type { LocationRequest } from './location.js';
-import { outputOption, parseDuration, type OutputFormat } from '../options.js';
+import { outputOption, parseTimeout, type OutputFormat } from '../options.js';
 import { givenToken, remoteRequest, tokenOption, urlOption, type RemoteRequest, type Work } from '../remote/verbs.js';
 
 /** The options as Commander returns them. */
@@ -41,7 +41,7 @@ export function addSourceOptions(command: Command): Command {
 }
 
 export function optionalTimeout(what: string): Option {
-  return new Option('--timeout <duration>', `${what}: seconds, or 500ms, 30s, 2m`).argParser(parseDuration);
+  return new Option('--timeout <duration>', `${what}: seconds, or 500ms, 30s, 2m`).argParser(parseTimeout);
 }
 
 export function onRunningCluster(options: ParsedSource, work: Work): RemoteRequest {

@@ -1,7 +1,7 @@
 /** The commands that keep tests apart: `clear`, `reset`, `baseline` and `wait-for-idle`. */
 import { Option, type Command } from 'commander';
 import { remark } from '../errors.js';
-import { parseDuration } from '../options.js';
+import { parseTimeout } from '../options.js';
 import { done } from './verb-result.js';
 import { commitsOption, keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from './test-options.js';
 import { verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
@@ -69,5 +69,5 @@ function waitForIdleCommand(ask: AskRemote): Command {
 }
 
 function durationOption(flag: string, description: string): Option {
-  return new Option(`${flag} <duration>`, description).argParser(parseDuration);
+  return new Option(`${flag} <duration>`, description).argParser(parseTimeout);
 }

@@ -7,7 +7,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import type { VerbResult, RemoteFormat } from './verb-result.js';
 import { usageError } from '../errors.js';
 import { secretIn } from '../../base/input/text-input.js';
-import { parseDuration, withScheme } from '../options.js';
+import { parseTimeout, withScheme } from '../options.js';
 import type { Remote } from './remote.js';
 import type { Terminal } from '../output/terminal.js';
 
@@ -84,7 +84,7 @@ export function verb(usage: string, description: string): Command {
       new Option(
         '--timeout <duration>',
         'for the whole command: seconds, or 500ms, 30s, 2m (default: 5s for a read or write, at most 60s a request)',
-      ).argParser(parseDuration),
+      ).argParser(parseTimeout),
     );
 }
 

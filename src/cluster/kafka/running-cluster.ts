@@ -12,7 +12,7 @@ import { warn } from '../../base/errors/warn.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../../metadata/store/consumer-groups.js';
 import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import { readOptions, type ReadOptions, type Wait } from '../../consensus/client/options.js';
-import { integer, MAX_DELAY_MS } from '../../consensus/client/start-options.js';
+import { MAX_DELAY_MS, timeoutOption } from '../../consensus/client/start-options.js';
 import { callerDeadline, checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import { RunningRaftCluster } from '../running-cluster.js';
 import type { KafkaExtension, KafkaHost } from './hosts/kafka-extension.js';
@@ -133,7 +133,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   /** Declares no parameter: Jest would wait for a `done` callback if this method were passed to it as a hook. */
   async reset(...more: unknown[]): Promise<void> {
     const options = readOptions(optionsOfHook(more), ['rejoinTimeoutMs']);
-    const rejoinTimeoutMs = integer(options['rejoinTimeoutMs'], 'rejoinTimeoutMs', 0, [0, MAX_DELAY_MS]);
+    const rejoinTimeoutMs = timeoutOption(options['rejoinTimeoutMs'], 'rejoinTimeoutMs', 0, 0);
     const reset = async (): Promise<void> => {
       await resetCluster(this, this.#host);
       this.#kafka.isolation.noteEmptied(this.#kafka.brokers.clientUses());
@@ -156,7 +156,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     const options = readOptions(given, names);
     const { quietMs, ...lists } = readTestOptions(options, this.#testOptions);
     const defaultMs = lists.waitForCommits.length > 0 ? Math.min(COMMITS_TIMEOUT_MS + quietMs, MAX_DELAY_MS) : 0;
-    const idleTimeoutMs = integer(options['idleTimeoutMs'], 'idleTimeoutMs', defaultMs, [0, MAX_DELAY_MS]);
+    const idleTimeoutMs = timeoutOption(options['idleTimeoutMs'], 'idleTimeoutMs', defaultMs, 0);
     const retryMs = fitTimeoutMs(RETRY_TIMEOUT_MS, this.#host.options.linkDelayMs);
     const timeoutMs = Math.min(retryMs + 2 * idleTimeoutMs, MAX_DELAY_MS);
     const deadline = callerDeadline(given, timeoutMs, 'the cluster to be cleared', names);

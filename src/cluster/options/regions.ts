@@ -5,6 +5,7 @@ import { invalid } from '../../base/errors/errors.js';
 export type Regions = readonly (readonly number[])[];
 
 export const MAX_LINK_DELAY_MS = 5_000;
+const MAX_SHOWN_IDS = 10;
 
 /** Returns a checked copy. */
 export function checkRegions(given: unknown): Regions {
@@ -44,9 +45,10 @@ export function describeDoubtfulRegions(
   nodeIds: readonly number[],
 ): string[] {
   const missing = regions.flat().filter((id) => !nodeIds.includes(id));
+  const more = missing.length > MAX_SHOWN_IDS ? ` and ${missing.length - MAX_SHOWN_IDS} more` : '';
   if (missing.length > 0)
     return [
-      `The regions list ${missing.join(', ')}, but the cluster has only the nodes ${nodeIds.join(', ')}. ` +
+      `The regions list ${missing.slice(0, MAX_SHOWN_IDS).join(', ')}${more}, but the cluster has only the nodes ${nodeIds.join(', ')}. ` +
         'Correct the list, or start it with more nodes. A node that is added later is its own region unless it gets regionOf.',
     ];
   if (regions.some((ids) => ids.length === nodeIds.length))

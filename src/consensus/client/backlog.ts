@@ -7,6 +7,8 @@ import type { LoadHost } from './load-gate.js';
 
 export class Backlog {
   size = 0;
+  /** Of the calls since the backlog was last empty. */
+  longestTimeoutMs = 0;
   readonly #host: LoadHost;
   #isReviewed = false;
 
@@ -14,8 +16,13 @@ export class Backlog {
     this.#host = host;
   }
 
-  get isFull(): boolean {
-    return this.size >= (this.#host.maxPendingCalls ?? Number.POSITIVE_INFINITY);
+  get limit(): number {
+    return this.#host.maxPendingCalls ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** `uncounted`: how many of its calls do not count for the caller. */
+  isFull(uncounted = 0): boolean {
+    return this.size - uncounted >= this.limit;
   }
 
   /** Whether to search the unsent calls of an overload now. Each search schedules a flush for the next one. */

@@ -28,7 +28,7 @@ export const clientLimits = {
   maxReadBatch: 16_384,
   /** Unanswered reads at one node, for each consistency. Those that have timed out count too. */
   maxInFlightReads: 32_768,
-  /** Waiting reads, sent or not. */
+  /** Waiting reads, sent or not. Their requests have the same limits in bytes as writes. */
   maxPendingReads: 65_536,
   /**
    * How many writes of a session that ended as `OutcomeUnknown` keep their results, and for how many later answered

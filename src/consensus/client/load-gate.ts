@@ -28,6 +28,8 @@ export interface Overload {
   readonly times: HandlerTimes;
   /** The work in flight that suits this caller. */
   readonly windowMs: number;
+  /** The same for the most patient caller in the backlog. */
+  readonly longestWindowMs: number;
 }
 
 /** An overload begins if handlers have run for this share of an expired call's wait. */
@@ -192,7 +194,10 @@ export class LoadGate {
     if (cause === 'Aborted') this.#sentAtLastAbort = this.#sent;
     const patienceMs = cause === 'Timeout' ? timeoutOf(ticket.call) : waitedMs;
     if (!this.#covers(patienceMs)) this.#beginOverload(since, now, patienceMs);
-    return describeOverload(since, now, this.#windowFor(patienceMs));
+    // The timeout of a caller that aborts says nothing about its patience.
+    const longestMs = cause === 'Timeout' ? ticket.backlog.longestTimeoutMs : patienceMs;
+    const windows = { windowMs: this.#windowFor(patienceMs), longestWindowMs: this.#windowFor(longestMs) };
+    return describeOverload(since, now, windows);
   }
 
   get #finished(): number {
@@ -261,12 +266,16 @@ export class LoadGate {
 }
 
 /** Null if a watch has blocked the replica, which no limit of calls prevents. */
-function describeOverload(since: LoadSample, now: LoadSample, windowMs: number): Overload | null {
+function describeOverload(
+  since: LoadSample,
+  now: LoadSample,
+  windows: Pick<Overload, 'windowMs' | 'longestWindowMs'>,
+): Overload | null {
   const spentOn = (kind: CallKind): number => now[kind].ms - since[kind].ms + runningMs(kind, now);
   if (spentOn('command') + spentOn('query') < (busyOf(now) - busyOf(since)) / 2) return null;
   const kind = spentOn('command') >= spentOn('query') ? 'command' : 'query';
   const meanMs = meanOf(since[kind], since[kind], now[kind]);
-  return { kind, callMs: costOf(kind, meanMs, now), meanMs: meanMs ?? 0, times: now.times, windowMs };
+  return { kind, callMs: costOf(kind, meanMs, now), meanMs: meanMs ?? 0, times: now.times, ...windows };
 }
 
 function timeoutOf({ calledAtMs, deadline }: TimedCall): number {

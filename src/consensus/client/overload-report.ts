@@ -42,12 +42,12 @@ export class OverloadReport {
   }
 }
 
-function advise({ callMs, meanMs, times, windowMs }: Overload): string {
+function advise({ callMs, meanMs, times, longestWindowMs }: Overload): string {
   const name = times.costliest();
   const costliest = name === '' ? '' : `The costliest call is ${printable(name)}(). `;
-  const limit = Math.min(Math.max(1, Math.floor(windowMs / callMs)), clientLimits.maxPendingOperations);
+  const limit = Math.min(Math.max(1, Math.floor(longestWindowMs / callMs)), clientLimits.maxPendingOperations);
   const caveat =
-    meanMs < callMs / 2 ? 'One slow call has caused this, so set a limit only if such calls are common. ' : '';
+    meanMs < callMs / 2 ? 'That time comes from a single call, so set a limit only if such calls are common. ' : '';
   return (
     `${costliest}${caveat}To refuse surplus calls at once, ${ADVICE.maxPendingCalls} ${limit}. ` +
     `A call then takes up to about ${roughly(limit * callMs)} ms. If your callers give up sooner, choose a lower limit.`

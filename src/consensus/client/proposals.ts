@@ -59,7 +59,7 @@ export interface ProposalsHost extends LoadHost {
   /** The error for a call that was not sent in time. */
   neverSent(cause: Interruption): ErrorValue;
   /** Adds what is known about the cause. */
-  explain?(error: ErrorValue, cause: Interruption, call: TimedCall, overload: Overload | null): ErrorValue;
+  explain?(error: ErrorValue, cause: Interruption, call: TimedCall | undefined, overload: Overload | null): ErrorValue;
 }
 
 export class Proposals {
@@ -107,11 +107,11 @@ export class Proposals {
     const { caller } = settlement;
     const bytes = this.#list.bytes + command.bytes.length;
     if (this.#list.operations >= clientLimits.maxPendingOperations || bytes > clientLimits.maxPendingBytes) {
-      caller.fail(this.failures.counted(overloaded('writes')));
+      this.#refuse(caller, overloaded('writes'));
     } else if (writer.nodeId !== null && writer.nodeId !== this.#target?.nodeId) {
       caller.fail(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
-    } else if (options.isCounted === true && this.backlog.isFull) {
-      caller.fail(this.failures.counted(beyondPendingCalls('commands', this.backlog.size)));
+    } else if (options.isCounted === true && this.backlog.isFull()) {
+      this.#refuse(caller, beyondPendingCalls('commands', this.backlog.size));
     } else {
       if (this.backlog.size === 0) this.#gate.endOverload();
       const write = this.#append(writer, command, options, settlement);
@@ -119,6 +119,12 @@ export class Proposals {
       if (options.signal !== undefined) this.#host.aborts.add(options.signal, write);
       this.#host.scheduleFlush();
     }
+  }
+
+  /** Names what would make the pending writes time out, such as a stalled disk. */
+  #refuse(caller: Settlement['caller'], refusal: ErrorValue): void {
+    const { message } = this.#host.explain?.(refusal, 'Timeout', undefined, null) ?? refusal;
+    caller.fail(this.failures.counted({ ...refusal, message }));
   }
 
   /** Sends waiting writes, as far as the window, the gate and the pacer allow. */

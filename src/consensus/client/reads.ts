@@ -53,7 +53,7 @@ export interface ReadsHost extends LoadHost {
   leaderId(): number | null;
   neverSent(cause: Interruption): ErrorValue;
   /** Adds what is known about the cause. */
-  explain(error: ErrorValue, cause: Interruption, call: TimedCall, overload: Overload | null): ErrorValue;
+  explain(error: ErrorValue, cause: Interruption, call: TimedCall | undefined, overload: Overload | null): ErrorValue;
   collectResult(): ResultCollector;
   /** The node that can answer reads of this lane now. Null: none. */
   route(lane: ReadLane): ReadLink | null;
@@ -104,8 +104,14 @@ export class Reads {
   readonly #lanes = new Map<string, ReadLane>();
   /** Refused reads that were not repeated yet. */
   readonly #refusedReads = new Set<Read>();
-  /** Queries whose callers have gone, and that are in flight to a node which still serves their lane. */
-  readonly #abandoned = new Set<Read>();
+  /**
+   * Queries whose callers have gone, by the node that has them and still serves their lane. They count only against
+   * further queries to that node.
+   */
+  readonly #abandoned = new Map<ReadLink, Set<Read>>();
+  /** The size of the requests in each open batch, if there are any with bytes. */
+  readonly #batchBytes = new WeakMap<readonly Read[], number>();
+  #pendingBytes = 0;
   #retryTimer: NodeJS.Timeout | undefined;
   #nextNumber = 1;
 
@@ -136,12 +142,10 @@ export class Reads {
 
   submit(lane: ReadLane, request: unknown, options: PendingReadOptions): void {
     const { calledAtMs, method, deadline, signal, form, caller } = options;
-    if (this.#pending.size >= clientLimits.maxPendingReads) {
-      caller.fail(overloaded('reads'));
-      return;
-    }
-    if (lane.isCounted && this.backlog.isFull) {
-      caller.fail(beyondPendingCalls('queries', this.backlog.size));
+    const refusal = this.#findRefusal(lane, request);
+    if (refusal !== null) {
+      // Names what would make the pending reads time out, such as a stalled disk.
+      caller.fail({ ...refusal, message: this.#host.explain(refusal, 'Timeout', undefined, null).message });
       return;
     }
     const interrupt = (cause: Interruption): void => this.#interrupt(read, cause);
@@ -162,9 +166,21 @@ export class Reads {
       interrupt,
     };
     this.#pending.add(read);
+    this.#pendingBytes += bytesOf(request);
     lane.waiting.add(read);
     if (signal !== undefined) this.#host.aborts.add(signal, read);
     this.#host.scheduleFlush();
+  }
+
+  #findRefusal(lane: ReadLane, request: unknown): ErrorValue | null {
+    const bytes = this.#pendingBytes + bytesOf(request);
+    if (this.#pending.size >= clientLimits.maxPendingReads || bytes > clientLimits.maxPendingBytes)
+      return overloaded('reads');
+    if (!lane.isCounted || !this.backlog.isFull()) return null;
+    const own = this.#host.route(lane);
+    let elsewhere = 0;
+    for (const [link, { size }] of this.#abandoned) if (link !== own) elsewhere += size;
+    return this.backlog.isFull(elsewhere) ? beyondPendingCalls('queries', this.backlog.limit) : null;
   }
 
   /** Sends waiting reads, as far as each node's credit and gate and each lane's pacer allow. */
@@ -193,18 +209,21 @@ export class Reads {
   #send(lane: ReadLane, link: ReadLink): void {
     const inFlight = lane.local ? link.reads.local : link.reads.linearizable;
     let credit: number = clientLimits.maxInFlightReads;
+    let creditBytes: number = clientLimits.maxInFlightBytes;
     let batches = 0;
     for (const batch of inFlight.values()) {
       // On etcd, a controller that has ended must not hold up the reads of the state.
       if (batch[0]?.lane.toController !== lane.toController) continue;
       credit -= batch.length;
+      creditBytes -= this.#batchBytes.get(batch) ?? 0;
       batches += 1;
     }
     for (let first = firstOf(lane); first !== undefined; first = firstOf(lane)) {
-      if (credit <= 0 || !link.queryGate.admits(first) || !lane.pacer.admit(batches)) return;
+      if (credit <= 0 || creditBytes <= 0 || !link.queryGate.admits(first) || !lane.pacer.admit(batches)) return;
       const id = this.#nextNumber;
-      const reads = this.#fillBatch(lane, link, Math.min(credit, clientLimits.maxReadBatch));
+      const reads = this.#fillBatch(lane, link, Math.min(credit, clientLimits.maxReadBatch), creditBytes);
       credit -= reads.length;
+      creditBytes -= this.#batchBytes.get(reads) ?? 0;
       batches += 1;
       const requests: unknown[] = []; // a list made by `map` takes three times as long to clone
       for (const read of reads) requests.push(read.request);
@@ -213,17 +232,20 @@ export class Reads {
     }
   }
 
-  #fillBatch({ waiting }: ReadLane, link: ReadLink, count: number): Read[] {
+  #fillBatch({ waiting }: ReadLane, link: ReadLink, count: number, maxBytes: number): Read[] {
     const reads: Read[] = [];
+    let bytes = 0;
     for (const read of waiting) {
-      if (reads.length === count || !link.queryGate.admits(read)) break;
+      if (reads.length === count || bytes >= maxBytes || !link.queryGate.admits(read)) break;
       waiting.delete(read);
       reads.push(read);
+      bytes += bytesOf(read.request);
       read.link = link;
       read.number = this.#nextNumber;
       this.#nextNumber += 1;
       if (read.ticket !== null) link.queryGate.send(read.ticket, link.replica?.times);
     }
+    if (bytes > 0) this.#batchBytes.set(reads, bytes);
     return reads;
   }
 
@@ -294,8 +316,8 @@ export class Reads {
 
   /** The leader has changed. Reads that wait for a leader, or were sent to another node, now go to the new one. */
   leaderChanged(): void {
-    for (const read of this.#abandoned) {
-      if (read.link !== null && read.link !== this.#host.route(read.lane)) this.#recall(read.link, read);
+    for (const [link, reads] of this.#abandoned) {
+      for (const read of reads) if (link !== this.#host.route(read.lane)) this.#recall(link, read);
     }
     for (const read of this.#pending) {
       if (read.link === null || read.lane.local || read.lane.nodeId !== null) continue;
@@ -319,7 +341,8 @@ export class Reads {
 
   /** The threads behind this link have ended. */
   linkEnded(link: ReadLink): void {
-    for (const read of this.#abandoned) this.#recall(link, read);
+    for (const read of this.#abandoned.get(link) ?? []) this.#recall(link, read);
+    this.#abandoned.delete(link);
     for (const read of this.#pending) if (read.link === link) this.#wait(read);
     this.#retry();
   }
@@ -423,7 +446,7 @@ export class Reads {
   /** The query no longer occupies this link's replica. Returns whether it did. */
   #recall(link: ReadLink, read: Read): boolean {
     if (read.ticket?.gate !== link.queryGate) return false;
-    if (this.#abandoned.delete(read)) read.ticket.close();
+    if (this.#abandoned.get(link)?.delete(read) === true) read.ticket.close();
     else read.ticket.recall();
     return true;
   }
@@ -443,14 +466,23 @@ export class Reads {
 
   #settle(read: Read): boolean {
     if (!this.#pending.delete(read)) return false;
+    this.#pendingBytes -= bytesOf(read.request);
     this.#unpark(read);
     read.lane.waiting.delete(read);
     this.#refusedReads.delete(read);
-    if (read.ticket?.gate && read.link === this.#host.route(read.lane)) this.#abandoned.add(read);
+    const { link } = read;
+    if (read.ticket?.gate && link !== null && link === this.#host.route(read.lane))
+      this.#abandoned.set(link, (this.#abandoned.get(link) ?? new Set<Read>()).add(read));
     else read.ticket?.close();
     if (read.signal !== undefined) this.#host.aborts.remove(read.signal, read);
     return true;
   }
+}
+
+/** The size of a user's query, which a watch wraps in an object. Other requests are small. */
+function bytesOf(request: unknown): number {
+  const query = (request as { readonly request?: unknown } | null)?.request ?? request;
+  return ArrayBuffer.isView(query) ? query.byteLength : 0;
 }
 
 function firstOf({ waiting }: ReadLane): Read | undefined {

@@ -1,10 +1,10 @@
 /** Reads the options for starting anything. All functions throw `InvalidArgument`. */
+import { MAX_DELAY_MS } from '../../base/time/clock.js';
 import { invalid } from '../../base/errors/errors.js';
 import { clientLimits } from './limits.js';
 import type { HostLogger, LogLevel, LogSink } from '../../runtime/logger.js';
 
-/** The longest delay that `setTimeout` accepts. */
-export const MAX_DELAY_MS = 2_147_483_647;
+export { MAX_DELAY_MS };
 export const MAX_ENTRIES = 1_000_000_000;
 const LOG_LEVELS: ReadonlySet<string> = new Set(['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']);
 
@@ -26,9 +26,15 @@ export function textOption(value: unknown, name: string): string | undefined {
   throw invalid(`${name} must be a string.`);
 }
 
+/** A longer time than any timer allows, almost 25 days, counts as that time. */
+export function timeoutOption(value: unknown, name: string, fallback: number, least = 1): number {
+  const isLonger = typeof value === 'number' && Number.isFinite(value) && value > MAX_DELAY_MS;
+  return integer(isLonger ? MAX_DELAY_MS : value, name, fallback, [least, MAX_DELAY_MS]);
+}
+
 /** Null: no limit was given. */
 export function startLimit(value: unknown): number | null {
-  return value === undefined ? null : integer(value, 'startTimeoutMs', 0, [1, MAX_DELAY_MS]);
+  return value === undefined ? null : timeoutOption(value, 'startTimeoutMs', 0);
 }
 
 /** Undefined: no limit was given. */

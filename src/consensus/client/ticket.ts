@@ -10,6 +10,11 @@ export interface LoadSample extends HandlerTotals {
   readonly answered: number;
 }
 
+interface BacklogCounts {
+  size: number;
+  longestTimeoutMs: number;
+}
+
 export class Ticket {
   readonly call: TimedCall;
   /** The replica's totals when the call began to wait for it. Null: it has had no replica so far. */
@@ -17,12 +22,15 @@ export class Ticket {
   /** The gate at which the call is in flight. Null while it is not. */
   gate: { inFlight: number } | null = null;
   wasSent = false;
-  #backlog: { size: number } | null;
+  readonly backlog: BacklogCounts;
+  #isClosed = false;
 
-  constructor(backlog: { size: number }, call: TimedCall, since: LoadSample | null) {
+  constructor(backlog: BacklogCounts, call: TimedCall, since: LoadSample | null) {
     this.call = call;
     this.since = since;
-    this.#backlog = backlog;
+    this.backlog = backlog;
+    const timeoutMs = call.deadline - call.calledAtMs;
+    if (backlog.size === 0 || timeoutMs > backlog.longestTimeoutMs) backlog.longestTimeoutMs = timeoutMs;
     backlog.size += 1;
   }
 
@@ -35,8 +43,8 @@ export class Ticket {
   /** Can be repeated. */
   close(): void {
     this.recall();
-    if (this.#backlog !== null) this.#backlog.size -= 1;
-    this.#backlog = null;
+    if (!this.#isClosed) this.backlog.size -= 1;
+    this.#isClosed = true;
   }
 }
 

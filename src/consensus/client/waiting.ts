@@ -151,8 +151,9 @@ function limitText(ms: number): string {
   return `${Math.round(ms)} ms`;
 }
 
+/** At most the longest delay of a timer, so that the result can be passed on as a timeout. */
 export function remainingMs({ at, clock = REAL_CLOCK }: Deadline): number {
-  return Math.max(0, at - clock.now());
+  return Math.min(Math.max(0, at - clock.now()), MAX_DELAY_MS);
 }
 
 /** Throws `Aborted` or `Timeout` once the wait must end. */
@@ -184,7 +185,7 @@ export function endsBy<T>(promise: Promise<T>, deadline: Deadline): Promise<T> {
       else cancel = arm();
     };
     let isSettled = false;
-    const arm = (): (() => void) => clock.after(Math.min(remainingMs(deadline), MAX_DELAY_MS), check);
+    const arm = (): (() => void) => clock.after(remainingMs(deadline), check);
     let cancel = arm();
     if (signal?.aborted === true) end();
     signal?.addEventListener('abort', end, { once: true });

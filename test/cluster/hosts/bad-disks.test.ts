@@ -118,6 +118,39 @@ test('a wipe deletes the files only while a majority of other nodes has its own'
     }),
   ));
 
+test('a broker whose sync fails stops, and keeps no message that a retry could repeat', () =>
+  withSlowDisks(({ dataDir, whileFailing }) =>
+    withCluster('failed sync', { ...OPTIONS, dataDir, nodes: 1, brokers: 1 }, async (cluster) => {
+      const config = { extra: { 'flush.messages': '1' } };
+      await cluster.store().createTopic('payments', { partitions: 1, replicationFactor: 1, config });
+      const topic = cluster.topic('payments');
+      await topic.send([{ value: 'synced' }]);
+      await whileFailing('broker-1', () => rejects(topic.send([{ value: 'unsynced' }], { timeoutMs: 2_000 })));
+      assert.is((await cluster.broker(1).metrics()).state, 'failed');
+      assert.match((await cluster.status()).brokerProblems?.join() ?? '', /ended with StorageFailed: Could not sync/);
+      await cluster.broker(1).restart();
+      assert.is((await topic.messages()).length, 1);
+    }),
+  ));
+
+test('timeouts and refusals name a stalled or a failed disk', () =>
+  withSlowDisks(({ dataDir, whileStalled, whileFailing }) => {
+    const options = { ...OPTIONS, dataDir, stateMachine, nodes: 1, maxPendingCalls: 1 };
+    return withCluster('named disks', options, async (cluster) => {
+      await cluster.client(failing).add();
+      const client = cluster.client(failing, { timeoutMs: 1_500 });
+      await whileStalled(1, async () => {
+        await rejects(client.add(), /disk call has not returned on node 1/);
+        await rejects(client.add(), { code: 'Overloaded', message: /disk call has not returned on node 1/ });
+      });
+      await eventually(() => client.add().catch(() => false), 'a write');
+      const message = /Node 1 stopped because its disk failed: the disk reports an error/;
+      await whileFailing('node-1', () => rejects(client.add(), message));
+      await rejects(client.count(), message);
+      await rejects(cluster.waitForLeader({ timeoutMs: 10 }), message);
+    });
+  }));
+
 test('overlapping stops do not warn', () =>
   withDataDir(async (dataDir) => {
     const warnings = await warningsOf(() =>

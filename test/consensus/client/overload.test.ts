@@ -150,7 +150,7 @@ for (const kind of KINDS) {
         const calls = repeat(500, () => client.call(cheap));
         clock.run(5_000);
         assert.equal(new Set(outcomesOf(calls)), new Set(['ok']));
-        const caveats = client.warnings.map((warning) => warning.includes('One slow call has caused this'));
+        const caveats = client.warnings.map((warning) => warning.includes('That time comes from a single call'));
         assert.equal(caveats, 'abortAfterMs' in impatient ? [] : [true]);
       }
   });
@@ -444,6 +444,14 @@ test('a command that a former leader has received is never ended early', () => {
   clock.run(5_000);
   const unknown = calls.filter(({ outcome }) => outcome === 'OutcomeUnknown');
   assert.ok(unknown.length > 100 && unknown.every((call) => (call.endedAtMs ?? 0) >= call.calledAtMs + timeoutMs));
+});
+
+test('the advised limit suits the most patient callers', () => {
+  const { clock, client } = start();
+  repeat(100, () => client.call({ kind: 'command', costMs: 100, timeoutMs: 20_000 }));
+  client.call({ kind: 'command', costMs: 100, timeoutMs: 500 });
+  clock.run(20_000);
+  assert.match(client.warnings.join(), /set maxPendingCalls to (49|50)\./);
 });
 
 test('a single slow call, and an abort behind fast calls, get no warning', () => {

@@ -2,6 +2,7 @@
 import { ClusterError, invalid } from '../../../base/errors/errors.js';
 import { fetchJson } from '../../../base/platform/http-client.js';
 import type { AskRegistry } from '../../../kafka/registry/codec.js';
+import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
 import { remainingMs, type Deadline } from '../../../consensus/client/waiting.js';
 
 export function readRegistryUrl(given: unknown): URL | null {
@@ -18,7 +19,7 @@ export function askOtherRegistry(url: URL | null, deadline: Deadline): AskRegist
   const login = Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64');
   const headers = url.username === '' ? {} : { Authorization: `Basic ${login}` };
   return async (path) => {
-    const signal = AbortSignal.timeout(Math.ceil(remainingMs(deadline)) + 1);
+    const signal = AbortSignal.timeout(Math.min(Math.ceil(remainingMs(deadline)) + 1, MAX_DELAY_MS));
     const { status, body } = await fetchJson(`${base}${path}`, { headers, signal }).catch((cause: unknown) => {
       throw new ClusterError('Timeout', `The schema registry at ${base} does not respond.`, {}, { cause });
     });

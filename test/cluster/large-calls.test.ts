@@ -1,0 +1,74 @@
+/** Large arguments, huge timeouts and a hung follower affect only their own calls. */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { encodeCall } from '../../src/definitions/format.js';
+import { codeOf, withCluster } from '../support/clusters.js';
+import failing from '../support/machines/failing-machine.js';
+import jobs from '../support/machines/jobs-machine.js';
+
+const test = suite('large calls');
+const stateMachine = new URL('../support/machines/failing-machine.js', import.meta.url);
+const jobsMachine = new URL('../support/machines/jobs-machine.js', import.meta.url);
+
+test('an oversized argument is refused before it is read whole, and one that fits is not', () => {
+  const unread = {
+    get field(): never {
+      return assert.unreachable('it was read') as never;
+    },
+  };
+  const shared = Array.from({ length: 60 }).reduce<unknown>((inner) => [inner, inner], 1);
+  const text = 'x'.repeat(2 ** 20);
+  const oversized = [new Array(2 ** 31), new Uint8Array(2 ** 20), [text], { [text]: 1 }, new Set([text]), shared];
+  for (const value of oversized) assert.throws(() => encodeCall('put', [value, unread]), /at most 1048576 bytes/);
+  for (const value of [new Array(500_000).fill(7), new Array(1_000).fill(text.slice(100_000))])
+    assert.ok(encodeCall('put', [value]).length < 2 ** 20);
+});
+
+test('waiting queries are limited in bytes, and so are those that a hung node keeps', () =>
+  withCluster('bytes of queries', { nodes: 1, stateMachine: jobsMachine, reuseThreads: false }, async (cluster) => {
+    const client = cluster.client(jobs, { timeoutMs: 60_000 });
+    await rejects(client.echo('x'.repeat(2 ** 21)), { code: 'TooLarge' });
+    await client.echo(1);
+    await cluster.node(1).pause();
+    const large = 'x'.repeat(1_000_000);
+    const codes = Array.from({ length: 70 }, () => codeOf(client.echo(large)));
+    assert.is(await codes.at(-1), 'Overloaded');
+    await cluster.node(1).resume();
+    assert.is((await Promise.all(codes)).filter((code) => code === '').length, 67);
+  }));
+
+test('queries whose callers have gone count only against their own replica', () =>
+  withCluster('hung follower', { stateMachine, maxPendingCalls: 2, electionTimeoutMs: 2_000 }, async (cluster) => {
+    await cluster.transferLeadership(1);
+    const options = { node: 3, consistency: 'local' } as const;
+    await cluster.client(failing, options).count();
+    await cluster.node(3).pause();
+    const nearby = cluster.client(failing, { ...options, timeoutMs: 50 });
+    await Promise.allSettled([nearby.count(), nearby.count()]);
+    await rejects(nearby.count(), { code: 'Overloaded' });
+    assert.is(await cluster.client(failing).count(), 0);
+    await cluster.node(3).resume();
+  }));
+
+test('a timeout above the longest timer works', async () => {
+  const timeoutMs = Number.MAX_SAFE_INTEGER;
+  const warnings: string[] = [];
+  const collect = ({ name }: Error): number => warnings.push(name);
+  process.on('warning', collect);
+  const options = { nodes: 1, brokers: 1, proposalTimeoutMs: timeoutMs, startTimeoutMs: timeoutMs };
+  await withCluster('huge timeouts', options, async (cluster) => {
+    const node = await cluster.addNode({ timeoutMs });
+    await node.entries({ timeoutMs });
+    await cluster.transferLeadership(node.id, { timeoutMs });
+    await cluster.waitForHealthy({ timeoutMs });
+    await cluster.removeNode(node.id, { timeoutMs });
+    await cluster.topic('orders').send([{ value: 'tea' }], { timeoutMs });
+    await cluster.topic('orders').messages({ atLeast: 1, timeoutMs });
+    await cluster.clear({ idleTimeoutMs: timeoutMs });
+    await cluster.reset({ rejoinTimeoutMs: timeoutMs });
+  }).finally(() => process.off('warning', collect));
+  assert.not.ok(warnings.includes('TimeoutOverflowWarning'));
+});
+
+test.run();
