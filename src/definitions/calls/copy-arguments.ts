@@ -6,29 +6,28 @@ import { copyValue, isPrimitive, kindOf, rootPath, type Copy, type Kind } from '
 export const MAX_CALL_BYTES = 2 ** 20;
 /** Each item is encoded as an index and a comma, at the least. */
 const ITEM_BYTES = 2;
-/** The number of items bounds the size of shorter strings. */
-const LONG_STRING = 32;
 
 /** Throws like `copyValue`, and `TooLarge`. It counts a lower bound of the size, so it refuses no call that fits. */
 export function copyArguments(args: readonly unknown[]): unknown[] {
   let leftBytes = MAX_CALL_BYTES;
-  /** Equal strings are encoded once. */
-  let strings: Set<string> | undefined;
+  /** Equal primitives are encoded once. */
+  const primitives = new Set<unknown>();
   const count = (bytes: number): void => {
     leftBytes -= bytes;
     if (leftBytes < 0) throw new ClusterError('TooLarge', `The arguments can have at most ${MAX_CALL_BYTES} bytes.`);
   };
-  const countString = (item: unknown): void => {
-    if (typeof item !== 'string' || item.length < LONG_STRING || strings?.has(item) === true) return;
-    count(item.length);
-    (strings ??= new Set()).add(item);
+  const countPrimitive = (item: unknown): void => {
+    if (!isPrimitive(item) || primitives.has(item)) return;
+    const text = typeof item === 'bigint' ? item.toString(16) : item;
+    count(ITEM_BYTES + (typeof text === 'string' ? text.length : 0));
+    primitives.add(item);
   };
   const copy: Copy = (value, path) => {
     if (isPrimitive(value)) return value;
     const kind = kindOf(value, path);
     count(ITEM_BYTES + leastBytesOf(value as object, kind));
     const copied = copyValue(value, path, copy);
-    for (const item of itemsOf(copied as object, kind)) countString(item);
+    for (const item of itemsOf(copied as object, kind)) countPrimitive(item);
     return copied;
   };
   return copy(args, rootPath('arguments')) as unknown[];
@@ -40,7 +39,7 @@ function leastBytesOf(value: object, kind: Kind): number {
   if (kind === 'Array') return ITEM_BYTES * (value as unknown[]).length;
   if (kind === 'Map') return 2 * ITEM_BYTES * (value as Map<unknown, unknown>).size;
   if (kind === 'Set') return ITEM_BYTES * (value as Set<unknown>).size;
-  return kind === 'Date' ? 0 : (value as Uint8Array).length;
+  return kind === 'Date' ? '["Date",""]'.length : (value as Uint8Array).length;
 }
 
 function itemsOf(copied: object, kind: Kind): Iterable<unknown> {
