@@ -77,6 +77,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     const { registry, isolation } = host.extension;
     kafkaInternals.set(this, { registry, baseline: () => isolation.baseline?.handle ?? null });
     this.#reached = {
+      describeFailedDisks: () => this.#kafka.brokers.describeFailedDisks(),
       ...connectOwnCluster(host, () => this.#sharedStore().groups),
       note: this.#calls.note,
       explain: (awaited, waiting) => this.#reports.explain(awaited, waiting),

@@ -125,7 +125,9 @@ test('a broker whose sync fails stops, and keeps no message that a retry could r
       await cluster.store().createTopic('payments', { partitions: 1, replicationFactor: 1, config });
       const topic = cluster.topic('payments');
       await topic.send([{ value: 'synced' }]);
-      await whileFailing('broker-1', () => rejects(topic.send([{ value: 'unsynced' }], { timeoutMs: 2_000 })));
+      await whileFailing('broker-1', () =>
+        rejects(topic.send([{ value: 'unsynced' }], { timeoutMs: 2_000 }), /its disk failed/),
+      );
       assert.is((await cluster.broker(1).metrics()).state, 'failed');
       assert.match((await cluster.status()).brokerProblems?.join() ?? '', /ended with StorageFailed: Could not sync/);
       await cluster.broker(1).restart();

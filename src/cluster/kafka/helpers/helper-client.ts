@@ -38,6 +38,8 @@ export interface HelperContext extends Pick<Transport, 'exchange' | 'update'> {
    * process.
    */
   explain?<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result>;
+  /** Clauses for the brokers that their disks have stopped. Available only for brokers in this process. */
+  describeFailedDisks?(): readonly string[];
   /** Records a helper call. Available only for a cluster in this process. */
   readonly note?: NoteCall;
   /**
@@ -130,7 +132,7 @@ export async function withClient<Result>(
     if (error instanceof MissingTopic) throw new ClusterError('TopicNotFound', error.message, { kafka: error.code });
     if (error instanceof KafkaError) throw invalid(error.message, { kafka: error.code });
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
-    throw new ClusterError(late, timeoutMessage(deadline, found));
+    throw new ClusterError(late, timeoutMessage(deadline, [...found, ...(cluster.describeFailedDisks?.() ?? [])]));
   } finally {
     isOver = true;
   }

@@ -36,6 +36,8 @@ export interface BrokerHostOptions extends IncarnationOptions {
 
 export class BrokerHost {
   readonly id: number;
+  /** Whether a thread is deleting the broker's files. */
+  isWiping = false;
   readonly #options: BrokerHostOptions;
   /** The latest incarnation, which may have ended. */
   #latest: BrokerIncarnation | undefined;
@@ -73,6 +75,11 @@ export class BrokerHost {
     return this.#latest?.state === 'running' && this.#latest.hasJoined;
   }
 
+  /** Why its disk has ended the latest incarnation. Null if it has not. */
+  get diskFailure(): string | null {
+    return this.#latest?.diskFailure ?? null;
+  }
+
   /** The incarnation that is running or paused. */
   get #live(): BrokerIncarnation | undefined {
     return this.#latest?.hasEnded === false ? this.#latest : undefined;
@@ -91,7 +98,8 @@ export class BrokerHost {
   async launch(wipe = false): Promise<void> {
     this.#isLaunching = true;
     try {
-      if (wipe) await this.#wipe();
+      this.isWiping = wipe;
+      if (wipe) await this.#wipe().finally(() => (this.isWiping = false));
       await this.start();
       await this.register(this.#options.callTimeoutMs);
     } catch (error) {

@@ -11,6 +11,7 @@ import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
 import { retryAfterStall } from '../../../consensus/client/waiting.js';
 import { ClusterError } from '../../../base/errors/errors.js';
+import { causeOf } from '../../../base/errors/system-errors.js';
 import { NO_RESOURCES, type BrokerInfo } from '../../../metadata/model.js';
 import type { Actor, ActorSystem } from '../../../runtime/actor-system.js';
 import { endError } from '../../../runtime/end-error.js';
@@ -48,6 +49,8 @@ export class BrokerIncarnation {
   state: BrokerMetrics['state'] = 'running';
   /** The problems that the broker last reported, or why it ended. */
   problems: readonly string[] = [];
+  /** The cause of the storage failure that has ended it. */
+  diskFailure: string | null = null;
   readonly #id: number;
   readonly #options: IncarnationOptions;
   readonly #incarnationId = randomUuid();
@@ -85,6 +88,8 @@ export class BrokerIncarnation {
       channel.close();
       this.state = end.kind === 'crashed' ? 'failed' : end.kind;
       this.problems = [describeEnd(end)];
+      if (end.kind === 'failed' && end.error.code === 'StorageFailed')
+        this.diskFailure = causeOf(end.error.details?.['cause'] ?? 'EIO');
     });
   }
 

@@ -165,6 +165,12 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     return this.handle(id);
   }
 
+  describeFailedDisks(): string[] {
+    return this.each(
+      ({ id, diskFailure }) => diskFailure && `broker ${id} stopped because its disk failed: ${diskFailure}`,
+    ).filter((clause) => clause !== null);
+  }
+
   /** Sorted by id. */
   async metrics(): Promise<BrokerMetrics[]> {
     const all = await Promise.all(this.each((host) => host.metrics()));
@@ -236,7 +242,10 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     const isWiped = readFlag(options, 'wipe');
     if (host.isRunning) throw invalid(`Broker ${id} is running. Kill or stop it first.`);
     if (isWiped) this.cleared.noteWipe();
-    await endsBy(this.track(host.launch(isWiped)), deadline);
+    await endsBy(this.track(host.launch(isWiped)), deadline).catch((error: unknown) => {
+      if (!host.isWiping || !(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
+      throw new ClusterError('Timeout', `${error.message} Its disk has not finished deleting its messages.`);
+    });
   }
 
   #create(index: number, plan: BrokerPlan): BrokerHost {
