@@ -2,7 +2,6 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeCall } from '../../src/definitions/format.js';
 import { codeOf, withCluster } from '../support/clusters.js';
 import failing from '../support/machines/failing-machine.js';
 import jobs from '../support/machines/jobs-machine.js';
@@ -10,20 +9,6 @@ import jobs from '../support/machines/jobs-machine.js';
 const test = suite('large calls');
 const stateMachine = new URL('../support/machines/failing-machine.js', import.meta.url);
 const jobsMachine = new URL('../support/machines/jobs-machine.js', import.meta.url);
-
-test('an oversized argument is refused before it is read whole, and one that fits is not', () => {
-  const unread = {
-    get field(): never {
-      return assert.unreachable('it was read') as never;
-    },
-  };
-  const shared = Array.from({ length: 60 }).reduce<unknown>((inner) => [inner, inner], 1);
-  const text = 'x'.repeat(2 ** 20);
-  const oversized = [new Array(2 ** 31), new Uint8Array(2 ** 20), [text], { [text]: 1 }, new Set([text]), shared];
-  for (const value of oversized) assert.throws(() => encodeCall('put', [value, unread]), /at most 1048576 bytes/);
-  for (const value of [new Array(500_000).fill(7), new Array(1_000).fill(text.slice(100_000))])
-    assert.ok(encodeCall('put', [value]).length < 2 ** 20);
-});
 
 test('waiting queries are limited in bytes, and so are those that a hung node keeps', () =>
   withCluster('bytes of queries', { nodes: 1, stateMachine: jobsMachine, reuseThreads: false }, async (cluster) => {

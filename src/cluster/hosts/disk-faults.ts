@@ -1,4 +1,4 @@
-/** Names failed and stalled disks in the errors of calls. It names no path, since callers over HTTP see these errors. */
+/** Names failed and stalled disks in the errors of calls. It names no path, since HTTP callers see them. */
 import { causeOf } from '../../base/errors/system-errors.js';
 import type { NodeHost } from './node-host.js';
 

@@ -215,7 +215,7 @@ export class Reads {
       // On etcd, a controller that has ended must not hold up the reads of the state.
       if (batch[0]?.lane.toController !== lane.toController) continue;
       credit -= batch.length;
-      creditBytes -= this.#batchBytes.get(batch) ?? 0;
+      creditBytes -= this.#bytesOfBatch(batch);
       batches += 1;
     }
     for (let first = firstOf(lane); first !== undefined; first = firstOf(lane)) {
@@ -223,13 +223,17 @@ export class Reads {
       const id = this.#nextNumber;
       const reads = this.#fillBatch(lane, link, Math.min(credit, clientLimits.maxReadBatch), creditBytes);
       credit -= reads.length;
-      creditBytes -= this.#batchBytes.get(reads) ?? 0;
+      creditBytes -= this.#bytesOfBatch(reads);
       batches += 1;
       const requests: unknown[] = []; // a list made by `map` takes three times as long to clone
       for (const read of reads) requests.push(read.request);
       inFlight.set(id, reads);
       link.postReads({ id, requests }, lane);
     }
+  }
+
+  #bytesOfBatch(batch: readonly Read[]): number {
+    return this.#batchBytes.get(batch) ?? 0;
   }
 
   #fillBatch({ waiting }: ReadLane, link: ReadLink, count: number, maxBytes: number): Read[] {

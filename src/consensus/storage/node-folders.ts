@@ -43,14 +43,11 @@ export class NodeFolders {
 
   /** Returns the identity with which the node starts. Throws `CorruptLog` and `StorageFailed`. */
   prepare({ id, incarnation, isBlank, wipe, sources = [] }: FolderRequest): Member {
-    const [disk, { dataDir, clusterId, bootstrap }] = [this.#disk, this.#place];
+    const disk = this.#disk;
+    const { dataDir, clusterId, bootstrap } = this.#place;
     const folder = nodeFolder(dataDir, id);
     if (wipe !== undefined && !this.#othersKeepState(wipe)) this.#setAside(id);
-    const stored = isBlank ? undefined : readIdentity(disk, dataDir, clusterId, id)?.member;
-    // The node may still be a voter, and there is no longer any record of what it acknowledged.
-    if (stored !== undefined && stored.incarnation !== (incarnation ?? stored.incarnation))
-      throw corruptLog(folder, 0, 'the folder is an older copy, from before the node was wiped');
-    const member = stored ?? this.#make({ id, incarnation: (isBlank ? incarnation : undefined) ?? randomUuid() });
+    const member = isBlank ? this.#make(id, incarnation) : (this.#readMember(id, incarnation) ?? this.#make(id));
     const others = sources.map((other) => ({ disk, folder: nodeFolder(dataDir, other) }));
     if (others.length > 0) adoptNewestSnapshot({ disk, folder, identity: { clusterId, member } }, others, bootstrap);
     return member;
@@ -66,8 +63,19 @@ export class NodeFolders {
     this.remove(id);
   }
 
-  #make(member: Member): Member {
-    const [disk, { dataDir, clusterId, durability }] = [this.#disk, this.#place];
+  /** Undefined if the node was wiped. `known`: the incarnation that it must have, if any. */
+  #readMember(id: number, known: string | undefined): Member | undefined {
+    const { dataDir, clusterId } = this.#place;
+    const member = readIdentity(this.#disk, dataDir, clusterId, id)?.member;
+    if (member === undefined || member.incarnation === (known ?? member.incarnation)) return member;
+    // The node may still be a voter, and there is no longer any record of what it acknowledged.
+    throw corruptLog(nodeFolder(dataDir, id), 0, 'the folder is an older copy, from before the node was wiped');
+  }
+
+  #make(id: number, incarnation: string = randomUuid()): Member {
+    const member = { id, incarnation };
+    const disk = this.#disk;
+    const { dataDir, clusterId, durability } = this.#place;
     const identity = { clusterId, member };
     makeNodeFolder(disk, dataDir, identity, (folder) => createLogFiles({ disk, folder, identity, durability }));
     return member;
@@ -79,9 +87,8 @@ export class NodeFolders {
   }
 
   #hasFolder({ id, incarnation }: Member): boolean {
-    const { dataDir, clusterId } = this.#place;
     try {
-      return readIdentity(this.#disk, dataDir, clusterId, id)?.member.incarnation === incarnation;
+      return this.#readMember(id, incarnation) !== undefined;
     } catch (error) {
       if (error instanceof ClusterError) return false;
       throw error;
@@ -90,7 +97,8 @@ export class NodeFolders {
 
   /** Never replaces the folder of an earlier wipe. */
   #setAside(id: number): void {
-    const [disk, { dataDir }] = [this.#disk, this.#place];
+    const disk = this.#disk;
+    const { dataDir } = this.#place;
     const folder = nodeFolder(dataDir, id);
     if (disk.list(folder).length === 0) return;
     let kept = `${folder}.wiped`;

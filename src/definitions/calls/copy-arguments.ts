@@ -25,7 +25,7 @@ export function copyArguments(args: readonly unknown[]): unknown[] {
   const copy: Copy = (value, path) => {
     if (isPrimitive(value)) return value;
     const kind = kindOf(value, path);
-    count(ITEM_BYTES + leastBytesOf(value as object, kind));
+    count(ITEM_BYTES + leastBytesOf(value, kind));
     const copied = copyValue(value, path, copy);
     for (const item of itemsOf(copied as object, kind)) countPrimitive(item);
     return copied;
@@ -43,7 +43,7 @@ function leastBytesOf(value: object, kind: Kind): number {
 }
 
 function itemsOf(copied: object, kind: Kind): Iterable<unknown> {
-  if (kind === 'Object') return Object.values(copied);
+  if (kind === 'Object') return Object.values<unknown>(copied as Record<string, unknown>);
   if (kind === 'Map') return [...(copied as Map<unknown, unknown>)].flat();
   return kind === 'Array' || kind === 'Set' ? (copied as Iterable<unknown>) : [];
 }

@@ -21,7 +21,7 @@ export async function readBody(
   return parseBody(path, bytes);
 }
 
-/** Stops collecting after the chunk that exceeds `maxBytes` or the budget. Events cost less than the stream's iterator. */
+/** Stops collecting after the chunk that exceeds `maxBytes` or the budget. Events cost less than an iterator. */
 function receive(incoming: IncomingMessage, maxBytes: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];

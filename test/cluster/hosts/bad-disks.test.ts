@@ -5,7 +5,6 @@
 import { rejects } from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
@@ -163,7 +162,10 @@ test('overlapping stops do not warn', () =>
         const node = cluster.node(3);
         const ended = new AbortController();
         const stops = [node.stop().finally(() => ended.abort())];
-        for (; !ended.signal.aborted; await setImmediate()) stops.push(node.stop());
+        while (!ended.signal.aborted) {
+          stops.push(node.stop());
+          await new Promise((resolve) => setImmediate(resolve));
+        }
         await Promise.all([...stops, cluster.node(2).stop(), cluster.stop()]);
       }),
     );
