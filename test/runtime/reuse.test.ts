@@ -45,7 +45,7 @@ test('idle threads keep no process alive, are no open handles for Jest, and end 
 test('a second cluster takes the threads of every kind, which hold no file in between', () =>
   withDataDir(async (dataDir) => {
     const options = { nodes: 2, brokers: 1, schemaRegistry: true, dataDir };
-    assert.is(await startedFor(options, (cluster) => cluster.topic('orders').send('tea')), 7);
+    assert.is(await startedFor(options, (cluster) => cluster.topic('orders').send('tea')), 8);
     assert.equal(openFilesIn(dataDir), []);
     const read = async (cluster: Cluster) => assert.is((await cluster.topic('orders').messages()).length, 1);
     assert.is(await startedFor(options, read), 0);

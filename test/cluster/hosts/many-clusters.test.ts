@@ -90,8 +90,8 @@ test('each cluster starts empty, and nothing piles up', async () => {
     );
   }
   assert.ok(
-    samples.every(({ threads }) => threads <= 12),
-    'three nodes, two brokers and a registry need 12 threads',
+    samples.every(({ threads }) => threads <= 13),
+    'three nodes, two brokers, a registry and the work on a data folder need 13 threads',
   );
   await eventually(() => countWorkerThreads() === 0, 'the idle threads end');
 });
