@@ -47,6 +47,14 @@ export interface ConditionsFixture {
   readonly metadata: ClusterMetadata;
 }
 
+export interface DigestsFixture {
+  readonly files: readonly KeptFile[];
+  /** When it was written. */
+  readonly unixSeconds: number;
+  /** The batch with which a state machine with bytes is upgraded on etcd, in base64. */
+  readonly batch: string;
+}
+
 export interface EtcdFixture {
   /** Keys below the prefix, with their values in base64. */
   readonly keys: Readonly<Record<string, string>>;
