@@ -149,7 +149,8 @@ test('an upgrade is refused if a collection would not have its declared type', (
     const first = defineStateMachine({ name: 'polls', state: () => ({ polls: stored }), commands: {}, queries: {} });
     const second = defineStateMachine({ ...first, version: 2, previous: first, state: () => ({ polls }), migrate });
     try {
-      return upgrade(restoredFrom(first().snapshot(), second)) && '';
+      upgrade(restoredFrom(first().snapshot(), second));
+      return '';
     } catch (error) {
       return String(error);
     }

@@ -95,7 +95,8 @@ test('verify fails if it has compared nothing, unless there is only one node', (
 test('other fields refuse a restore and a start, and leave the data to the former code', () =>
   withDataDir(async (folder) => {
     const options = { dataDir: `${folder}/data`, stateMachine: moduleOf('v1'), ...PATIENT };
-    const [file, target] = [`${folder}/backup`, `${folder}/restored`];
+    const file = `${folder}/backup`;
+    const target = `${folder}/restored`;
     await withCluster('first', options, async (cluster) => {
       await cluster.client(v1).pay(5);
       await cluster.saveSnapshot(file);

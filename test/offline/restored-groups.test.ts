@@ -2,6 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { restoreSnapshot, type MetadataStore } from '../../src/index.js';
+import { must } from '../../src/base/errors/assert.js';
 import type { MetadataDump } from '../../src/metadata/dump.js';
 import { readStoredState } from '../../src/offline/stored-state.js';
 import { withCluster } from '../support/clusters.js';
@@ -36,7 +37,7 @@ test('offsets on its own brokers begin at 0, also pending ones, and no member ca
     const dataDir = `${folder}/restored`;
     assert.match((await warningsOf(() => restoreSnapshot(`${folder}/backup`, dataDir))).join(), 'offset 0');
     const { state } = await readStoredState(dataDir);
-    const { members, offsets } = (state.dump() as MetadataDump).groups!['billing']!;
+    const { members, offsets } = must((state.dump() as MetadataDump).groups?.['billing'], 'the group');
     const stored = offsets.map(({ topic, offset, leaderEpoch }) => [topic, offset, leaderEpoch]);
     assert.equal([members, ...stored], [[], ['kept', 7, 1], ['lost', 0, undefined]]);
     assert.match(Buffer.concat([...state.capture().serialize()]).toString(), /"biller":.*"offset":0,/);

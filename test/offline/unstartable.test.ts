@@ -44,10 +44,7 @@ for (const [what, valid, invalid] of [
       await fill(dataDir);
       rewriteSnapshot(dataDir, 1, (content) => content.replace(valid, invalid));
       const node = join(dataDir, 'node-1');
-      const file = join(
-        node,
-        fs.readdirSync(node).find((name) => name.startsWith('snapshot-'))!,
-      );
+      const file = join(node, fs.readdirSync(node).find((name) => name.startsWith('snapshot-')) ?? '');
       const target = join(dataDir, 'restored');
       assert.is(await codeOf(restoreSnapshot(file, target)), 'CorruptLog');
       assert.not(fs.existsSync(target));

@@ -1,4 +1,4 @@
-/** A folder that 3640935d wrote, with times in its envelopes and a snapshot of format 4. See `write-digests-folder.ts`. */
+/** A folder that 3640935d wrote, with times in envelopes and a snapshot of format 4. See `write-digests-folder.ts`. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../src/consensus/raft/entries.js';

@@ -8,7 +8,8 @@
 import fs from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { packPayloads } from '../../src/consensus/raft/entries.js';
-import { RULES_WITH_TIMES, sealRules } from '../../src/consensus/state-machine/envelope.js';
+import { sealRules } from '../../src/consensus/state-machine/envelope.js';
+import { RULES_WITH_TIMES } from '../../src/base/versions/envelope-rules.js';
 import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.js';
 import { encodeBatch } from '../../src/etcd/log/layout.js';
@@ -23,7 +24,7 @@ import { keepFiles, type DigestsFixture } from './fixture.js';
 const [file = ''] = process.argv.slice(2);
 const unixSeconds = Math.floor(Date.now() / 1_000);
 const limits = { outcomes: 2, digests: 100 };
-const state = createReplicatedState(hostUserMachine(createCounter()), BOOTSTRAP, undefined, undefined, limits);
+const state = createReplicatedState(hostUserMachine(createCounter()), BOOTSTRAP, { requestIds: limits });
 const writes = [500, 300, 100, 50, 0].map((age, position) =>
   seal({
     session: 1,

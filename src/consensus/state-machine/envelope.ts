@@ -29,9 +29,6 @@ const FINGERPRINT_OFFSET = LOWEST_OFFSET + 4;
 const HEADER_BYTES = FINGERPRINT_OFFSET + 4;
 const KNOWN_INDEX_BYTES = 8;
 
-/** From this version of the rules on, envelopes may have a time. It is the only one of a state machine with bytes. */
-export const RULES_WITH_TIMES = 18;
-
 export interface Envelope {
   /** The 16 bytes of a UUID as a string of 16 Latin-1 characters: quick to compare and to use as a key. */
   readonly session: string;

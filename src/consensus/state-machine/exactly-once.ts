@@ -11,7 +11,8 @@ import type { Configuration, SnapshotDescription } from '../raft/messages.js';
 import { readConfiguration } from '../raft/well-formed.js';
 import { digestOf } from './digest.js';
 import type { Result, OpenedEnvelope, WriteIdentity } from './envelope.js';
-import { EnvelopeReader, knownIndexOf, openRules, openUnaddressed, RULES_WITH_TIMES } from './envelope.js';
+import { EnvelopeReader, knownIndexOf, openRules, openUnaddressed } from './envelope.js';
+import { RULES_WITH_TIMES } from '../../base/versions/envelope-rules.js';
 import { outcomeToDigest, type Outcome } from './outcome.js';
 import { decodeSnapshot, encodeSnapshot } from './replicated-snapshot.js';
 import type { WritePosition } from './request-id.js';
@@ -55,16 +56,19 @@ export interface ReplicatedState {
   digest(): string;
 }
 
+interface ReplicatedLimits {
+  readonly sessions?: number | undefined;
+  readonly results?: number | undefined;
+  readonly requestIds?: RequestIdLimits | undefined;
+}
+
 /** `bootstrap` is the configuration before the first entry. Only tests use smaller limits. */
 export function createReplicatedState(
   machine: HostedStateMachine,
   bootstrap: Configuration,
-  maxSessions = MAX_SESSIONS,
-  maxResults = MAX_RESULTS,
-  requestIdLimits?: RequestIdLimits,
+  { sessions = MAX_SESSIONS, results = MAX_RESULTS, requestIds }: ReplicatedLimits = {},
 ): ReplicatedState {
-  const sessions = new SessionTable(maxSessions, maxResults);
-  return new ExactlyOnceState(machine, bootstrap, sessions, new RequestIdTable(requestIdLimits));
+  return new ExactlyOnceState(machine, bootstrap, new SessionTable(sessions, results), new RequestIdTable(requestIds));
 }
 
 class ExactlyOnceState implements ReplicatedState {

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { newClusterId } from './cluster-id.js';
 import type { Configuration } from '../raft/messages.js';
 import { isConfiguration, isIndexOrTerm } from '../raft/well-formed.js';
-import { RULES_WITH_TIMES } from '../state-machine/envelope.js';
+import { RULES_WITH_TIMES } from '../../base/versions/envelope-rules.js';
 import { demandKnownRules, NEWEST_RULES } from '../../base/versions/rules.js';
 import { corruptLog } from './corrupt-log.js';
 import type { Disk } from './disk.js';

@@ -73,7 +73,8 @@ function describeOtherType(state: object, initial: object, parent: Path): string
     const stored: unknown = Object.hasOwn(state, name) ? Reflect.get(state, name) : undefined;
     if (!hasItems(stored) || !hasItems(declared)) continue;
     const path = childPath(parent, initial, name);
-    const [found, wanted] = [kindOf(stored, path), kindOf(declared, path)];
+    const found = kindOf(stored, path);
+    const wanted = kindOf(declared, path);
     if (found !== wanted && (parent === STATE || [found, wanted].some((kind) => kind === 'Map' || kind === 'Set')))
       return `${formatPath(path)} would have the type ${found}, but state() declares ${wanted}. Convert that field in migrate().`;
     const nested = found === 'Object' && wanted === 'Object' ? describeOtherType(stored, declared, path) : null;

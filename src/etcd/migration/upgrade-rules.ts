@@ -5,7 +5,8 @@
 import { randomUUID } from 'node:crypto';
 import { must } from '../../base/errors/assert.js';
 import { packPayloads } from '../../consensus/raft/entries.js';
-import { RULES_WITH_TIMES, sealRules } from '../../consensus/state-machine/envelope.js';
+import { sealRules } from '../../consensus/state-machine/envelope.js';
+import { RULES_WITH_TIMES } from '../../base/versions/envelope-rules.js';
 import { ClusterError, invalid } from '../../base/errors/errors.js';
 import { NEWEST_RULES, rulesSince } from '../../base/versions/rules.js';
 import { resolveAccess } from '../connect-options.js';

@@ -61,7 +61,7 @@ test('the status keeps one warning of a difference until all nodes are equal, an
         const { stateWarnings = [] } = await cluster.status();
         const reason = await cluster.saveSnapshot(join(folder, 'backup')).then(
           () => null,
-          ({ details }: ClusterError) => details['reason'],
+          (error: unknown) => (error as ClusterError).details['reason'],
         );
         assert.is(reason, stateWarnings.length === 0 ? null : 'doubtfulBackup');
         return [equal, ...stateWarnings.map(({ kind }) => kind)];

@@ -146,7 +146,7 @@ test(
   'a client whose cluster has forgotten sessions opens one at the second try',
   withBench(async (bench) => {
     const node = bench.node(1);
-    const state = createReplicatedState(createMetadataMachine(), { voters: [], learners: [] }, 1);
+    const state = createReplicatedState(createMetadataMachine(), { voters: [], learners: [] }, { sessions: 1 });
     const others = ['a', 'b', 'c'].map((name) => sealOpening(name.repeat(16), 0));
     others.forEach((entry, position) => {
       state.applyRuns([{ firstIndex: position + 1, term: 1, ...packPayloads([entry]) }]);

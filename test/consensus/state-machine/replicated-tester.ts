@@ -89,7 +89,11 @@ export function createReplicatedTester(
   requestIds?: RequestIdLimits,
 ): ReplicatedTester {
   const machine = createListMachine();
-  const state = createReplicatedState(hostUserMachine(machine), BOOTSTRAP, maxSessions, maxAnswers, requestIds);
+  const state = createReplicatedState(hostUserMachine(machine), BOOTSTRAP, {
+    sessions: maxSessions,
+    results: maxAnswers,
+    requestIds,
+  });
   const tester: ReplicatedTester = {
     state,
     machine,

@@ -2,7 +2,8 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RULES_WITH_TIMES, sealRules } from '../../../src/consensus/state-machine/envelope.js';
+import { sealRules } from '../../../src/consensus/state-machine/envelope.js';
+import { RULES_WITH_TIMES } from '../../../src/base/versions/envelope-rules.js';
 import { RequestDigests } from '../../../src/consensus/state-machine/request-digests.js';
 import { MAX_REQUEST_IDS } from '../../../src/consensus/state-machine/request-id-table.js';
 import { createReplicatedTester, seal, type ReplicatedTester } from './replicated-tester.js';
@@ -33,7 +34,8 @@ function createCaller(limits = LIMITS) {
       caller.tester.applyAll(writes.map(seal));
     },
     restart() {
-      const [bytes, { description }] = [bytesOf(caller.tester), caller.tester.state.capture()];
+      const bytes = bytesOf(caller.tester);
+      const { description } = caller.tester.state.capture();
       caller.tester = create();
       assert.ok(caller.tester.state.restore(bytes, description));
     },
@@ -58,12 +60,12 @@ function createModel() {
       if (latest === null || seconds >= latest) setTimes(seconds, () => latest === null);
       else if (seconds - Math.min(...behind) > 600) setTimes(seconds, (old) => old !== null);
       else behind.push(seconds);
-      for (const each of ran) if (latest! - (each.seconds ?? 0) > 600) each.seconds = null;
+      for (const each of ran) if ((latest ?? 0) - (each.seconds ?? 0) > 600) each.seconds = null;
     }
     const position = ran.findLastIndex((each) => each.id === id);
     const later = position === -1 ? Infinity : ran.length - 1 - position;
     if (later < LIMITS.outcomes) return 'first result';
-    if (later < LIMITS.outcomes + LIMITS.digests && ran[position]!.seconds !== null) return 'alreadyProcessed';
+    if (later < LIMITS.outcomes + LIMITS.digests && ran[position]?.seconds !== null) return 'alreadyProcessed';
     ran.push({ id, seconds: latest });
     return 'ran';
   };
@@ -79,7 +81,9 @@ test('ids behave as in a plain model, across snapshots, restarts and clocks that
   );
   const seen = new Set<string>();
   const property = fc.property(fc.nat(8), fc.array(stepOf(move), { minLength: 40, maxLength: 80 }), (old, steps) => {
-    const [model, running, restarted] = [createModel(), createCaller(), createCaller()];
+    const model = createModel();
+    const running = createCaller();
+    const restarted = createCaller();
     let clock = NOON;
     for (const [position, step] of steps.entries()) {
       clock += step.move;

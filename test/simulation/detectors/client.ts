@@ -83,7 +83,11 @@ class ClientRun {
   constructor(random: Random) {
     this.#random = random;
     this.#largeRate = LARGE_RATES[drawChance(random, 0.1) ? 0 : 1];
-    this.#state = createReplicatedState(this.#recorder, { voters: [], learners: [] }, drawInteger(random, 1, 6));
+    this.#state = createReplicatedState(
+      this.#recorder,
+      { voters: [], learners: [] },
+      { sessions: drawInteger(random, 1, 6) },
+    );
   }
 
   step(stepMs: number): void {

@@ -41,7 +41,7 @@ export function repeatWrites(seed: number): void {
   const log = drawLog(random, forgets);
   const bounds = forgets ? ([2, 12] as const) : ([log.length, 2 * log.length] as const);
   const recorder = new Recorder();
-  const single = createReplicatedState(recorder, nobody, ...bounds);
+  const single = createReplicatedState(recorder, nobody, { sessions: bounds[0], results: bounds[1] });
   const answers = new Map<string, Result>();
   const given: Result[] = [];
   log.forEach((entry, position) => {
@@ -126,7 +126,7 @@ interface Expected {
 
 function applyInBatches(log: readonly LogEntry[], random: Random, { bounds, given }: Expected): ReplicatedState {
   let recorder = new Recorder();
-  let state = createReplicatedState(recorder, nobody, ...bounds);
+  let state = createReplicatedState(recorder, nobody, { sessions: bounds[0], results: bounds[1] });
   let captured: Captured | null = null;
   for (let start = 0; start < log.length;) {
     const size = drawInteger(random, 1, LARGEST_BATCH);
@@ -141,7 +141,7 @@ function applyInBatches(log: readonly LogEntry[], random: Random, { bounds, give
     captured = capture(state, start);
     if (drawChance(random, 0.5)) continue;
     recorder = new Recorder();
-    state = createReplicatedState(recorder, nobody, ...bounds);
+    state = createReplicatedState(recorder, nobody, { sessions: bounds[0], results: bounds[1] });
     const restored = state.restore(captured.bytes, captured.capture.description);
     demand(restored, 'equal states', () => `no snapshot at ${start}`);
   }

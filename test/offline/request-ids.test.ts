@@ -7,6 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { must } from '../../src/base/errors/assert.js';
 import { readClusterFile, writeClusterFile } from '../../src/consensus/storage/data-folder.js';
 import { createNodeDisk } from '../../src/consensus/storage/node-disk.js';
 import { restoreSnapshot, startCluster } from '../../src/index.js';
@@ -54,12 +55,8 @@ test('a retry is refused, whatever the option now says, also after a restart, a 
 
 test('only a start that succeeds closes a folder to releases that cannot read times', () =>
   withDataDir(async (dataDir) => {
-    const read = () => readClusterFile(createNodeDisk(), dataDir)!;
-    await withCluster(
-      'new',
-      { ...OPTIONS, dataDir },
-      async (cluster) => void (await cluster.client(bank).deposit('ann', 1)),
-    );
+    const read = () => must(readClusterFile(createNodeDisk(), dataDir), 'a cluster');
+    await withCluster('new', { ...OPTIONS, dataDir }, (cluster) => cluster.client(bank).deposit('ann', 1));
     const marked = read();
     assert.is(marked.rules, 18);
     writeClusterFile(createNodeDisk(), dataDir, { ...marked, rules: 0 });
