@@ -55,13 +55,14 @@ function createModel() {
     latest = seconds;
     behind = [];
   };
+  const advance = (seconds: number) => {
+    if (latest === null || seconds >= latest) setTimes(seconds, () => latest === null);
+    else if (seconds - Math.min(...behind) > 600) setTimes(seconds, (old) => old !== null);
+    else behind.push(seconds);
+    for (const each of ran) if ((latest ?? 0) - (each.seconds ?? 0) > 600) each.seconds = null;
+  };
   return (id: string, seconds?: number) => {
-    if (seconds !== undefined) {
-      if (latest === null || seconds >= latest) setTimes(seconds, () => latest === null);
-      else if (seconds - Math.min(...behind) > 600) setTimes(seconds, (old) => old !== null);
-      else behind.push(seconds);
-      for (const each of ran) if ((latest ?? 0) - (each.seconds ?? 0) > 600) each.seconds = null;
-    }
+    if (seconds !== undefined) advance(seconds);
     const position = ran.findLastIndex((each) => each.id === id);
     const later = position === -1 ? Infinity : ran.length - 1 - position;
     if (later < LIMITS.outcomes) return 'first result';
