@@ -101,7 +101,7 @@ export interface DrillResult {
   readonly hasEvidence: boolean;
   /** Whether the run ended with work unfinished and no harm, as on a busy machine. It counts only if it recurs. */
   readonly isCutOff?: boolean;
-  /** Whether an identifiable message was lost. With `failOn: 'harm'`, that fails the drill even if the test passed. */
+  /** Whether an identifiable message was lost. That fails the drill even if the test passed. */
   readonly hasLoss: boolean;
   /**
    * Set if the test broke, but the topics equal those of the quiet runs apart from duplicates or messages still in
@@ -130,7 +130,7 @@ export interface DrillResult {
 }
 
 export interface DrillReport {
-  /** True if a fault has struck and no failure counts. Also true with `plan`, and for a shard without places. */
+  /** True if no failure counts and a fault ran its course. For a shard, a fault need only strike. True with `plan`. */
   readonly ok: boolean;
   /** False if the drill was interrupted. */
   readonly isComplete: boolean;

@@ -8,7 +8,7 @@ import { earlyCommits } from './evidence/early-commits.js';
 import { runOf } from './evidence/groups.js';
 import type { ServiceClients } from './evidence/output-topics.js';
 import { FAULTS } from './faults/list.js';
-import { fails, gated, hasStruck, isUnproven } from './verdicts/gate.js';
+import { fails, gated, hasRunItsCourse, hasStruck, isUnproven } from './verdicts/gate.js';
 import { KnownFailures } from './verdicts/known.js';
 import { QUIET_TIMEOUT_MS, readOptions, type GivenOptions, type Options } from './options.js';
 import { labelOf } from './places/names.js';
@@ -35,10 +35,8 @@ import {
 export interface TestRunner extends Advice {
   /** `job` counts from 1. */
   start(job: number): Promise<TestEnvironment>;
-  /**
-   * The command or call that reproduces a result. A loss that the test did not notice fails only with `failOn: 'harm'`.
-   */
-  replayOf(id: string, isUnnoticedLoss: boolean): string;
+  /** The command or call that reproduces a result. */
+  replayOf(id: string): string;
   /** Tells whether a request comes from the service. Absent if the drill has no service. */
   readonly owns?: Owns | undefined;
   /** Gets the report so far: once the plan is made, and after each run. */
@@ -156,7 +154,7 @@ class FaultRuns {
       namings,
       outageMs: options.outageMs,
       service: serviceClientsOf(options.selection, [first.recording, second.recording], namings),
-      replayOf: (id, isUnnoticedLoss) => runner.replayOf(id, isUnnoticedLoss),
+      replayOf: (id) => runner.replayOf(id),
     };
   }
 
@@ -189,6 +187,8 @@ class FaultRuns {
     const tried = steps.flatMap((step) => this.#results.get(step) ?? []);
     const results = gated([...tried, ...gaps.map(resultOfGap)], this.#rules);
     const isIdle = options.isPlan || (steps.length === 0 && this.#whole.steps.length > 0);
+    // The faults that run their course may all belong to other shards.
+    const isConclusive = options.shard.count > 1 ? hasStruck({ results }) : hasRunItsCourse({ results });
     const open = options.isPlan ? [] : steps.filter((step) => !this.#results.has(step)).map(idOfStep);
     const plan = steps.map((step) => ({
       id: idOfStep(step),
@@ -197,7 +197,7 @@ class FaultRuns {
       estimateMs: estimateOf(step, this.#usualMs, options.outageMs),
     }));
     return {
-      ok: isComplete && !results.some(fails) && (isIdle || hasStruck({ results })),
+      ok: isComplete && !results.some(fails) && (isIdle || isConclusive),
       isComplete,
       results,
       findings: this.#findings,
@@ -252,7 +252,8 @@ class FaultRuns {
       if (step.place.offset === null && !step.isReplay) this.#widened.add(step);
       result = await this.#attempt(step, job);
     }
-    while (step.isReplay && !isBroken(result) && result.runs < REPLAYS) result = await this.#attempt(step, job);
+    while (step.isReplay && !isBroken(result) && !result.hasLoss && result.runs < REPLAYS)
+      result = await this.#attempt(step, job);
     for (let left = REPEATS; left > 0 && isUnproven(result); left -= 1) result = await this.#attempt(step, job);
     this.#tell(step, gated([result], this.#rules)[0] ?? null);
   }

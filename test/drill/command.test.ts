@@ -75,7 +75,7 @@ if (isInFull)
   });
 
 if (isInFull)
-  test('an acknowledged and lost message fails --fail-on harm and its replay, although the test passes', async () => {
+  test('an acknowledged and lost message fails the drill, although the test passes', async () => {
     // It passes a second after a broker has died, or after four without a fault.
     const untilDeath = `for (const address of process.env.BROKERS.split(','))
     require('net').connect(address.split(':')[1]).on('error', () => {}).on('close', () => setTimeout(process.exit, 1000));
@@ -83,15 +83,8 @@ if (isInFull)
     const careless = shop('').map((word) =>
       word.replace('messages:', 'acks: 1, messages:').replace('process.exit()', `{ ${untilDeath} }`),
     );
-    const { exitCode, stdout } = await runCommand([
-      ...DRILL.slice(0, -1),
-      'leader-lost',
-      '--fail-on',
-      'harm',
-      '--',
-      ...careless,
-    ]);
-    assert.match(stdout, /acknowledged and lost[^]*It passed, but a lost message[^]*Replay .*--fail-on harm/);
+    const { exitCode, stdout } = await runCommand([...DRILL.slice(0, -1), 'leader-lost', '--', ...careless]);
+    assert.match(stdout, /acknowledged and lost[^]*It passed, but a lost message[^]*Replay /);
     assert.is(exitCode, 1);
   });
 

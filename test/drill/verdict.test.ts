@@ -228,12 +228,23 @@ test('one request in flight is advised only if two were in flight together', () 
   assert.is(remedyOf(11), '');
 });
 
-test('a lost message fails the gate harm, although the test has passed or ended early', () => {
+test('a lost message fails the drill, although the test has passed or ended early', () => {
   const quiet = recordingOf([write(10, 'a', { offset: 0 })]);
   const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
   const result = checked('leader-lost', [taken], { quiet, hit: { killedAt: 50 }, end: 'passed' });
   const outcomes = (['any', 'harm'] as const).map((failOn) => gated([result], { failOn, known: new Set() }).map(fails));
-  assert.equal([result.outcome, outcomes], ['ended-before-recovery', [[false], [true]]]);
+  assert.equal([result.outcome, outcomes], ['ended-before-recovery', [[true], [true]]]);
+  assert.equal(gated([result], { failOn: 'any', known: new Set([result.id]) }).map(fails), [false]);
+  const unexplained = {
+    ...result,
+    outcome: 'failed',
+    failures: 1,
+    hasLoss: false,
+    hasEvidence: false,
+    evidence: [],
+  } as const;
+  const [merged] = gated([withRun(unexplained, result)], { failOn: 'any', known: new Set() });
+  assert.equal([merged?.outcome, merged?.evidence], ['failed', result.evidence]);
   assertSeen(result, 'acknowledged and lost', null);
 });
 

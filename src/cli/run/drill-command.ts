@@ -118,8 +118,10 @@ cannot see a database, a call of another system or a dead thread, so it can pass
 a double payment. It passes nothing if the service writes no topic, or the run had to be ended.
 
 Exit codes:
-  0  no failure counts         2  wrong command line
-  1  a fault broke the test    3  no fault struck, or the drill could not be run, as with 124, 126 and 127`;
+  0  no failure counts
+  1  a fault broke the test, or lost a message
+  2  wrong command line
+  3  no fault ran its course, or the drill could not be run, as with 124, 126 and 127`;
 
 function ownOptions(): Option[] {
   const repeated = repeatable((text) => text);

@@ -1,6 +1,6 @@
 /** `conclave drill`: shows the progress of a drill, and prints and keeps its report. */
 
-import { hasStruck } from '../../drill/verdicts/gate.js';
+import { hasRunItsCourse, hasStruck } from '../../drill/verdicts/gate.js';
 import { junitXml } from '../../drill/output/junit.js';
 import { estimateLine, planText, reportText, resultLine } from '../../drill/output/report-text.js';
 import type { DrillProgress, DrillReport } from '../../drill/report.js';
@@ -77,10 +77,12 @@ export async function drill(request: DrillRequest, terminal: Terminal): Promise<
   progress.stop();
   const { report } = state;
   print(report, request, terminal);
-  if (!hasStruck(report) && !report.ok) return CANNOT_DRILL;
-  if (request.known?.isUpdated !== true) return report.ok ? ExitCode.ok : ExitCode.failure;
-  remark(stderr, known.update(report));
-  return ExitCode.ok;
+  if (request.known?.isUpdated === true && (report.ok || hasStruck(report))) {
+    remark(stderr, known.update(report));
+    return ExitCode.ok;
+  }
+  if (report.ok) return ExitCode.ok;
+  return hasRunItsCourse(report) ? ExitCode.failure : CANNOT_DRILL;
 }
 
 /** Writes the report files. `problem` says why the drill did not finish. */

@@ -61,10 +61,9 @@ export function runnerOf(request: DrillRequest, terminal: Terminal, setting: Run
       const environment = { ...terminal.environment, ...served.variables, CONCLAVE_JOB: String(job) };
       return { ...served, prepare: (id) => runOf(request, served, { ...setting, environment, owns, id }) };
     },
-    replayOf(id, isUnnoticedLoss) {
+    replayOf(id) {
       const program = terminal.environment['npm_command'] === 'exec' ? ['npx', 'conclave'] : ['conclave'];
       const flags = hiddenIn(request.kept, setting.hide).map((word) => (PIPE.test(word) ? 'FILE' : word));
-      if (isUnnoticedLoss) flags.push('--fail-on', 'harm');
       return commandLine([...program, 'drill', ...flags, '--only', id, '--', ...hiddenIn(request.words, setting.hide)]);
     },
     addressAdvice: ADDRESS_ADVICE,

@@ -1,6 +1,6 @@
 /** The report of a drill as JUnit XML, which CI systems show. Each place is a test case. */
 import { printable } from '../../base/text/printable.js';
-import { fails, hasStruck } from '../verdicts/gate.js';
+import { fails, hasRunItsCourse, whyInconclusive } from '../verdicts/gate.js';
 import { failureLines } from './report-text.js';
 import type { DrillReport, DrillResult } from '../report.js';
 
@@ -20,7 +20,7 @@ export function junitXml(
   problem: string | null,
 ): string {
   const remark = (name: string, kind: Kind, message: string): Case => ({ name, ms: 0, kind, message, lines: [] });
-  const trouble = problem ?? (report.ok || hasStruck(report) ? null : 'No fault struck, so the drill shows nothing.');
+  const trouble = problem ?? (report.ok || hasRunItsCourse(report) ? null : whyInconclusive(report));
   const cases = [
     ...report.results.map(caseOf),
     ...report.leftOut.map((id) => remark(id, 'skipped', 'The drill ended before this place.')),

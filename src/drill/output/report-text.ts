@@ -1,7 +1,7 @@
 /** The report of a drill for people: each failure explained, a line for each other fault, findings and a summary. */
 import { printable } from '../../base/text/printable.js';
 import { counted } from '../../base/text/words.js';
-import { fails, hasStruck } from '../verdicts/gate.js';
+import { fails, hasRunItsCourse, whyInconclusive } from '../verdicts/gate.js';
 import type { DrillAccount, DrillOutcome, DrillReport, DrillResult } from '../report.js';
 import { isBroken } from '../verdicts/verdict.js';
 import { roughly, seconds } from '../words.js';
@@ -24,7 +24,7 @@ const EFFECTS = {
     'At-least-once delivery can cause this delay. The rest came late, or was still uncommitted or being retried. If the service still runs, let the test wait longer.',
 } as const;
 const ONLY_KAFKA = "This covers only the topics. Read the test's error, since brokers cannot see a database or an API.";
-const UNNOTICED = 'It passed, but a lost message fails --fail-on harm. Let the test check that all messages arrive.';
+const UNNOTICED = 'It passed, but a lost message fails the drill. Let the test check that all messages arrive.';
 const INTERRUPTED = 'The drill was interrupted before the other faults had run.';
 const LABEL_WIDTH = 13;
 const PREPOSITIONS = { written: 'by', 'not stored': 'for', delivered: 'to', committed: 'by' } as const;
@@ -206,10 +206,7 @@ function summaryLines({ ok, plan, results, durationMs }: DrillReport): string[] 
       'If a client belongs to the test itself, name those of the service with --client (client).',
     ],
     [broken.length === 0 && count('passed') > 0, 'No fault broke the test. That proves nothing beyond these faults.'],
-    [
-      broken.length === 0 && count('passed') === 0,
-      `No fault ${hasStruck({ results }) ? 'ran its course' : 'struck'}, so this drill shows nothing.`,
-    ],
+    [!hasRunItsCourse({ results }), whyInconclusive({ results })],
   ] as const;
   return lines.filter(([applies]) => applies).map(([, line]) => line);
 }

@@ -17,14 +17,14 @@ interface Rules {
  * tell if the fault caused it.
  */
 export function isUnproven(result: DrillResult): boolean {
-  const mayBeChance = !result.hasEvidence || (result.isCutOff === true && !result.hasLoss);
+  const mayBeChance = !result.hasLoss && (!result.hasEvidence || result.isCutOff === true);
   return isBroken(result) && result.failures === 1 && mayBeChance;
 }
 
 /** Decides which failures count. `results` must include all runs of each place. */
 export function gated(results: readonly DrillResult[], { failOn, known }: Rules): DrillResult[] {
   const all = results.map((checked): DrillResult => {
-    const isUnnoticed = failOn === 'harm' && checked.hasLoss && !isBroken(checked);
+    const isUnnoticed = checked.hasLoss && !isBroken(checked);
     const result: DrillResult = isUnnoticed ? { ...checked, outcome: 'failed' } : checked;
     if (isUnproven(result) && result.runs > 1) return { ...result, outcome: 'flaky', remedy: null };
     if (!isBroken(result)) return result;
@@ -42,6 +42,16 @@ export function fails(result: DrillResult): boolean {
 
 export function hasStruck({ results }: Pick<DrillReport, 'results'>): boolean {
   return results.some(({ outcome }) => outcome !== 'not-reached');
+}
+
+/** Whether some fault broke the test, or was survived by a test that waited for the client's recovery. */
+export function hasRunItsCourse({ results }: Pick<DrillReport, 'results'>): boolean {
+  return results.some(({ outcome }) => outcome !== 'not-reached' && outcome !== 'ended-before-recovery');
+}
+
+/** Says why a drill in which no fault ran its course is inconclusive. */
+export function whyInconclusive(report: Pick<DrillReport, 'results'>): string {
+  return `No fault ${hasStruck(report) ? 'ran its course' : 'struck'}, so this drill shows nothing.`;
 }
 
 /**

@@ -36,7 +36,7 @@ export interface Background {
   readonly outageMs: number;
   /** Default: all clients. */
   readonly service?: ServiceClients | undefined;
-  readonly replayOf: (id: string, isUnnoticedLoss: boolean) => string;
+  readonly replayOf: (id: string) => string;
 }
 
 /** Caches the analysis of the quiet runs for the whole drill. */
@@ -78,7 +78,7 @@ export function check(step: Step, trial: Trial, background: Background): DrillRe
     output: trial.end === 'passed' ? '' : trial.output,
     outputFile: trial.outputFile ?? null,
     traceFile: null,
-    replay: background.replayOf(id, losses.length > 0 && !hasBroken),
+    replay: background.replayOf(id),
     runs: 1,
     failures: hasBroken ? 1 : 0,
     durationMs: Math.round(recording.endedAt - recording.startedAt),
@@ -207,9 +207,10 @@ export function resultOfGap({ fault, reason }: Gap): DrillResult {
 /** Merges in a later run. The most revealing run is described, so that a permitted failure never hides another. */
 export function withRun(earlier: DrillResult, later: DrillResult): DrillResult {
   const rank = (result: DrillResult): number => {
-    if (isBroken(result))
-      return 4 + Number(result.permitted === null) + Number(result.permitted === null && result.hasEvidence);
-    return result.hasLoss ? 3 : ['not-reached', 'ended-before-recovery', 'passed'].indexOf(result.outcome);
+    if (isBroken(result) && result.permitted === null && result.hasEvidence) return 6 + Number(result.hasLoss);
+    if (result.hasLoss) return 5;
+    if (isBroken(result)) return 3 + Number(result.permitted === null);
+    return ['not-reached', 'ended-before-recovery', 'passed'].indexOf(result.outcome);
   };
   const described = rank(later) > rank(earlier) ? later : earlier;
   const traceFile = described.traceFile ?? earlier.traceFile;
