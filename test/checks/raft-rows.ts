@@ -3,7 +3,17 @@ import * as assert from 'uvu/assert';
 import type { Cluster, LinkFaults, LinkHandle, NodeHandle } from '../../src/index.js';
 import { codeOf } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import { onCluster, PATIENT, PLAIN, shownBy, waitsUntil, warns, type Evidence, type MethodRows } from './rows.js';
+import {
+  onCluster,
+  PATIENT,
+  PLAIN,
+  refuses,
+  shownBy,
+  waitsUntil,
+  warns,
+  type Evidence,
+  type MethodRows,
+} from './rows.js';
 
 export const onNodes = onCluster({ nodes: 3 });
 
@@ -81,9 +91,9 @@ export const CLUSTER = {
       await cluster.partition([[1], [2, 3]]);
       assert.equal(await cutLinks(cluster), ['1-2', '1-3']);
     }),
-    'warns if it cuts nothing': onNodes(async (cluster) => {
+    'refuses to cut nothing': onNodes(async (cluster) => {
       for (const groups of [[], [[]], [[1]], [[1], []], [[1, 2, 3]]])
-        await warns(() => cluster.partition(groups), 'cut no link');
+        await refuses(cluster.partition(groups), 'cut no link');
       assert.equal(await cutLinks(cluster), []);
     }),
   },

@@ -10,7 +10,17 @@ import type {
 } from '../../src/index.js';
 import { onBrokers, withClient } from './kafka-rows.js';
 import { onNodes } from './raft-rows.js';
-import { PATIENT, PLAIN, shownBy, waitsUntil, warns, type Evidence, type MethodRows } from './rows.js';
+import {
+  PATIENT,
+  PLAIN,
+  onCluster,
+  refuses,
+  shownBy,
+  waitsUntil,
+  warns,
+  type Evidence,
+  type MethodRows,
+} from './rows.js';
 
 const error = 'NOT_LEADER_OR_FOLLOWER';
 const REQUESTS = 'cluster/kafka/faults/request-faults';
@@ -26,8 +36,15 @@ function selects(matching: RequestFault, other: RequestFault): Evidence {
   });
 }
 
-function warnsOf(selector: RequestFault, expected: string, on = onBrokers): Evidence {
-  return on((cluster) => warns(() => cluster.disturbRequests({ ...selector, error }), expected));
+function warnsOf(selector: RequestFault, expected: string): Evidence {
+  return onBrokers((cluster) => warns(() => cluster.disturbRequests({ ...selector, error }), expected));
+}
+
+function refusalOf(selector: RequestFault, expected: string, on = onBrokers): Evidence {
+  return on(async (cluster) => {
+    await refuses(cluster.disturbRequests({ ...selector, error }), expected);
+    assert.equal(cluster.disturbances(), []);
+  });
 }
 
 async function listSubjects({ schemaRegistryUrl }: Cluster): Promise<number> {
@@ -76,16 +93,22 @@ const REGISTRY_FIELDS: Record<keyof RegistryFault, Evidence> = {
 export const CLUSTER = {
   disturbRequests: {
     ...REQUEST_FIELDS,
-    'warns of a count of 0': warnsOf({ count: 0 }, 'count is 0'),
+    'refuses a count of 0': refusalOf({ count: 0 }, 'count'),
+    'refuses APIs of which none is offered': refusalOf({ api: 'Vote' }, 'do not offer Vote'),
+    'refuses an API of a later release': refusalOf(
+      { api: 'ShareFetch' },
+      'do not offer ShareFetch',
+      onCluster({ nodes: 1, brokers: { count: 1, kafkaVersion: '3.6' } }),
+    ),
     'warns of an API that is not offered': warnsOf({ api: ['Fetch', 'Vote'] }, 'no Vote request'),
-    'warns of an invalid topic name': warnsOf({ topic: 'orders-*' }, '"orders-*" is not a valid name'),
+    'refuses an invalid topic name': refusalOf({ topic: 'orders-*' }, '"orders-*" is not a valid name'),
     'warns of a missing partition': warnsOf({ topic: 'orders', partition: 1 }, 'has no partition 1'),
-    'warns without brokers': warnsOf({}, 'has no brokers', onNodes),
+    'refuses without brokers': refusalOf({}, 'needs brokers', onNodes),
   },
   disturbRegistry: {
     ...REGISTRY_FIELDS,
-    'warns of a count of 0': onBrokers((cluster) =>
-      warns(() => cluster.disturbRegistry({ status: 503, count: 0 }), 'count is 0'),
+    'refuses a count of 0': onBrokers((cluster) =>
+      refuses(cluster.disturbRegistry({ status: 503, count: 0 }), 'count'),
     ),
   },
   disturbances: PLAIN,

@@ -62,6 +62,15 @@ export async function warns(call: () => Promise<unknown>, expected: string): Pro
   assert.match(emitted.join(), expected);
 }
 
+export async function refuses(call: Promise<unknown>, expected: string): Promise<void> {
+  const error = await call.then(
+    () => assert.unreachable(`expected a refusal with "${expected}"`),
+    (thrown: unknown) => thrown as { code: string; message: string },
+  );
+  assert.is(error?.code, 'InvalidArgument');
+  assert.match(error?.message ?? '', expected);
+}
+
 /** A call up to its title: at the top level, or with a template in a loop. `test.skip` does not match. */
 const TEST_START = /^\w+\(\s*['"]|^ {2}\w+\(`/m;
 

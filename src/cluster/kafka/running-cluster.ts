@@ -356,7 +356,11 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
     this.#host.checkRuns();
     const { disturbances, advisor } = this.#kafka.brokers;
-    const disturbed = await disturbances.disturb(fault, this.#host.until, () => this.#sharedStore());
+    const { kafkaVersion } = this.#kafka.options.brokers.settings;
+    const disturbed = await disturbances.disturb(fault, this.#host.until, {
+      kafkaVersion,
+      store: () => this.#sharedStore(),
+    });
     advisor.noteFault(disturbed);
     return disturbed;
   }

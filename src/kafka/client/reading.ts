@@ -2,7 +2,7 @@
 import { must } from '../../base/errors/assert.js';
 import { fetch, listOffsets } from '../protocol/schemas/records.js';
 import { ByteReader, MalformedMessage } from '../protocol/bytes.js';
-import { AbortedTransactions, batchesIn, readHeader, type BatchHeader } from '../protocol/record-batch.js';
+import { AbortedTransactions, batchesIn, readHeader, readMarker, type BatchHeader } from '../protocol/record-batch.js';
 import { openRecords, readField, type StoredRecord } from '../protocol/stored-records.js';
 import { NO_UUID } from '../protocol/fields.js';
 import type { KafkaClient, TopicPartition } from './client.js';
@@ -128,7 +128,7 @@ export async function* readUncommitted(
   }
 }
 
-/** Whether an open transaction hides messages at or after `from` that belong to no open transaction. */
+/** Whether an open transaction hides messages at or after `from` that are ordinary or committed. */
 export async function hasBlockedMessages(
   client: KafkaClient,
   topicPartition: TopicPartition,
@@ -138,9 +138,10 @@ export async function hasBlockedMessages(
   const highWatermark = await findHighWatermark(client, topicPartition);
   const start = Math.max(from, await findEnd(client, topicPartition));
   const writers = new Set<number>();
-  for await (const { header } of readUncommitted(client, topicPartition, start, highWatermark)) {
-    if (!header.isTransactional || (header.isControl && writers.has(header.producerId))) return true;
+  for await (const { header, batch } of readUncommitted(client, topicPartition, start, highWatermark)) {
+    if (!header.isTransactional) return true;
     if (!header.isControl) writers.add(header.producerId);
+    else if (writers.delete(header.producerId) && readMarker(batch).commits) return true;
   }
   return false;
 }

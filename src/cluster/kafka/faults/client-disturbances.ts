@@ -2,10 +2,10 @@
 import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../../kafka/broker/faults/recorded-requests.js';
 import type { Disturbance, FaultNotice, FaultReply } from '../../../kafka/broker/faults/fault-messages.js';
 import { ClusterError } from '../../../base/errors/errors.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import type { Until } from '../../../consensus/client/waiting.js';
 import { ActiveFault } from './active-fault.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
+import type { DisturbedCluster } from './empty-selections.js';
 import { readFault } from './request-faults.js';
 
 interface DisturbedBroker {
@@ -32,13 +32,13 @@ export class ClientDisturbances {
     this.#brokers = brokers;
   }
 
-  async disturb(given: RequestFault, until: Until, store: () => MetadataStore): Promise<DisturbedRequests> {
+  async disturb(given: RequestFault, until: Until, cluster: DisturbedCluster): Promise<DisturbedRequests> {
     const ends = this.#ends;
     const checked = await readFault(given);
     if (checked.broker !== null && !this.#brokers().some(({ id }) => id === checked.broker)) {
       throw new ClusterError('BrokerNotFound', `Broker ${checked.broker} does not run in this cluster. See brokerIds.`);
     }
-    (await import('./empty-selections.js')).warnOfEmptySelection(checked.given, this.#brokers().length, store);
+    (await import('./empty-selections.js')).checkSelection(checked.given, this.#brokers().length, cluster);
     const fault = new ActiveFault(checked, (this.#lastId += 1));
     if (ends !== this.#ends) fault.end();
     this.#faults = [...this.#faults.filter(({ isOver }) => !isOver), fault];

@@ -1,38 +1,48 @@
 /**
- * Warns of a request fault that selects nothing, since its test would pass without the fault. A topic, group or client
- * that does not exist yet gets no warning: tests usually set a fault before they start their clients.
+ * Refuses a request fault that can never strike, since its test would pass without the fault. A topic, group or client
+ * that does not exist yet is accepted: tests usually set a fault before they start their clients.
  */
 import { TOPIC_NAME } from '../../../kafka/broker/apis/shared/topics.js';
 import { isOffered } from '../../../kafka/broker/faults/known-faults.js';
+import { releaseOf } from '../../../kafka/protocol/releases.js';
+import { invalid } from '../../../base/errors/errors.js';
 import { warn } from '../../../base/errors/warn.js';
 import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import type { RequestFault } from './disturbed-requests.js';
 
-/** `fault` must be valid. `store` is called only if the cluster has brokers. */
-export function warnOfEmptySelection(
-  { api = [], count, topic, partition = 0 }: RequestFault,
-  brokerCount: number,
-  store: () => MetadataStore,
-): void {
-  if (brokerCount === 0) {
-    warn('disturbRequests() selects no request, because the cluster has no brokers. Start it with the brokers option.');
-    return;
-  }
-  if (count === 0) warn('disturbRequests() selects no request, because count is 0. Pass at least 1, or Infinity.');
-  for (const name of new Set([api].flat())) warnUnlessOffered('disturbRequests()', name);
-  if (topic === undefined) return;
-  if (!TOPIC_NAME.test(topic)) {
-    warn(
-      `disturbRequests() selects no topic, because ${JSON.stringify(topic)} is not a valid name. Pass one exact topic name.`,
-    );
-  } else if (partition > 0) {
-    // Not awaited: a fault must also begin while no node responds.
-    void warnOfMissingPartition(store(), topic, partition);
-  }
+export interface DisturbedCluster {
+  readonly kafkaVersion: string | undefined;
+  /** Called only if the cluster has brokers. */
+  readonly store: () => MetadataStore;
 }
 
-export function warnUnlessOffered(call: string, api: string): void {
-  if (!isOffered(api)) warn(`${call} selects no ${api} request, because the brokers do not offer that API to clients.`);
+/** `fault` must be valid. */
+export function checkSelection(
+  { api = [], topic, partition = 0 }: RequestFault,
+  brokerCount: number,
+  cluster: DisturbedCluster,
+): void {
+  if (brokerCount === 0)
+    throw invalid(
+      'disturbRequests() needs brokers. Start the cluster with the brokers option, or call addBroker() first.',
+    );
+  if (topic !== undefined && !TOPIC_NAME.test(topic))
+    throw invalid(
+      `The fault can never strike: ${JSON.stringify(topic)} is not a valid name. Pass one exact topic name.`,
+    );
+  const apis = [...new Set([api].flat())];
+  if (apis.length > 0 && !apis.some((name) => isOffered(name, releaseOf(cluster))))
+    throw invalid(
+      `The fault can never strike: the brokers do not offer ${apis.join(' or ')} to clients. Name another API.`,
+    );
+  for (const name of apis) warnUnlessOffered('disturbRequests()', name, cluster.kafkaVersion);
+  // Not awaited: a fault must also begin while no node responds. Only a warning, since the partition may be added later.
+  if (topic !== undefined && partition > 0) void warnOfMissingPartition(cluster.store(), topic, partition);
+}
+
+export function warnUnlessOffered(call: string, api: string, kafkaVersion?: string): void {
+  if (!isOffered(api, releaseOf({ kafkaVersion })))
+    warn(`${call} selects no ${api} request, because the brokers do not offer that API to clients.`);
 }
 
 async function warnOfMissingPartition(store: MetadataStore, topic: string, partition: number): Promise<void> {

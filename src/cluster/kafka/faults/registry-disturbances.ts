@@ -1,7 +1,6 @@
 /** `disturbRegistry`: its types and checks, and the faults of the schema registry as the host knows them. */
 import { createCounts, endCounts, hitsOf, leftOf } from '../../../base/collections/fault-counts.js';
 import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import { warn } from '../../../base/errors/warn.js';
 import { refuseUnknown } from '../../../base/input/known-names.js';
 import { isObject } from '../../../base/input/objects.js';
 import type { RegistryCall, RegistryDisturbance } from '../../../kafka/registry/faults.js';
@@ -65,8 +64,6 @@ export class RegistryDisturbances {
   /** Throws `InvalidArgument`. */
   begin(given: RegistryFault, until: Until): DisturbedRegistry {
     const disturbance = { ...readFault(given), id: (this.#lastId += 1) };
-    if (given.count === 0)
-      warn('disturbRegistry() selects no request, because count is 0. Pass at least 1, or Infinity.');
     const begun = { given: Object.freeze({ ...given }), disturbance, first: null };
     const isUntold = (each: Begun): boolean => each.first === null && hitsOf(each.disturbance.counts) > 0;
     this.#begun = [...this.#begun.filter((each) => isInForce(each) || isUntold(each)), begun];

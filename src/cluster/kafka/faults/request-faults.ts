@@ -63,7 +63,7 @@ export async function readFault(given: unknown): Promise<CheckedFault> {
 }
 
 export function readCount({ durationMs, count = durationMs === undefined ? 1 : Infinity }: RequestFault): number {
-  return count === Infinity ? MAX_INT32 : integer(count, 'count', 1, [0, MAX_INT32]);
+  return count === Infinity ? MAX_INT32 : integer(count, 'count', 1, [1, MAX_INT32]);
 }
 
 function checkActions(fault: RequestFault): void {

@@ -1,6 +1,5 @@
 /** `waitForGroup()` and `waitForConsumers()`, for any cluster. Loaded by the first call. */
 import { invalid } from '../../../base/errors/errors.js';
-import { warn } from '../../../base/errors/warn.js';
 import type { FoundTopic, KafkaClient } from '../../../kafka/client/client.js';
 import { unlessGone } from '../../../kafka/client/collecting.js';
 import { findEnd, findStart, hasBlockedMessages, readPartition } from '../../../kafka/client/reading.js';
@@ -38,37 +37,34 @@ export async function waitForGroup(
     // The offsets are read after the ids, so that those of a deleted topic cannot count for a new one.
     const offsets = await cluster.readOffsets(client, groupId);
     const committed = new Map(offsets.map(({ topic, partition, offset }) => [partitionId(topic, partition), offset]));
-    const blocked: string[] = [];
     for (const [topic, found] of topics) {
-      const unread = await unlessGone(client, topic, found.id, () =>
-        findUnread(client, topic, found, { committed, blocked }),
-      );
+      const unread = await unlessGone(client, topic, found.id, () => findUnread(client, topic, found, committed));
       if (unread === null) return `topic "${topic}" was deleted`;
       if (unread !== '') return `${unread}${whyUnread(group, topic)}`;
     }
-    if (blocked.length > 0)
-      warn(`waitForGroup() did not wait for the messages behind an open transaction in ${blocked[0]}. End it first.`);
     return null;
   });
   await (cluster.explain?.({ kind: 'commits', groupId }, waiting) ?? waiting);
 }
 
-/** Returns '' if the group has read all of the topic. Adds to `blocked` where a transaction hides messages. */
+/** Returns '' if the group has read all of the topic. */
 async function findUnread(
   client: KafkaClient,
   topic: string,
   { id: topicId, leaders }: FoundTopic,
-  { committed, blocked }: { readonly committed: ReadonlyMap<string, number>; readonly blocked: string[] },
+  committed: ReadonlyMap<string, number>,
 ): Promise<string> {
   for (const partition of leaders.keys()) {
     const topicPartition = { topic, partition, topicId };
     const from = Math.max(committed.get(partitionId(topic, partition)) ?? 0, await findStart(client, topicPartition));
+    // Checked first, so that the read below finds the messages of a transaction that ends in between.
+    if (await hasBlockedMessages(client, topicPartition, from))
+      return `partition ${partition} of topic "${topic}" has messages behind an open transaction, which must end first`;
     // Transaction markers have offsets too, and not every client commits past them.
     for await (const messages of readPartition(client, topicPartition, from, await findEnd(client, topicPartition))) {
       if (messages.length > 0)
         return `partition ${partition} of topic "${topic}" has uncommitted messages from offset ${from}`;
     }
-    if (await hasBlockedMessages(client, topicPartition, from)) blocked.push(`topic "${topic}"`);
   }
   return '';
 }

@@ -1,6 +1,7 @@
 /** Finds the APIs and errors that a test names. Throws `InvalidArgument` with the nearest known name. */
 import { invalid } from '../../../base/errors/errors.js';
 import { ErrorCode } from '../../protocol/error-codes.js';
+import type { Release } from '../../protocol/releases.js';
 import { unknownName } from '../../../base/input/known-names.js';
 import { COORDINATOR_KINDS } from '../../../metadata/settings/resource-settings.js';
 import { HANDLERS } from '../apis/handlers.js';
@@ -24,8 +25,8 @@ export function findApi(name: unknown): string {
   throw invalid(unknownName(text, [...BY_NAME.keys()], 'API'));
 }
 
-export function isOffered(api: string): boolean {
-  return BY_NAME.has(api);
+export function isOffered(api: string, release: Release): boolean {
+  return BY_NAME.has(api) && release.newestOf({ name: api }) >= 0;
 }
 
 /** Refuses a fault that selects by something which the requests of this API do not contain. */

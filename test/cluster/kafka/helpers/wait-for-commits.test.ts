@@ -53,8 +53,12 @@ async function commit(
 const kafkaOf = ({ bootstrapServers: brokers }: Cluster): Kafka => new Kafka({ brokers, logLevel: logLevel.NOTHING });
 
 /** Writes one message to `orders` in a transaction, and disconnects. */
-async function transact(cluster: Cluster, end: 'commit' | 'abort' | 'abandon'): Promise<void> {
-  const producer = kafkaOf(cluster).producer({ transactionalId: 'shop' });
+async function transact(
+  cluster: Cluster,
+  end: 'commit' | 'abort' | 'abandon',
+  transactionalId = 'shop',
+): Promise<void> {
+  const producer = kafkaOf(cluster).producer({ transactionalId });
   await producer.connect();
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [{ value: end }] });
@@ -340,19 +344,22 @@ for (const [name, clear] of Object.entries(LEFT_OPEN)) {
   });
 }
 
-withClient(
-  'waitForGroup() warns of messages behind an open transaction, but not of its own',
-  async (cluster, client) => {
+const HIDDEN = {
+  'an ordinary': (cluster: Cluster) => cluster.topic('orders').send('c'),
+  'a committed': (cluster: Cluster) => transact(cluster, 'commit', 'other'),
+};
+
+for (const [kind, send] of Object.entries(HIDDEN)) {
+  withClient(`waitForGroup() waits while an open transaction hides ${kind} message`, async (cluster, client) => {
     await commit(cluster, client, 2);
     await transact(cluster, 'abandon');
-    assert.equal(await warningsOf(() => cluster.waitForGroup('billing')), []);
-    await cluster.topic('orders').send('c');
-    assert.match(
-      (await warningsOf(() => cluster.waitForGroup('billing'))).join(),
-      'open transaction in topic "orders"',
-    );
-  },
-);
+    await transact(cluster, 'abort', 'other');
+    await cluster.waitForGroup('billing');
+    await send(cluster);
+    const wait = (): Promise<string> => cluster.waitForGroup('billing', { timeoutMs: 300 }).then(() => '', messageOf);
+    await eventually(async () => /"orders" has messages behind an open transaction/.test(await wait()), 'a timeout');
+  });
+}
 
 withClient('a guess that delays a wait for over a second gets one warning', async (cluster, client) => {
   await client.join('slow', 'one');
