@@ -323,8 +323,7 @@ const folders = [
       'cluster/hosts/cluster-actors',
       'cluster/kafka/hosts/kafka-actors',
       'definitions/node-id',
-      'definitions/upgrade-entry',
-      'definitions/nondeterminism',
+      'definitions/entry-globals',
     ].map(pathOf),
     comment: 'The rest lives in the host thread.',
   }),
@@ -332,7 +331,7 @@ const folders = [
     name: 'actors-are-loaded-by-url',
     comment: 'An actor lives in a thread of its own; imported, its state would live in the wrong one.',
     from: {},
-    to: { path: '^actors/', pathNot: '^actors/state-store\\.ts$' },
+    to: { path: '^actors/', pathNot: '^actors/(state-store|replay)\\.ts$' },
   },
   {
     name: 'product-knows-no-test',
@@ -419,8 +418,8 @@ const packages = [
   {
     name: 'snapshots-are-compared-late',
     comment: 'A static import would load the serializer of definitions with the public API.',
-    from: { path: '^src/', pathNot: '^src/offline/verify-folder\\.ts$' },
-    to: { path: '^src/offline/compare-snapshots\\.ts$', dependencyTypesNot: ['dynamic-import', 'type-only'] },
+    from: { path: '^src/', pathNot: '^src/offline/(verify-folder|unify-snapshots)\\.ts$' },
+    to: { path: '^src/offline/(compare|unify)-snapshots\\.ts$', dependencyTypesNot: ['dynamic-import', 'type-only'] },
   },
   {
     name: 'yaml-is-loaded-late',

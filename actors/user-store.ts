@@ -13,8 +13,7 @@ import { locateSyntaxError } from '../src/runtime/syntax-error.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import { importUserModule } from '../src/runtime/user-module.js';
 import { setCurrentNodeId } from '../src/definitions/node-id.js';
-import { NondeterminismCheck } from '../src/definitions/nondeterminism.js';
-import { isUpgradeEntry } from '../src/definitions/upgrade-entry.js';
+import { wrapGlobals } from '../src/definitions/entry-globals.js';
 import { StateStore } from './state-store.js';
 import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
 
@@ -30,12 +29,10 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
     // Other runtimes than Node may lack this function.
     (process as Partial<NodeJS.Process>).setSourceMapsEnabled?.(true);
     warnOfFullHeap(context.warn);
-    const nondeterminism = new NondeterminismCheck(context.warn);
+    wrapGlobals();
     const module = must(stateMachine, "the user's module");
     const machine = await loadUserMachine(module, importUserModule(module)).catch(locateSyntaxError);
-    machine.definition?.warnWith((cause, message, kind) => {
-      if (kind === undefined || context.config.checksResults === true) context.warn(cause, message, kind);
-    });
+    machine.definition?.warnWith(context.warn);
     const record = new MachineRecord(context.config.record);
     const { times, abandonedReads } = record.share(processNow);
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
@@ -43,7 +40,7 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
       context,
       {
         // On a shared log, the store compares the results itself.
-        machine: withRecord(withTimes(nondeterminism.watch(machine), times), record, files !== null, isUpgradeEntry),
+        machine: withRecord(withTimes(machine, times), record, files !== null),
         controller: null,
         pendingRules: () => null,
         publish: () => null,

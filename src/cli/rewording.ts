@@ -4,14 +4,14 @@ import type { ClusterError } from '../base/errors/errors.js';
 
 type AdviceName = keyof typeof ADVICE;
 
+const FORCE = 'conclave snapshot force --accept-data-loss';
 const UPGRADE = 'conclave upgrade --url URL';
 
 const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   compareResults: 'If the results differ on purpose, start conclave up with --no-compare-results.',
-  forceSnapshot:
-    'If corrected code still differs from the results in the log, stop all other processes, and run conclave snapshot force for the one whose state is right.',
-  forceMethod: 'conclave snapshot force',
-  compareStates: 'Compare their states with conclave verify.',
+  startUncompared: 'start conclave up once with --no-compare-results',
+  forceSnapshot: `If it is right, stop all other processes, and run ${FORCE} with the --url of this one.`,
+  forceMethod: FORCE,
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
   maxPendingCalls: 'start conclave up with --max-pending-calls',
   startTimeout: 'Check that etcd runs and has a majority.',
@@ -23,6 +23,7 @@ const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   restartBroker: 'Use conclave broker restart ID.',
   upgrade: `Run ${UPGRADE}`,
   upgradeForDrafts: `Inherit from a copy() of the draft, or run ${UPGRADE}.`,
+  upgradeForInputs: `New commands get deterministic values: in a data folder at once, and on etcd after ${UPGRADE}.`,
   upgradeForCommand: `A new command needs a higher version, and on etcd ${UPGRADE}.`,
 };
 
@@ -37,6 +38,7 @@ const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
   ['diverged', ['compareResults', 'forceSnapshot']],
   ['forcedSnapshot', ['forceMethod']],
   ['notInVersion', ['upgrade', 'upgradeForCommand']],
+  ['replayDiffers', ['startUncompared', 'forceMethod']],
   ['slowSyncs', ['electionTimeout']],
   ['startTimeout', ['startTimeout']],
   ['tls', ['tlsFiles']],
@@ -63,7 +65,7 @@ export function warningInCommandTerms(message: string): string {
 }
 
 function exchange(message: string, names: readonly AdviceName[]): string {
-  return names.reduce((text, name) => text.replace(ADVICE[name], COMMAND_ADVICE[name]), message);
+  return names.reduce((text, name) => text.replaceAll(ADVICE[name], COMMAND_ADVICE[name]), message);
 }
 
 /** Null stands for the metadata. */

@@ -2,7 +2,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ClusterError } from '../base/errors/errors.js';
-import { findBackups, findMarks } from '../consensus/storage/backup-names.js';
+import { findBackups, findMark } from '../consensus/storage/backup-names.js';
 import { readMachine } from './machine-name.js';
 import type { ResolvedOptions } from './options/options.js';
 
@@ -27,10 +27,7 @@ export function adviseOnSavedState(dataDir: string, names: readonly string[], ow
   if (newest === undefined || fitting === undefined) return null;
   const found = `The newest saved state is ${join(dataDir, newest.name)}.`;
   const file = fitting === newest ? 'that file' : join(dataDir, fitting.name);
-  if (!findMarks(names).some(({ backup }) => backup === fitting.name))
+  if (findMark(names, fitting.name) === undefined)
     return `${found} To go back to this code, and lose the later writes, restore ${file} into a new folder.`;
-  return (
-    `${found} Do not restore ${file} yet, since it was saved after a differing replay. ` +
-    `First start version ${newest.version} with the previous code, libraries and time zone that wrote the log, which saves the state again.`
-  );
+  return `${found} Do not restore ${file}, since it was saved after a differing replay. To go back to this code, restore a backup of your own.`;
 }

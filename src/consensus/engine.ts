@@ -78,7 +78,7 @@ export type EngineToStore =
   /** The results that other processes of the shared log have acknowledged. */
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
   /** Any process has saved this snapshot in the shared log. `isOwn`: this one. */
-  | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number; readonly isOwn: boolean }
+  | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number }
   /** An attempt to save this store's snapshot at `index` in the shared log has failed. The engine tries again later. */
   | { readonly kind: 'snapshotFailed'; readonly index: number; readonly error: ErrorValue }
   /** The user has made this store's state the shared log's own. Differing results up to `index` no longer count. */

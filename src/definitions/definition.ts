@@ -78,7 +78,10 @@ export interface ResultOptions {
 }
 
 export interface CheckOptions extends ArgumentOptions, ResultOptions {
-  /** False: a command that reads the clock or a random source, such as for a log line, gets no warning. */
+  /**
+   * False: this version's commands and `migrate` get the real `Date` and random functions, such as for log lines. They
+   * must then neither store nor return those values.
+   */
   readonly checkDeterminism?: boolean | undefined;
 }
 

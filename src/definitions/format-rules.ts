@@ -1,10 +1,12 @@
 /**
  * All that differs between the formats. A replay must give each entry its old result, including each refusal and its
- * message, so format 1 keeps the behaviour of the release that wrote it.
+ * message, so each format keeps the behaviour of the releases that wrote it.
  */
 
 /** The format in force decides how commands behave, and how a snapshot is encoded. */
-export type FormatVersion = 1 | 2;
+export type FormatVersion = 1 | 2 | 3;
+
+export const NEWEST_FORMAT = 3;
 
 export interface FormatRules {
   /** The draft of a `Map` or `Set` is a real one. Otherwise it is a proxy, whose iterators end at a `break`. */
@@ -33,38 +35,56 @@ export interface FormatRules {
   readonly hasUpgrades: boolean;
   /** Otherwise a snapshot is one string, if it fits into one. */
   readonly hasChunkedSnapshots: boolean;
+  /** `Date` and `Math.random()` come from the entry, and `crypto` gives no random ids. Otherwise all are real. */
+  readonly hasDeterministicInputs: boolean;
+  /** A write that the state cannot keep fails its command. Otherwise it gets a warning. */
+  readonly refusesLostWrites: boolean;
+  /** The hash of a command covers its writes. Otherwise it covers only its result. */
+  readonly hashesWrites: boolean;
 }
 
-export const FORMAT_RULES: Readonly<Record<FormatVersion, FormatRules>> = {
-  1: {
-    hasRealCollections: false,
-    clonesDrafts: false,
-    guardsImmer: false,
-    writesToReceiver: false,
-    hasValueDescriptors: false,
-    splicesAtOnce: false,
-    // Each write was an entry of one `Map`.
-    maxWrites: 2 ** 24,
-    checksByLastWrite: true,
-    checksRemovedEntries: true,
-    hasJsonResults: false,
-    hasDetailedFailures: false,
-    hasUpgrades: false,
-    hasChunkedSnapshots: false,
-  },
-  2: {
-    hasRealCollections: true,
-    clonesDrafts: true,
-    guardsImmer: true,
-    writesToReceiver: true,
-    hasValueDescriptors: true,
-    splicesAtOnce: true,
-    maxWrites: Number.POSITIVE_INFINITY,
-    checksByLastWrite: false,
-    checksRemovedEntries: false,
-    hasJsonResults: true,
-    hasDetailedFailures: true,
-    hasUpgrades: true,
-    hasChunkedSnapshots: true,
-  },
+const FORMAT_1: FormatRules = {
+  hasRealCollections: false,
+  clonesDrafts: false,
+  guardsImmer: false,
+  writesToReceiver: false,
+  hasValueDescriptors: false,
+  splicesAtOnce: false,
+  // Each write was an entry of one `Map`.
+  maxWrites: 2 ** 24,
+  checksByLastWrite: true,
+  checksRemovedEntries: true,
+  hasJsonResults: false,
+  hasDetailedFailures: false,
+  hasUpgrades: false,
+  hasChunkedSnapshots: false,
+  hasDeterministicInputs: false,
+  refusesLostWrites: false,
+  hashesWrites: false,
 };
+
+const FORMAT_2: FormatRules = {
+  ...FORMAT_1,
+  hasRealCollections: true,
+  clonesDrafts: true,
+  guardsImmer: true,
+  writesToReceiver: true,
+  hasValueDescriptors: true,
+  splicesAtOnce: true,
+  maxWrites: Number.POSITIVE_INFINITY,
+  checksByLastWrite: false,
+  checksRemovedEntries: false,
+  hasJsonResults: true,
+  hasDetailedFailures: true,
+  hasUpgrades: true,
+  hasChunkedSnapshots: true,
+};
+
+const FORMAT_3: FormatRules = {
+  ...FORMAT_2,
+  hasDeterministicInputs: true,
+  refusesLostWrites: true,
+  hashesWrites: true,
+};
+
+export const FORMAT_RULES: Readonly<Record<FormatVersion, FormatRules>> = { 1: FORMAT_1, 2: FORMAT_2, 3: FORMAT_3 };

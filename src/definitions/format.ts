@@ -7,18 +7,17 @@
  * | snapshot         | see `snapshot.ts`          |
  * | result           | the encoded value, or a `Failure`; snapshots contain results  |
  *
- * Calls have the same encoding in both formats, so a request id holds across them. The first entry of format 2 puts
- * that format in force for all later ones, and ends a process that knows only format 1.
+ * Calls have the same encoding in all formats, so a request id holds across them. The first entry of a format puts it
+ * in force for all later ones, and ends a process that does not know it.
  */
 import { parse, stringify } from 'devalue';
 import { copyArguments, MAX_CALL_BYTES } from './calls/copy-arguments.js';
 import type { AnyDefinition } from './definition.js';
-import type { FormatVersion } from './format-rules.js';
+import { FORMAT_RULES, NEWEST_FORMAT, type FormatVersion } from './format-rules.js';
 import { firstUpgrade } from './versions/versions.js';
 
 export type { FormatVersion };
 
-export const NEWEST_FORMAT = 2;
 const HEADER = /^conclave\/(\d+) (\S+)\n/;
 /** A little below V8's longest string. */
 const MAX_RESULT_BYTES = 500 * 2 ** 20;
@@ -153,7 +152,7 @@ export function decodeRecord(bytes: Uint8Array): DecodedRecord {
   const [header, version, now] = HEADER.exec(text) ?? [];
   if (header === undefined)
     throw new Error('These bytes do not have the format of defineStateMachine(). Call it through client().');
-  if (version !== '1' && version !== '2')
+  if (!Object.hasOwn(FORMAT_RULES, String(version)))
     throw new NewerFormat(
       `The data has format ${String(version)}, but this release reads up to format ${NEWEST_FORMAT}. Upgrade Conclave.`,
     );

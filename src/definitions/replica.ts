@@ -10,7 +10,9 @@ import { findDroppedField, type DeclaredFields } from './versions/added-fields.j
 import type { AnyDefinition, CommandContext, Replica } from './definition.js';
 import { Engine, type Handler } from './drafts/engine.js';
 import { toFailure } from './drafts/failure.js';
-import { FORMAT_RULES } from './format-rules.js';
+import { runWithInputs } from './entry-globals.js';
+import { inputsFor } from './entry-inputs.js';
+import { FORMAT_RULES, NEWEST_FORMAT, type FormatRules } from './format-rules.js';
 import {
   BuiltInCommand,
   BuiltInQuery,
@@ -18,7 +20,6 @@ import {
   encodeCall,
   encodeFirstEntry,
   encodeValue,
-  NEWEST_FORMAT,
   NewerFormat,
   type Description,
   type Outcome,
@@ -66,7 +67,10 @@ export class DefinedReplica implements Replica<object> {
   #isNew = true;
   #lastWriteIndex = 0;
   #lastMigration: MigrationHash | null = null;
+  /** By log index, for the entries of the present batch whose format hashes its writes. */
+  readonly #writeHashes = new Map<number, number>();
   #onCall: ((name: string) => void) | undefined;
+  #onUpgrade: (() => void) | undefined;
   readonly #warnings = new Warnings();
   /** By their causes. */
   readonly #trialWarnings = new Map<string, string>();
@@ -80,16 +84,18 @@ export class DefinedReplica implements Replica<object> {
     const lostChecks = describeLostChecks(definition);
     if (lostChecks !== null) this.#warnings.warn(LOST_CHECKS, lostChecks);
     this[DEFINED] = {
-      checksDeterminism: definition.checkDeterminism ?? true,
       warnWith: (warn) => this.#warnings.sendTo(warn),
       onCall: (listener) => (this.#onCall = listener),
+      onUpgrade: (listener) => (this.#onUpgrade = listener),
+      beginBatch: () => this.#writeHashes.clear(),
+      writeHashAt: (index) => this.#writeHashes.get(index) ?? null,
       version: () => this.#inForce.version,
       lacksVersion: () => findVersion(definition, this.#inForce.version) === undefined,
       allowsRequestTimes: () => this.#inForce.format >= FIRST_FORMAT_WITH_TIMES,
       lastWriteIndex: () => this.#lastWriteIndex,
       lastMigration: () => this.#lastMigration,
       commandIn,
-      prepareUpgrade: (isShared) => this.#prepareUpgrade(isShared),
+      prepareUpgrade: (isShared, now) => this.#prepareUpgrade(isShared, now),
       trialWarnings: () => [...this.#trialWarnings.values()],
       capture: () => this.#captureAt(this.#engine?.capture()),
       serialize: () => this.#captureAt().serialize(),
@@ -98,6 +104,8 @@ export class DefinedReplica implements Replica<object> {
 
   apply(entry: Uint8Array, { index }: ApplyContext): Outcome {
     const outcome = this.#execute(entry, index);
+    const writeHash = this.#engine?.takeWriteHash() ?? 0;
+    if (this.#rules.hashesWrites) this.#writeHashes.set(index, writeHash);
     if (typeof outcome === 'string') return outcome;
     const { frames = '', ...failure } = outcome;
     const [oldest = index] = this.#frames.set(index, frames).keys();
@@ -153,6 +161,10 @@ export class DefinedReplica implements Replica<object> {
     return this.#requireEngine().copy();
   }
 
+  get #rules(): FormatRules {
+    return FORMAT_RULES[this.#inForce.format];
+  }
+
   /** Without a moment of the engine, the result is valid only until the next command. */
   #captureAt(moment = new Moment()): CapturedState {
     const snapshot = { inForce: this.#inForce, declared: this.#declared, state: this.#engine?.state ?? null };
@@ -192,7 +204,7 @@ export class DefinedReplica implements Replica<object> {
     const [name, ...args] = values;
     if (format > this.#inForce.format) this.#inForce = { ...this.#inForce, format };
     if (name === BuiltInCommand.upgrade && FORMAT_RULES[format].hasUpgrades)
-      return this.#upgrade(args[0] as Upgrade, index);
+      return this.#upgrade(args[0] as Upgrade, { now, index });
     this.#isNew = false;
     this.#lastWriteIndex = index;
     const { version, commands: recorded } = this.#inForce;
@@ -200,13 +212,17 @@ export class DefinedReplica implements Replica<object> {
       const description = { name: this.#definition.name, version, limitedBy: 'version' } as const;
       return { name: 'Error', message: notInVersion(description, 'command', String(name)) };
     }
-    const handler = findHandler(requireVersion(this.#definition, version).commands, name);
+    const running = requireVersion(this.#definition, version);
+    const handler = findHandler(running.commands, name);
     if (handler !== undefined) {
       this.#onCall?.(String(name));
       const context: CommandContext = { now, index };
       const warn = this.#warnings.about(`the command ${String(name)}()`, index);
-      const rules = FORMAT_RULES[this.#inForce.format];
-      return this.#requireEngine().command({ handler, context, args, decodeArgs: () => argsIn(entry), warn }, rules);
+      const rules = this.#rules;
+      const command = { handler, context, args, decodeArgs: () => argsIn(entry), warn };
+      return runWithInputs(inputsFor(running, rules, context, warn), () =>
+        this.#requireEngine().command(command, rules),
+      );
     }
     throw new Error(
       `The log contains the command "${String(name)}", which the definition of "${this.#definition.name}" does not ` +
@@ -214,7 +230,7 @@ export class DefinedReplica implements Replica<object> {
     );
   }
 
-  #prepareUpgrade(isShared: boolean): Uint8Array | null {
+  #prepareUpgrade(isShared: boolean, now: number): Uint8Array | null {
     const definition = this.#definition;
     this.#trialWarnings.clear();
     // In a log of its own, the first command puts the newest format in force.
@@ -222,13 +238,15 @@ export class DefinedReplica implements Replica<object> {
     if (this.#isNew && !isShared && definition.version !== undefined) return encodeFirstEntry(definition);
     const upgrade = planUpgrade(definition, inForce);
     if (upgrade === null) return null;
-    if (upgrade.to > inForce.version)
-      this.#warnings.collect(this.#trialWarnings, () => tryMigration(upgrade, this.#migrationOptions()));
-    return encodeCall(BuiltInCommand.upgrade, [upgrade]);
+    // The entry puts the newest format in force, and carries the time of its trials.
+    const options = this.#migrationOptions(FORMAT_RULES[NEWEST_FORMAT], now);
+    if (upgrade.to > inForce.version) this.#warnings.collect(this.#trialWarnings, () => tryMigration(upgrade, options));
+    return encodeCall(BuiltInCommand.upgrade, [upgrade], now);
   }
 
   /** Returns the version in force afterwards. An upgrade that another one has overtaken has no effect. */
-  #upgrade(upgrade: Upgrade, index: number): Outcome {
+  #upgrade(upgrade: Upgrade, context: CommandContext): Outcome {
+    this.#onUpgrade?.();
     const { from, to, commands } = upgrade;
     const { format, version, commands: recorded } = this.#inForce;
     if (from === null) {
@@ -236,21 +254,25 @@ export class DefinedReplica implements Replica<object> {
       this.#replaceState(initialState(requireVersion(this.#definition, to)));
       this.#inForce = { format, version: to, commands };
     } else if (from === version) {
-      if (to > version) this.#migrate(upgrade, index);
+      if (to > version) this.#migrate(upgrade, context);
       this.#inForce = { format, version: to, commands: to > version ? commands : (recorded ?? commands) };
-      this.#lastWriteIndex = index;
+      this.#lastWriteIndex = context.index;
     }
     this.#isNew = false;
     return encodeValue(this.#inForce.version);
   }
 
-  #migrationOptions(): MigrationOptions {
+  #migrationOptions(rules: FormatRules, now: number): MigrationOptions {
     const copyState = (): DeclaredState => ({ declared: this.#declared, state: this.state() });
-    return { definition: this.#definition, copyState, warn: this.#warnings.about('migrate()') };
+    const warn = this.#warnings.about('migrate()');
+    // The trials do not know the log index, so the version takes its place in the seed.
+    const inputsOf: MigrationOptions['inputsOf'] = (step) =>
+      inputsFor(step, rules, { now, index: -versionOf(step) }, warn);
+    return { definition: this.#definition, copyState, warn, inputsOf };
   }
 
-  #migrate(upgrade: Upgrade, index: number): void {
-    const { hash, ...migrated } = migrate(upgrade, this.#migrationOptions());
+  #migrate(upgrade: Upgrade, { now, index }: CommandContext): void {
+    const { hash, ...migrated } = migrate(upgrade, this.#migrationOptions(this.#rules, now));
     this.#replaceState(migrated);
     this.#lastMigration = hash === null ? null : { index, hash };
   }

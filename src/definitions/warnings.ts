@@ -3,22 +3,21 @@ import type { Warn } from '../consensus/state-machine/state-machine.js';
 
 export class Warnings {
   /** The first warning of each cause. */
-  readonly #warnings = new Map<string, Parameters<Warn>>();
+  readonly #warnings = new Map<string, string>();
   #send: Warn | null = null;
   #collected: Map<string, string> | null = null;
 
   /** `send` also gets the warnings so far, such as those about `state()`. */
   sendTo(send: Warn): void {
     this.#send = send;
-    for (const warning of this.#warnings.values()) send(...warning);
+    for (const [cause, message] of this.#warnings) send(cause, message);
   }
 
-  warn(...warning: Parameters<Warn>): void {
-    const [cause, message] = warning;
+  warn(cause: string, message: string): void {
     if (this.#collected?.has(cause) === false) this.#collected.set(cause, message);
     if (this.#warnings.has(cause)) return;
-    this.#warnings.set(cause, warning);
-    this.#send?.(...warning);
+    this.#warnings.set(cause, message);
+    this.#send?.(cause, message);
   }
 
   /** Adds the warnings of `work` to `messages` by their causes, even those that were sent before. */
@@ -33,11 +32,10 @@ export class Warnings {
 
   /** Returns a function whose warnings name the user's function, and the log index of a command. */
   about(source: string, index?: number): Warn {
-    return (cause, message, kind) =>
+    return (cause, message) =>
       this.warn(
         `${cause} in ${source}`,
         `In ${source}${index === undefined ? '' : ` at log index ${index}`}: ${message}`,
-        kind,
       );
   }
 }

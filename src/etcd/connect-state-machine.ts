@@ -52,13 +52,13 @@ export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
 
 /**
  * Resolves once this replica has applied the existing log. Rejects like `connectStore`, and with `InvalidArgument` if
- * the prefix belongs to another state machine.
+ * the prefix belongs to another state machine, or if the replay differs from what was acknowledged.
  */
 export async function connectStateMachine(options: ConnectStateMachineOptions): Promise<ConnectedStateMachine> {
   const host = await startEtcdHost(resolveMachineOptions(options));
   const proposer = createProposer(host.router);
-  // An entry of a newer format would put that format in force, which only `upgrade()` may do.
-  const clients = new MachineClients(proposer, 1);
+  // An entry of format 3 would end the processes of release 1.4.0, so only `upgrade()` puts that format in force.
+  const clients = new MachineClients(proposer, 2);
   const replica: ConnectedStateMachine = {
     ...createEtcdHandle(host),
     client: (definition, given) => clients.create(definition, given),

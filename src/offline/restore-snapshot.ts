@@ -2,6 +2,9 @@
  * Creates a new cluster from a snapshot. It has its own cluster id, incarnations and members. From the old cluster it
  * keeps the state, the exactly-once tables and the log position.
  */
+import { readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { findMark } from '../consensus/storage/backup-names.js';
 import { isDefinitionName } from '../consensus/storage/data-folder.js';
 import { invalid, messageOf } from '../base/errors/errors.js';
 import { warn } from '../base/errors/warn.js';
@@ -57,6 +60,7 @@ export async function restoreSnapshot(
   checkNodes(nodes);
   const inspection = await inspectSnapshot(file);
   checkMachine(inspection, stateMachine);
+  refuseMarked(inspection.file);
   if (isDefinition(options.stateMachine)) await checkFields(inspection, options.stateMachine);
   const { index, term } = inspection;
   const hasOwnBrokers = Object.values(inspection.state?.brokers ?? {}).some(({ logs }) => logs !== undefined);
@@ -118,6 +122,26 @@ function warnOfOtherVersion({ version: stored }: SnapshotInspection, { version =
     `The snapshot has version ${stored}, so a start with this definition, which has version ${version}, ${effect}. ` +
       `To get the state as it was saved, start the code of version ${stored}.`,
   );
+}
+
+function refuseMarked(file: string): void {
+  const path = realpathSync(file);
+  const mark = findMark(listIfReadable(dirname(path)), basename(path));
+  if (mark === undefined) return;
+  throw invalid(
+    `${file} has a wrong state: it was saved after a replay that differed from the acknowledged results, as the mark ${join(dirname(path), mark)} says. ` +
+      'Restore another backup. To restore this state anyway, delete the mark.',
+    { reason: 'replayDiffers' },
+  );
+}
+
+/** A file may be readable in a folder that cannot be listed. */
+function listIfReadable(folder: string): string[] {
+  try {
+    return readdirSync(folder);
+  } catch {
+    return [];
+  }
 }
 
 function nameOf(stateMachine: unknown): string | undefined {

@@ -14,7 +14,6 @@ import { forwardRecords, isTracing, type HostLogger } from './logger.js';
 import { createRemote, type Remote } from './remote.js';
 import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorType, ActorWarning } from './task.js';
 import { runInThread, type ActorRun } from './thread-host.js';
-import type { StateWarning } from '../base/errors/state-warning.js';
 
 /** A thread that takes longer to stop its actor is not worth keeping. */
 const RELEASE_TIMEOUT_MS = 3_000;
@@ -74,9 +73,7 @@ export interface ActorSystem<Table extends ActorTable<Table>> {
    */
   hold(port: MessagePort): void;
   /** Emits the first warning of each cause. */
-  readonly warnOnce: (cause: string, message: string, kind?: StateWarning['kind']) => void;
-  /** The emitted warnings that have a `kind`. */
-  readonly stateWarnings: StateWarning[];
+  readonly warnOnce: (cause: string, message: string) => void;
   /** From now on, actors do not keep the process alive. */
   unref(): void;
   /** The error of the first actor that crashed. */
@@ -111,11 +108,9 @@ export function createActorSystem<Table extends ActorTable<Table>>(
       port.once('close', () => held.delete(port));
       if (isUnref) port.unref();
     },
-    stateWarnings: [],
-    warnOnce(cause, message, kind) {
+    warnOnce(cause, message) {
       if (warnedCauses.has(cause)) return;
       warnedCauses.add(cause);
-      if (kind !== undefined) system.stateWarnings.push({ kind, message });
       warn(message);
     },
     unref() {
@@ -186,7 +181,7 @@ function spawnActor<Type extends ActorType>(
   });
   const remote = wrap<ActorControl>(endpointOf(control.port1));
   const warnOnce = (message: ActorWarning | { readonly kind?: undefined }): void => {
-    if (message.kind === 'warning') system.warnOnce(message.cause, message.message, message.stateKind);
+    if (message.kind === 'warning') system.warnOnce(message.cause, message.message);
   };
   // comlink keeps the port for as long as its proxy lives, so a listener that stays would keep both for ever.
   control.port1.on('message', warnOnce).once('close', () => control.port1.off('message', warnOnce));

@@ -19,7 +19,7 @@ export interface ActorContext<Type extends ActorType> {
   /** A port of the task, by name. It is closed when the actor ends. */
   port(name: Type['ports']): MessagePort;
   /** Emits a `ConclaveWarning` in the host, unless an actor of the same system has warned of this cause. */
-  readonly warn: (cause: string, message: string, stateKind?: ActorWarning['stateKind']) => void;
+  readonly warn: (cause: string, message: string) => void;
   /** Ends the actor with this error at once, without calling its `stop`. The caller must do nothing more. */
   fail(error: unknown): void;
 }
@@ -48,8 +48,8 @@ export async function serveActor<Type extends ActorType>(
         log: createActorLog(task.logPort),
         isTracing: task.isTracing,
         port: (name) => task.ports[name],
-        warn: (cause, message, stateKind) =>
-          task.controlPort.postMessage({ kind: 'warning', cause, message, stateKind } satisfies ActorWarning),
+        warn: (cause, message) =>
+          task.controlPort.postMessage({ kind: 'warning', cause, message } satisfies ActorWarning),
         fail,
       };
       const serve = (control: Stoppable): void => {

@@ -4,7 +4,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorValue, ThrownError } from '../base/errors/errors.js';
 import type { OutputChannel } from './thread-output.js';
-import type { StateWarning } from '../base/errors/state-warning.js';
 
 /** A row in a table of actors. Each host has its own table, by the actors' file names. */
 export interface ActorType {
@@ -60,7 +59,6 @@ export interface ActorWarning {
   /** The actors of one system warn only once for each cause. */
   readonly cause: string;
   readonly message: string;
-  readonly stateKind: StateWarning['kind'] | undefined;
 }
 
 /** Why an actor ended: it was stopped, killed like kill -9, reported an error, or crashed because of a bug. */

@@ -8,6 +8,7 @@ import { ClusterError, invalid } from '../base/errors/errors.js';
 import { warn } from '../base/errors/warn.js';
 import { refuseUnknown } from '../base/input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
+import { wrapGlobals } from '../definitions/entry-globals.js';
 import { isDefinition } from '../definitions/calls/methods.js';
 import type { SimulationFailure } from './checks/violation.js';
 import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
@@ -149,7 +150,16 @@ export function simulate<Machine extends StateMachine>(options: SimulateOptions<
 export function simulate(given: object): SimulateReport {
   const options = given as SimulateOptions | SimulateDefinitionOptions;
   checkOptions(options);
-  if (hasDefinition(options) && options.calls !== undefined) return simulateCalls(options);
+  if (!hasDefinition(options)) return simulateSeeds(options);
+  const unwrapGlobals = wrapGlobals();
+  try {
+    return options.calls === undefined ? simulateSeeds(options) : simulateCalls(options);
+  } finally {
+    unwrapGlobals();
+  }
+}
+
+function simulateSeeds(options: SimulateOptions | SimulateDefinitionOptions): SimulateReport {
   const { seeds = DEFAULT_SEEDS, from = 1, log } = options;
   const workload = hasDefinition(options) ? new DefinitionWorkload(options) : new UserWorkload(options);
   const common = { workload, checksProgress: false, ...runOptionsOf(options) };

@@ -47,7 +47,7 @@ function start() {
     log,
     client: clients.create(v2),
     /** As by another process, so that no client here learns of it. */
-    upgrade: () => append(must(definition.prepareUpgrade(true), 'an upgrade')),
+    upgrade: () => append(must(definition.prepareUpgrade(true, 0), 'an upgrade')),
     serve: (readOnly: boolean) => {
       const parts = { options: { readOnly }, limits: serviceLimits, stopping: new AbortController().signal };
       const calls = new MachineCalls({ definition: v2, runner } as never, parts as never);

@@ -98,7 +98,7 @@ test('a getter in state() or in the result of migrate() gets a warning with its 
   const definition = Reflect.get(replica, DEFINED) as DefinedMachine;
   const warnings: string[] = [];
   definition.warnWith((_, message) => warnings.push(message.replace(/ is a getter.*/, '')));
-  definition.prepareUpgrade(true);
+  definition.prepareUpgrade(true, 0);
   assert.equal(warnings, ['In state(): state.room.isFull', 'In migrate(): state.size']);
 });
 
@@ -128,7 +128,7 @@ test('native code that cannot see the entries of a draft throws, and a field on 
         'run',
       ),
     ),
-    /^threw: .*not extensible/,
+    /^threw: state\.map\.a is not stored/,
   );
 });
 

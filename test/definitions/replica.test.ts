@@ -137,8 +137,9 @@ test('a restore adds new fields, keeps removed ones, and does not bring back wha
   const before = () => ({ old: 1, deleted: 2, limits: { low: 3 } });
   const replica = define(before, (state) => Reflect.deleteProperty(state, 'deleted'))();
   command(replica, 'run');
-  const after = define(() => ({ added: 4, deleted: 2, limits: { low: 6 } }));
-  const restored = restoredFrom(restoredFrom(replica.snapshot(), after).snapshot(), after);
+  const wider = define(() => ({ added: 4, old: 1, deleted: 2, limits: { low: 6 } }));
+  const narrower = define(() => ({ added: 4, deleted: 2, limits: { low: 6 } }));
+  const restored = restoredFrom(restoredFrom(replica.snapshot(), wider).snapshot(), narrower);
   assert.is(JSON.stringify(restored.state()), '{"added":4,"limits":{"low":3},"old":1}');
 });
 
@@ -153,9 +154,9 @@ test('a restore follows a new order of the fields, and refuses a new nested fiel
 test('an unknown command and a newer format are never skipped', () => {
   for (const name of ['pay', 'toString'])
     assert.throws(() => command(bank(), name), new RegExp(`The log contains the command "${name}"`));
-  const newer = Buffer.from('conclave/3 0\n');
-  assert.throws(() => bank().apply(newer, { index: 1, term: 1 }), /has format 3.*Upgrade/);
-  assert.throws(() => bank().restore(newer), /has format 3.*Upgrade/);
+  const newer = Buffer.from('conclave/4 0\n');
+  assert.throws(() => bank().apply(newer, { index: 1, term: 1 }), /has format 4.*Upgrade/);
+  assert.throws(() => bank().restore(newer), /has format 4.*Upgrade/);
 });
 
 test('a wrong definition is refused with its cause', () => {

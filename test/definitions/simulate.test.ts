@@ -1,5 +1,6 @@
 /** `simulate()` with a definition. With a given list of actions, a failure is not reduced, which saves time. */
 import { ok } from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { z } from 'zod';
@@ -39,16 +40,46 @@ test('an invariant sees the state', () => {
   );
 });
 
-test('a command that reads the real clock is found', () => {
-  const stateMachine = defineStateMachine({ name: 'clock', state: () => ({}), commands: { read: () => Date.now() } });
-  const { failure } = simulate({ ...short, stateMachine, operations: (_, calls) => calls.read() });
-  assert.match(failure?.message ?? '', 'no clock but this.now');
-  assert.match(failure?.message ?? '', /read\(\) returns \d+ on one replica, and returns \d+ on another/);
+test('commands get the clock and the random numbers of their entry, and the test keeps its own', () => {
+  const globals = () => [Date, Date.now, Math.random, Date.prototype.constructor, randomUUID];
+  const before = globals();
+  const stateMachine = defineStateMachine({
+    name: 'clock',
+    state: () => ({ stamps: [] as number[][] }),
+    commands: {
+      stamp({ stamps }) {
+        stamps.push([Date.now() - this.now, new Date().getTime() - this.now, Math.random()]);
+      },
+      identify: () => randomUUID(),
+    },
+  });
+  const { failure, commands } = simulate({
+    ...short,
+    stateMachine,
+    operations: (random, calls) => (random.integer(0, 1) === 0 ? calls.stamp() : calls.identify()),
+    invariants: { 'the clock is this.now': ({ stamps }) => stamps.every(([one, other]) => one === 0 && other === 0) },
+  });
+  assert.is(failure?.message, undefined);
+  assert.equal([commands?.['stamp']?.throws, commands?.['identify']?.successes], [0, 0]);
+  assert.ok(globals().every((each, position) => each === before[position]));
+});
+
+test('a reference to Math.random() that was taken earlier is found, and named as a limit of simulate()', () => {
+  const { random } = Math;
+  const stateMachine = defineStateMachine({ name: 'dice', state: () => ({}), commands: { roll: () => random() } });
+  const { failure } = simulate({ ...short, stateMachine, operations: (_, calls) => calls.roll() });
+  assert.match(failure?.message ?? '', 'simulate() cannot make a reference deterministic that was taken earlier');
+  assert.match(failure?.message ?? '', /roll\(\) returns \S+ on one replica, and returns \S+ on another/);
 });
 
 test('a state that depends on the real clock is reported with its call and its path', () => {
   const commands = { stamp: (state: { at: number }) => void (state.at = Date.now()) };
-  const stateMachine = defineStateMachine({ name: 'clock', state: () => ({ at: 0 }), commands });
+  const stateMachine = defineStateMachine({
+    name: 'clock',
+    state: () => ({ at: 0 }),
+    commands,
+    checkDeterminism: false,
+  });
   const { failure } = simulate({ ...short, stateMachine, operations: (_, calls) => calls.stamp() });
   assert.match(failure?.message ?? '', 'After stamp(), two replicas differ at state.at.');
 });
@@ -381,11 +412,14 @@ test('a simulation gives the warnings that a cluster would give, once each', asy
   const stateMachine = defineStateMachine({
     name: 'scores',
     state: () => ({ scores: new Map<string, number>() }),
-    commands: { reset: (state) => void (state.scores = Object.assign(new Map(), { ann: 1 })) },
+    commands: { reset: (state) => void (state.scores = Object.assign({}, { [Symbol.for('ann')]: 1 }) as never) },
   });
   const warnings = await warningsOf(() => simulate({ stateMachine, operations: (_, { reset }) => reset(), seeds: 2 }));
   assert.is(warnings.length, 1);
-  assert.match(warnings[0] ?? '', /^In the command reset\(\) at log index \d+: state.scores.ann is not stored/);
+  assert.match(
+    warnings[0] ?? '',
+    /^In the command reset\(\) at log index \d+: state.scores has a field that is not stored/,
+  );
 });
 
 test.run();

@@ -84,25 +84,24 @@ test('only a raised version is saved, and under a name that is free', () =>
     assert.is(fs.readFileSync(join(dataDir, 'before-version-4.snapshot'), 'utf8'), 'earlier');
   }));
 
-test('a state that was saved after a differing replay is marked, and the next equal replay saves it again', () =>
+test('a replay that differs saves no former state, and a file that release 1.4.0 has marked is not restored', () =>
   withDataDir(async (dataDir) => {
-    const start = (parameters: string) =>
-      warningsOf(async () =>
-        (await startTestCluster({ ...at(dataDir, 1, 3), stateMachine: ledgerAt(parameters) })).stop(),
-      );
+    const start = async (parameters: string) =>
+      (await startTestCluster({ ...at(dataDir, 1, 3), stateMachine: ledgerAt(parameters) })).stop();
     await withCluster('first', at(dataDir, 1, 3), (cluster) => cluster.client(ledger).add(7));
     removeSnapshots(dataDir);
-    for (let run = 0; run < 2; run += 1)
-      assert.match(String(await start('version=2&refused=7')), 'has changed the state');
-    assert.match(backupsIn(dataDir).join(), /^before-version-2\.snapshot,[^,]*\.replay-differed-\d+$/);
-    await rejects(start(''), { code: 'UnsupportedVersion', message: /before-version-2\.snapshot.*differing replay/ });
+    await rejects(start('version=2&refused=7'), /its replay of the log differs/);
+    assert.equal(backupsIn(dataDir), []);
 
-    for (let run = 0; run < 2; run += 1) assert.equal(await start('version=2'), []);
-    assert.equal(backupsIn(dataDir), ['before-version-2-2.snapshot', 'before-version-2.snapshot']);
-    await rejects(start(''), { code: 'UnsupportedVersion', message: /before-version-2-2\.snapshot\. To go back/ });
-    const restored = join(dataDir, 'restored');
-    await restoreSnapshot(join(dataDir, 'before-version-2-2.snapshot'), restored, { stateMachine: ledger, nodes: 1 });
-    await withCluster('restored', at(restored, 1), async (cluster) =>
+    await start('version=2');
+    const file = join(dataDir, 'before-version-2.snapshot');
+    const restore = () => restoreSnapshot(file, join(dataDir, 'restored'), { stateMachine: ledger, nodes: 1 });
+    fs.writeFileSync(`${file}.replay-differed-4`, '');
+    await rejects(start(''), { code: 'UnsupportedVersion', message: /Do not restore that file.*differing replay/ });
+    await rejects(restore(), { code: 'InvalidArgument', message: /snapshot\.replay-differed-4.*delete the mark/ });
+    fs.rmSync(`${file}.replay-differed-4`);
+    await restore();
+    await withCluster('restored', at(join(dataDir, 'restored'), 1), async (cluster) =>
       assert.equal(await cluster.client(ledger).amounts(), [7]),
     );
   }));

@@ -2,9 +2,8 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startTestCluster, withCluster } from '../support/clusters.js';
+import { equalState, startTestCluster, withCluster } from '../support/clusters.js';
 import { removeSnapshots, withDataDir } from '../support/storage/data-dirs.js';
-import { eventually } from '../support/deadline.js';
 import impure from '../support/machines/impure-machine.js';
 import { moduleOf, v1, v2, v3 } from '../support/machines/till.js';
 import { warningsOf } from '../support/warnings.js';
@@ -72,31 +71,30 @@ test('a cluster in memory starts at the newest version, also on a node that rest
     assert.is(await cluster.client(v3, { node: 2, timeoutMs: 60_000 }).euros(), 4);
   }));
 
-test('each command that reads the clock or a random source gets one warning with its line', async () => {
+test("on a node, commands get their entry's clock and random numbers, also through earlier references", async () => {
   const stateMachine = new URL('../support/machines/impure-machine.js', import.meta.url);
-  const names = ['now', 'date', 'text', 'random', 'uuid', 'values', 'bytes'] as const;
-  const warnings = await warningsOf((soFar) =>
-    withCluster('impure', { stateMachine, compareResults: false }, async (cluster) => {
-      const client = cluster.client(impure);
+  const warnings = await warningsOf(() =>
+    withCluster('impure', { stateMachine }, async (cluster) => {
+      const client = cluster.client(impure, { now: 5_000 });
+      const before = Date.now();
       assert.equal(await client.pure(), [true, true, true, 0]);
-      const before = await client.clock();
-      assert.ok((await client.now()) >= before && (await client.date()) <= Date.now());
-      for (const name of [...names, ...names]) await client[name]();
-      await eventually(() => soFar.length >= names.length, 'the warnings');
+      assert.equal([await client.now(), await client.date(), await client.values()], [5_000, 5_000, 2]);
+      assert.is(await client.text(), String(new Date(5_000)));
+      assert.is.not(await client.random(), await client.random());
+      for (const name of ['uuid', 'bytes', 'integer'] as const)
+        await rejects(client[name](), { message: /would give each replica another value/, stack: /impure-machine/ });
+      assert.ok((await client.clock()) >= before, 'a query has the real clock');
+      await equalState(cluster);
     }),
   );
-  const commands = warnings.map((warning) => /^The command (\w+)\(\) calls .*\n.*impure-machine/.exec(warning)?.[1]);
-  assert.equal(commands.toSorted(), names.toSorted());
-  assert.match(warnings[0] ?? '', /Date\.now\(\).*Use this\.now/);
+  assert.equal(warnings, []);
 
-  const silent = { stateMachine: new URL('?silent', stateMachine), nodes: 1 };
-  const silentWarnings = await warningsOf(() =>
-    withCluster('silent', silent, async (cluster) => {
-      await cluster.client(impure).now();
-      assert.equal(await cluster.client(impure).pure(), [true, true, true, 0]);
-    }),
-  );
-  assert.equal(silentWarnings, []);
+  await withCluster('real', { stateMachine: new URL('?real', stateMachine), nodes: 1 }, async (cluster) => {
+    const client = cluster.client(impure, { now: 5_000 });
+    const before = Date.now();
+    assert.ok((await client.now()) >= before);
+    assert.equal([await client.uuid(), await client.pure()], [36, [true, true, true, 0]]);
+  });
 });
 
 test.run();

@@ -18,7 +18,7 @@ const definedOf = (replica: Replica<object>) => Reflect.get(replica, DEFINED) as
 const headerOf = (bytes: Uint8Array) => Buffer.from(bytes).toString().slice(0, 10);
 
 function upgrade(replica: Replica<object>, isShared = true): Uint8Array {
-  const entry = definedOf(replica).prepareUpgrade(isShared);
+  const entry = definedOf(replica).prepareUpgrade(isShared, 0);
   assert.ok(entry);
   replica.apply(entry, AT);
   return entry;
@@ -36,7 +36,7 @@ test('previous runs until the upgrade, which needs no second entry', () => {
   assert.throws(() => query(replica, 'cents'), /Version 1 .* no query "cents".*upgrade\(\)/);
   upgrade(replica);
   assert.equal([query(replica, 'cents'), command(replica, 'pay', 70)], [7_000, 'threw: over the limit']);
-  assert.is(definedOf(replica).prepareUpgrade(true), null);
+  assert.is(definedOf(replica).prepareUpgrade(true, 0), null);
 });
 
 test('a snapshot needs no previous to be migrated, but a replayed entry does', () => {
@@ -54,7 +54,7 @@ test("a new log starts with its version's own state, unless other processes may 
   upgrade(shared);
   assert.equal([own.state(), shared.state()], [{ cents: 500 }, { cents: 0 }]);
   assert.throws(() => shared.apply(first, AT), /starts a new log/);
-  assert.is(definedOf(v1()).prepareUpgrade(false), null);
+  assert.is(definedOf(v1()).prepareUpgrade(false, 0), null);
 });
 
 test('a migration whose two trials differ is refused, but replays if it is in the log', () => {
@@ -74,7 +74,7 @@ test('an upgrade that keeps a call without its args is refused, but such a versi
   assert.throws(() => upgrade(second()), /refused.*has no args for tip\(\).*Version 1 stays/);
   const upgraded = defineStateMachine({ ...second, args: first.args })();
   upgrade(upgraded);
-  assert.is(definedOf(restoredFrom(upgraded.snapshot(), second)).prepareUpgrade(true), null);
+  assert.is(definedOf(restoredFrom(upgraded.snapshot(), second)).prepareUpgrade(true, 0), null);
 });
 
 test('the hash of a migration covers what migrate returns, but no field that state() adds', () => {
@@ -200,7 +200,7 @@ test('the names of a version are recorded once, and any other command is refused
   const older = first();
   upgrade(older);
   const newer = restoredFrom(older.snapshot(), forgetful);
-  assert.is(definedOf(newer).prepareUpgrade(true), null);
+  assert.is(definedOf(newer).prepareUpgrade(true, 0), null);
   assert.match(String(command(newer, 'reset')), /Version 1 .* has no command "reset".*upgrade\(\)/);
   assert.is(command(older, 'reset'), command(newer, 'reset'));
 });
@@ -210,8 +210,8 @@ test('format 1 stays in force until an upgrade, which needs no new version', () 
   replica.apply(encodeCall('pay', [5], 0, 1), AT);
   assert.is(headerOf(replica.snapshot()), 'conclave/1');
   const same = restoredFrom(replica.snapshot(), v1);
-  assert.is(headerOf(upgrade(same)), 'conclave/2');
-  assert.equal([headerOf(same.snapshot()), definedOf(same).version(), query(same, 'euros')], ['conclave/2', 1, 5]);
+  assert.is(headerOf(upgrade(same)), 'conclave/3');
+  assert.equal([headerOf(same.snapshot()), definedOf(same).version(), query(same, 'euros')], ['conclave/3', 1, 5]);
 });
 
 test('wrong options of versions are refused with the reason', () => {

@@ -50,19 +50,20 @@ onCluster('a process notices a differing result, live and in a replay, and saves
     await rejects(writer.client(till).pay(30), /a typo/);
     const divergence = { index: (await writer.status()).appliedIndex, command: 'pay' };
     await eventually(async () => !(await live.status()).healthy, 'the live process to notice');
-    await using replayed = await connect(etcd, '/differs', 'fixed');
-    for (const replica of [live, replayed]) {
-      assert.equal((await replica.status()).divergence, divergence);
-      assert.is(await replica.client(till).balance(), 70);
-      await rejects(replica.takeSnapshot(), { code: 'InvalidArgument', message: /diverged/ });
-    }
+    await rejects(connect(etcd, '/differs', 'fixed'), {
+      code: 'InvalidArgument',
+      message: /start is refused.*"pay" at log index \d+.*former code.*compareResults: false.*force: true/,
+    });
+    assert.equal((await live.status()).divergence, divergence);
+    assert.is(await live.client(till, { consistency: 'local' }).balance(), 70);
+    await rejects(live.takeSnapshot(), { code: 'InvalidArgument', message: /diverged/ });
+    assert.is((await writer.status()).snapshotIndex, snapshotIndex);
     await using reworded = await connect(etcd, '/differs', 'wording=other');
     await using unchecked = await connect(etcd, '/differs', 'fixed', { compareResults: false });
     for (const replica of [writer, reworded, unchecked]) assert.is((await replica.status()).divergence, undefined);
   });
-  assert.is(warnings.length, 2);
-  assert.match(warnings.join(), /the command "pay" at log index \d+ differs.*previous/);
-  assert.is((await writer.status()).snapshotIndex, snapshotIndex);
+  assert.is(warnings.length, 1);
+  assert.match(warnings.join(), /the command "pay" at log index \d+ has another result.*may be the wrong one/);
 });
 
 onCluster('a process that closes at once has published its results, which are trimmed with the log', async (etcd) => {

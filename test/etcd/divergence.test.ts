@@ -29,10 +29,10 @@ async function add(replica: ConnectedStateMachine, times: number): Promise<void>
 const diverges = (replica: ConnectedStateMachine) =>
   eventually(async () => (await replica.status()).divergence, 'a divergence');
 
-/** Each of the two then has results that differ from those which the other has acknowledged. */
-async function divergeBoth(one: ConnectedStateMachine, other: ConnectedStateMachine): Promise<void> {
-  await Promise.all([add(one, 1), add(other, 1)]);
-  await Promise.all([diverges(one), diverges(other)]);
+/** The writer stays healthy, whichever of the two has the right code. */
+async function diverge(replica: ConnectedStateMachine, writer: ConnectedStateMachine): Promise<void> {
+  await add(writer, 1);
+  await diverges(replica);
 }
 
 onCluster('a diverged controller resigns, and the healthy process saves the snapshots', async (etcd) => {
@@ -52,24 +52,30 @@ onCluster('a diverged controller resigns, and the healthy process saves the snap
   });
 });
 
-onCluster('if all have diverged, the log is still trimmed, until a healthy process can do that', async (etcd) => {
-  const warnings = await warningsOf(async () => {
-    await using one = await connect(etcd, '/all', 'step=1', OFTEN);
-    await using other = await connect(etcd, '/all', 'step=100', OFTEN);
-    await divergeBoth(one, other);
-    const countEntries = async () => (await keysInEtcd(etcd.endpoints[0] ?? '', '/all/entries/')).length;
-    for (let round = 0; round < 2; round += 1) {
-      await add(one, 20);
-      await eventually(async () => (await countEntries()) < 15, 'the log to be trimmed');
-    }
-    await using healthy = await connect(etcd, '/all', 'step=1', { ...OFTEN, compareResults: false });
-    await eventually(async () => {
-      await add(one, 1);
-      const { controller, writer } = await healthy.status();
-      return controller === writer;
-    }, 'the healthy process to lead');
+onCluster('a diverged process refuses all but local reads', async (etcd) => {
+  const refusal = {
+    code: 'InvalidArgument',
+    message: /may be the wrong one.*force: true/,
+    details: { reason: 'diverged', index: 4 },
+  };
+  await warningsOf(async () => {
+    await using replica = await connect(etcd, '/refuses', 'step=1');
+    const watch = replica.watch(score).points();
+    await watch.next();
+    await using writer = await connect(etcd, '/refuses', 'step=100');
+    await diverge(replica, writer);
+    refusal.details.index = (await replica.status()).divergence?.index ?? 0;
+    await rejects(async () => {
+      for await (const points of watch) assert.is(points, 1);
+    }, refusal);
+    await rejects(replica.client(score).add(), refusal);
+    await rejects(replica.client(score).points(), refusal);
+    await rejects(replica.upgrade(), refusal);
+    assert.is(await replica.client(score, { consistency: 'local' }).points(), 1);
+    assert.is(await writer.client(score).points(), 100);
+    // The diverged process has resigned as controller.
+    await eventually(async () => (await writer.status()).healthy, 'a healthy writer');
   });
-  assert.match(warnings.join(), /has diverged, but has saved its state/);
 });
 
 onCluster("force makes a diverged replica's state the prefix's own, once the others have stopped", async (etcd) => {
@@ -78,7 +84,7 @@ onCluster("force makes a diverged replica's state the prefix's own, once the oth
     await using right = await connect(etcd, '/force', 'step=1', { controllerTimeoutMs: 3_000 });
     {
       await using wrong = await connect(etcd, '/force', 'step=100');
-      await divergeBoth(right, wrong);
+      await diverge(right, wrong);
       await rejects(right.takeSnapshot(), { code: 'InvalidArgument', message: /takeSnapshot\(\{ force: true \}\)/ });
       await rejects(right.takeSnapshot({ force: true }), { code: 'InvalidArgument', message: /another process/ });
     }
@@ -86,7 +92,7 @@ onCluster("force makes a diverged replica's state the prefix's own, once the oth
     await right.takeSnapshot({ force: true });
     assert.equal(await keysInEtcd(etcd.endpoints[0] ?? '', '/force/entries/'), []);
     await using later = await connect(etcd, '/force', 'step=1');
-    assert.is(await later.client(score).add(), 3);
+    assert.equal([await later.client(score).add(), await right.client(score).add()], [2, 3]);
     for (const replica of [right, later]) assert.is((await replica.status()).divergence, undefined);
     await right.takeSnapshot();
   });
@@ -98,7 +104,7 @@ onCluster('a force that its caller has aborted accepts no state later', async (e
     await using replica = await connect(etcd, '/aborted', 'step=1', { controllerTimeoutMs: 3_000 });
     {
       await using other = await connect(etcd, '/aborted', 'step=100');
-      await divergeBoth(replica, other);
+      await diverge(replica, other);
     }
     const leads = async (): Promise<boolean> => {
       const { controller, writer } = await replica.status();

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../src/index.js';
 import bank from '../support/machines/bank-machine.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { keysInEtcd, putInEtcd, valuesInEtcd } from '../support/etcd/etcd-gateway.js';
+import { putInEtcd, valuesInEtcd } from '../support/etcd/etcd-gateway.js';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 import { storedKeys } from '../support/machines/stored-bank.js';
 import { moduleOf, v1, v2 } from '../support/machines/till.js';
@@ -50,7 +50,7 @@ onCluster('an empty prefix starts at the version of its first process', async (e
   assert.equal([(await replica.status()).version, await replica.client(v2).refund()], [2, -1]);
 });
 
-onCluster('a prefix keeps format 1 until upgrade(), since its release reads no other', async (etcd) => {
+onCluster('a prefix gets entries of format 2, which release 1.4.0 reads, until upgrade()', async (etcd) => {
   const { endpoint } = await etcd.leader();
   for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/first/${key}`, value);
   const options = optionsAt(etcd, 0, { prefix: '/first', proposalTimeoutMs: 60_000 });
@@ -62,9 +62,9 @@ onCluster('a prefix keeps format 1 until upgrade(), since its release reads no o
     const stored = await valuesInEtcd(endpoint, '/first/');
     return new Set(stored.flatMap(({ value }) => value.toString().match(/conclave\/\d/g) ?? []));
   };
-  assert.equal([...(await formats())], ['conclave/1']);
+  assert.equal([...(await formats())].sort(), ['conclave/1', 'conclave/2']);
   await replica.upgrade();
-  assert.ok((await formats()).has('conclave/2'));
+  assert.ok((await formats()).has('conclave/3'));
 });
 
 onCluster('a watch ends with the error that has ended its replica', async (etcd) => {
@@ -75,26 +75,35 @@ onCluster('a watch ends with the error that has ended its replica', async (etcd)
   await Promise.all([rejects(watch.next(), { code: 'UnsupportedVersion' }), newer.upgrade()]);
 });
 
-onCluster('a diverged process refuses the route, and its upgrade() warns and publishes no hash', async (etcd) => {
-  const options = optionsAt(etcd, 0, { prefix: '/diverged', proposalTimeoutMs: 60_000 });
-  const join = (parameters: string) => connectStateMachine({ ...options, stateMachine: ledgerAt(parameters) });
-  await (await join('')).close();
-  await using right = await join('version=2');
-  const warnings = await warningsOf(async () => {
-    await using wrong = await join('version=2&refused=1');
-    await right.client(ledger).add(1);
-    await eventually(async () => (await wrong.status()).divergence, 'the divergence');
-    await withService({ name: 'ledger', definition: ledger, runner: wrong }, {}, async (service) =>
-      assert.match((await ask(service, 'POST /v1/upgrade')).text, 'Nothing was upgraded'),
-    );
-    assert.is((await wrong.status()).version, 1);
-    await wrong.upgrade();
-  });
-  assert.match(warnings.join(), /First query each process.*restart.*upgrade\(\) was called in a diverged process/);
-  assert.not.match(String(await keysInEtcd(etcd.endpoints[0] ?? '', '/diverged/result-hashes/')), 'migration');
-  assert.equal(await right.client(ledger).amounts(), [1]);
-  const { version, divergence } = await right.status();
-  assert.equal([version, divergence], [2, undefined]);
-});
+onCluster(
+  'a diverged process refuses calls and upgrades with 503, is not ready, and serves local reads',
+  async (etcd) => {
+    const options = optionsAt(etcd, 0, { prefix: '/diverged', proposalTimeoutMs: 60_000 });
+    const join = (parameters: string) => connectStateMachine({ ...options, stateMachine: ledgerAt(parameters) });
+    await (await join('')).close();
+    await using right = await join('version=2');
+    const warnings = await warningsOf(async () => {
+      await using wrong = await join('version=2&refused=1');
+      await wrong.status();
+      await right.client(ledger).add(1);
+      await eventually(async () => (await wrong.status()).divergence, 'the divergence');
+      await withService({ name: 'ledger', definition: ledger, runner: wrong }, {}, async (service) => {
+        for (const route of ['POST /v1/upgrade', 'POST /v1/calls/add', 'POST /v1/calls/amounts', 'GET /readyz']) {
+          const { status, text } = await ask(service, route);
+          assert.match(`${route}: ${status} ${text}`, /: 503 .*diverged/);
+        }
+        for (const route of [
+          'POST /v1/calls/amounts?consistency=local',
+          'GET /v1/calls?consistency=local',
+          'GET /v1/state',
+        ])
+          assert.is((await ask(service, route)).status, 200, route);
+      });
+    });
+    assert.is(warnings.length, 1);
+    const { version, divergence } = await right.status();
+    assert.equal([version, divergence], [1, undefined]);
+  },
+);
 
 test.run();

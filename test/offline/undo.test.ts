@@ -65,7 +65,10 @@ test('an empty source is refused unless the other nodes are damaged, and a repai
     await recover(dataDir, from(2));
     await rejects(recover(dataDir, from(1)), { code: 'InvalidArgument', message: /node 2 has entries up to/ });
     await repair(dataDir);
-    assert.is(setAside(), 'cluster.json.old node-1.old node-2.old node-2.old.1 node-3.old node-3.old.2');
+    assert.is(
+      setAside(),
+      'cluster.json.old node-1.old node-2.old node-2.old.1 node-3.old node-3.old.2 result-hashes.old',
+    );
     damageLog(dataDir, 2);
     assert.is((await recover(dataDir, from(1))).keptIndex, 0);
   }));

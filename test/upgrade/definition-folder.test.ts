@@ -2,10 +2,11 @@
  * The folders of a definition that releases have written, with `write-definition-folder.ts`. Their snapshots cover one
  * command. The log after them has a switch to version 2, and another command.
  */
+import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
-import { equalState, withCluster } from '../support/clusters.js';
+import { equalState, startTestCluster, withCluster } from '../support/clusters.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { warningsOf } from '../support/warnings.js';
@@ -39,22 +40,20 @@ for (const commit of ['e3119a39', '8f973b3e', WITH_HASHES]) {
 
 test('its recorded hashes still expose a changed command, and a changed migration', async () => {
   const replay = (change: string) => open(WITH_HASHES, `version=2&${change}`, (cluster) => cluster.waitForHealthy());
-  assert.match(String(await replay('refused=2')), /"add" at log index \d+ differs/);
-  assert.match(String(await replay('skewed')), /"migrate"/);
+  await rejects(replay('refused=2'), /"add" at log index \d+ has another result/);
+  await rejects(replay('skewed'), /"migrate"/);
 });
 
 // 95c717c8 wrote this folder with its own immer: one node, a call of `remove(1)` that threw, and no snapshot.
-test('a command that threw with the immer of 1.2.0 succeeds in a replay, which is reported', () =>
+test('a command that threw with the immer of 1.2.0 succeeds in a replay, which must be accepted', () =>
   withDataDir(async (dataDir) => {
     restoreFiles(readFixture('board-95c717c8') as KeptFile[], dataDir);
     const stateMachine = new URL('../definitions/board-machine.js', import.meta.url);
-    const warnings = await warningsOf(() =>
-      withCluster('board', { dataDir, stateMachine, proposalTimeoutMs: 60_000 }, async (cluster) => {
-        assert.equal(await cluster.client(board).cards(), [{ id: 2 }]);
-        assert.is((await cluster.status()).stateWarnings?.[0]?.kind, 'replayDiffers');
-      }),
+    const options = { dataDir, stateMachine, proposalTimeoutMs: 60_000 };
+    await rejects(startTestCluster(options), /"remove" at log index \d+ has another result/);
+    await withCluster('board', { ...options, compareResults: false }, async (cluster) =>
+      assert.equal(await cluster.client(board).cards(), [{ id: 2 }]),
     );
-    assert.match(warnings.join(), /"remove" at log index \d+ differs/);
   }));
 
 test.run();

@@ -4,10 +4,9 @@
  */
 export const ADVICE = {
   compareResults: 'If the results differ on purpose, set compareResults: false.',
-  forceSnapshot:
-    'If corrected code still differs from the results in the log, stop all other processes, and call takeSnapshot({ force: true }) in the one whose state is right.',
+  startUncompared: 'start once with compareResults: false',
+  forceSnapshot: 'If it is right, stop all other processes, and call takeSnapshot({ force: true }) in this one.',
   forceMethod: 'takeSnapshot({ force: true })',
-  compareStates: 'Compare their states with conclave verify, or cluster.verify().',
   proposalTimeout: 'Keep less in the state, or set a larger proposalTimeoutMs.',
   maxPendingCalls: 'set maxPendingCalls to',
   startTimeout: 'Set a larger startTimeoutMs to allow more time.',
@@ -18,6 +17,7 @@ export const ADVICE = {
   restartBroker: 'Use restart().',
   upgrade: 'Call upgrade()',
   upgradeForDrafts: 'Inherit from a copy() of the draft, or call upgrade().',
+  upgradeForInputs: 'New commands get deterministic values: in a data folder at once, and on etcd after upgrade().',
   /** It is part of a logged result, so it must not change. */
   upgradeForCommand: 'A new command needs a higher version, and on etcd a call of upgrade().',
 } as const;

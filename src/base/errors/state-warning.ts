@@ -1,8 +1,8 @@
 /** The warnings that a status keeps. Types only. */
 
-/** A sign that the replicated state is not what was acknowledged, or may not stay so. */
+/** A difference between the nodes' states that `verify()` has found. */
 export interface StateWarning {
-  readonly kind: 'replayDiffers' | 'snapshotsDiffer' | 'moduleEdited' | 'inheritedKey';
+  readonly kind: 'snapshotsDiffer';
   /** What was found, and the remedy. */
   readonly message: string;
 }

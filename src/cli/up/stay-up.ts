@@ -1,6 +1,7 @@
 /** Keeps a started `up` running until Ctrl-C, the end of its handle, or the limit of `--exit-when-unready`. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../base/errors/errors.js';
+import { isEtcd } from '../../etcd/is-etcd.js';
 import { checkReadiness, isMigrating } from '../../service/readiness.js';
 import { handleOf, type Servable, type ServedHandle } from '../../service/served.js';
 import { asSentence } from '../../base/text/words.js';
@@ -32,7 +33,9 @@ async function probe(handle: ServedHandle): Promise<{ readiness: Readiness; reas
   try {
     const status = await handle.status();
     const reason = checkReadiness(status);
-    if (reason === null) return { readiness: 'ready', reason: '' };
+    // A diverged process may hold the only right state, which would end with it.
+    if (reason === null || (isEtcd(status) && status.divergence !== undefined))
+      return { readiness: 'ready', reason: '' };
     return { readiness: isMigrating(status) ? 'migrating' : 'unready', reason };
   } catch (error) {
     return { readiness: 'unready', reason: messageOf(error) };

@@ -29,8 +29,8 @@ export interface ClusterStorage {
   unlistNode?(id: number): void;
   /** Call it once the node's threads have ended. */
   removeNode(system: FolderSystem, id: number): Promise<void>;
-  /** The warning for stored snapshots that differ. Call it before `open`, with which a node may adopt another's. */
-  compareSnapshots?(): Promise<string | null>;
+  /** Sets aside the snapshots that differ from the chosen node's, and returns the warning. Call it before `open`. */
+  unifySnapshots?(): Promise<string | null>;
   /** Closes the data folder to earlier releases. The metadata's is closed when it is opened. Throws `StorageFailed`. */
   allowNewestRules?(): void;
   filesOf(member: Member): NodeFiles;

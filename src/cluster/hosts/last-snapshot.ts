@@ -1,4 +1,5 @@
 /** The snapshot of a definition at a clean stop, in a data folder or on etcd. */
+import { isRefusedReplay } from '../../consensus/state-machine/result-difference.js';
 import { FAILED_SNAPSHOT } from '../../consensus/state-machine/snapshot-not-saved.js';
 import { isUnsupportedVersion } from '../../consensus/state-machine/state-machine.js';
 import { ClusterError, messageOf } from '../../base/errors/errors.js';
@@ -22,7 +23,7 @@ export async function saveLastSnapshot(
     const hasEnded = error instanceof ClusterError && error.code === 'Stopped';
     const cause = hasEnded ? endError('the store', await store.ended) : error;
     // This code could not read the stored data, which the start or `ended` reports.
-    if (isUnsupportedVersion(cause)) return;
+    if (isUnsupportedVersion(cause) || (cause instanceof ClusterError && isRefusedReplay(cause))) return;
     system.warnOnce(
       FAILED_SNAPSHOT,
       'The state machine may have stopped without a snapshot of its last writes. Nothing is lost, but the next start ' +

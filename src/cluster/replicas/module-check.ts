@@ -1,26 +1,27 @@
-/** Notices that the module of a definition was edited while its cluster runs. Each node loads it at its own start. */
+/** Keeps the nodes of a definition on one code. Each node loads the module at its own start, perhaps after an edit. */
 import { readFileSync } from 'node:fs';
-import type { Warn } from '../../consensus/state-machine/state-machine.js';
+import { invalid } from '../../base/errors/errors.js';
 import { sourceFileOf } from '../../runtime/user-module.js';
-import { ADVICE } from '../../base/errors/advice.js';
 
 export class ModuleCheck {
   readonly #module: string;
-  readonly #original: Buffer | null;
+  /** What the running nodes have loaded. */
+  #loaded: Buffer | null;
 
   constructor(module: string) {
     this.#module = module;
-    this.#original = this.#read();
+    this.#loaded = this.#read();
   }
 
-  /** Call it when a node starts later than the cluster. */
-  warnIfEdited(node: number, warn: Warn): void {
-    if (this.#original === null || this.#read()?.equals(this.#original) !== false) return;
-    warn(
-      `an edited module on node ${node}`,
-      `Node ${node} has loaded ${sourceFileOf(new URL(this.#module))}, which has changed since the cluster started, so the nodes can diverge. ` +
-        `${ADVICE.compareStates} If they are equal, stop the whole cluster and start it again.`,
-      'moduleEdited',
+  /** Call it before a later start of a node changes any file. While no node runs, the code can be corrected. */
+  checkStart(isAnyRunning: boolean): void {
+    const present = this.#read();
+    if (!isAnyRunning) this.#loaded = present;
+    if (this.#loaded === null || present === null || present.equals(this.#loaded)) return;
+    throw invalid(
+      `No node can start, since ${sourceFileOf(new URL(this.#module))} has changed, and the running nodes have its former code. ` +
+        'Undo the edit, or stop all nodes before you start any.',
+      { reason: 'moduleEdited' },
     );
   }
 

@@ -12,11 +12,10 @@ export class VerifiedState {
     else if (equal === true && skipped.length === 0 && index >= (this.#difference?.index ?? 0)) this.#difference = null;
   }
 
-  /** Adds nothing if the start has found a difference already, whose warning stays. */
-  addTo(warnings: readonly StateWarning[]): StateWarning[] {
-    const difference = this.#difference;
-    if (difference === null || warnings.some(({ kind }) => kind === 'snapshotsDiffer')) return [...warnings];
-    const message = `The nodes' states were compared: ${describeStateDifference(difference)}. ${RECOVER_FROM_NODE}`;
-    return [...warnings, { kind: 'snapshotsDiffer', message }];
+  /** The field of the status, which is absent without a difference. */
+  describe(): { stateWarnings?: StateWarning[] } {
+    if (this.#difference === null) return {};
+    const message = `The nodes' states were compared: ${describeStateDifference(this.#difference)}. ${RECOVER_FROM_NODE}`;
+    return { stateWarnings: [{ kind: 'snapshotsDiffer', message }] };
   }
 }

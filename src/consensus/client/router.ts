@@ -4,6 +4,7 @@
  * Each attached client has a router of its own.
  */
 import type { ParkedRead } from '../engine.js';
+import { refuseDivergedCall, type ResultDifference } from '../state-machine/result-difference.js';
 import type { StateMachineError } from '../state-machine/state-machine.js';
 import { assert } from '../../base/errors/assert.js';
 import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../../base/errors/errors.js';
@@ -51,6 +52,8 @@ export interface RouterOptions extends Pick<LoadHost, 'maxPendingCalls' | 'round
   readonly describeLostMajority?: (timeoutMs?: number) => LostMajority | null;
   /** The failure of the user's state machine that has ended this node, if any. */
   readonly crashOf?: (nodeId: number) => StateMachineError | null;
+  /** Called when the replica of a process on etcd has found that it differs from another. */
+  readonly onDiverged?: (difference: ResultDifference) => void;
   /** Absent in an attached client, whose errors no user sees. */
   readonly callSites?: CallSites;
   readonly onWritten?: OnSuccess;
@@ -93,6 +96,7 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   #ended: 'stopped' | 'leaderLost' | null = null;
   #stopReason = stopped;
   #machineError: StateMachineError | null = null;
+  #divergence: ResultDifference | null = null;
 
   /** `clock` paces the batches. Deadlines always use real time. */
   constructor(options: RouterOptions, extend: (host: ExtensionHost) => Extension, clock: Clock = REAL_CLOCK) {
@@ -318,6 +322,7 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     if (call.signal?.aborted === true) return this.neverSent('Aborted');
     if (local) return null;
     if (this.#ended === 'leaderLost') return leaderLostForGood();
+    if (this.#divergence !== null) return refuseDivergedCall(this.#divergence);
     return this.#machineError && machineFailed(this.#machineError);
   }
 
@@ -377,9 +382,23 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     if (message.kind === 'packedAnswers') this.#receiveFromStore(link, this.extension.unpack(message));
     else if (message.kind === 'answers') this.#proposals.answered(message.runs);
     else if (message.kind === 'readAnswers' || message.kind === 'parkedAnswers') this.#reads.received(link, message);
+    else if (message.kind === 'divergence') this.#setDivergence(message.difference);
     else if (message.kind === 'answerPiece') this.#reads.receivedPiece(link, message);
     else if (message.kind === 'timesAllowed') this.writesTimes = true;
     else this.extension.received(message);
+  }
+
+  /** A write that was sent ends with `OutcomeUnknown`, since the other processes apply it. */
+  #setDivergence(difference: ResultDifference | null): void {
+    this.#divergence = difference;
+    if (difference === null || this.#ended !== null) return;
+    const refusal = (): ClusterError => refuseDivergedCall(difference);
+    this.#proposals.endAll(
+      refusal,
+      ({ code, message, details }) => new ClusterError(code, `${refusal().message} ${message}`, details),
+    );
+    this.#reads.endAll(refusal, false);
+    this.options.onDiverged?.(difference);
   }
 
   async #now(signal: AbortSignal | undefined): Promise<number> {

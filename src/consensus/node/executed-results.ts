@@ -16,9 +16,13 @@ export function executedAmong(runs: readonly EntryRun[], results: readonly Resul
   return executed;
 }
 
-/** A definition's result is an object only if its command threw. Versions of Node word their errors differently. */
-export function hashDefinedResult(result: unknown): number {
-  return hashResult(typeof result === 'object' ? { ...result, message: undefined, fields: undefined } : result);
+/**
+ * The stored hash of a definition's entry in the present batch: of its result, and of its writes. A result is an object
+ * only if its command threw. Versions of Node word their errors differently.
+ */
+export function hashDefinedEntry({ index, result }: Result, definition: DefinedMachine): number {
+  const compared = typeof result === 'object' ? { ...result, message: undefined, fields: undefined } : result;
+  return hashResult(compared) ^ (definition.writeHashAt(index) ?? 0);
 }
 
 /** Null if the runs lack that entry, or if it is not a command of the definition. */

@@ -18,7 +18,7 @@ import type { ReplicatedState } from '../state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../state-machine/read-queue.js';
 import type { HostedStateMachine } from '../state-machine/state-machine.js';
-import { DIVERGED_SNAPSHOT } from '../state-machine/snapshot-not-saved.js';
+import { refuseSnapshot } from '../state-machine/snapshot-not-saved.js';
 import { WatchedQueries } from '../state-machine/watched-queries.js';
 import type { SnapshotStore } from '../storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
@@ -84,8 +84,6 @@ export interface NodeStoreOptions extends Hosted {
   readonly checksResults?: boolean;
   /** Where a definition's results are recorded, so that a replay can be compared with them. */
   readonly resultFile?: ResultFile | undefined;
-  /** The log indexes of the backups that were saved after a differing replay. */
-  readonly markedIndexes?: readonly number[] | undefined;
   readonly isTracing: boolean;
   readonly meters?: MetadataStoreMeters;
 }
@@ -139,10 +137,7 @@ export class NodeStore {
     this.#state = state;
     this.#isHostAwaitingTimes = options.snapshotTarget.kind === 'sharedLog';
     this.#resent = new ResentWrites(state);
-    this.captures = new StateCaptures(state, options.machine, {
-      indexes: options.markedIndexes ?? [],
-      isEqual: () => this.#checks.isReplayEqual,
-    });
+    this.captures = new StateCaptures(state, options.machine);
     const watching = { machine: options.machine, appliedIndex: () => state.appliedIndex, now: () => shell.now() };
     this.#watchedQueries = options.machine.definition === undefined ? null : new WatchedQueries(watching);
     this.#meters = meters;
@@ -151,7 +146,11 @@ export class NodeStore {
       definition: options.machine.definition,
       checksResults: options.checksResults === true,
       resultFile: options.resultFile,
-      setDivergence: (refusal) => this.snapshots.setDivergence(refusal),
+      setDivergence: (difference) => {
+        this.snapshots.setDivergence(difference && refuseSnapshot(difference));
+        // On the port of the results, so that the host acknowledges none that follows.
+        options.postHost({ kind: 'divergence', difference });
+      },
     });
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
     this.#maxUnsplitEntries = options.maxUnsplitEntries;
@@ -178,6 +177,16 @@ export class NodeStore {
 
   get resultDifference(): ResultDifference | null {
     return this.#checks.difference;
+  }
+
+  /**
+   * Call it once a start has applied the log. If that replay is confirmed, it is saved like a write, so that the next
+   * start may have changed code.
+   */
+  saveConfirmedReplay(): void {
+    if (!this.#checks.isReplayConfirmed) return;
+    this.snapshots.suspend(false);
+    this.snapshots.written(this.#machine.definition?.lastWriteIndex() ?? 0, false);
   }
 
   areRulesInForce(): boolean {
@@ -208,7 +217,6 @@ export class NodeStore {
         return;
       case 'snapshotSaved':
         this.snapshots.savedInSharedLog(message.index, message.bytes);
-        if (message.isOwn && this.resultDifference !== null) this.#shell.warn('diverged snapshot', DIVERGED_SNAPSHOT);
         return;
       case 'snapshotFailed':
         this.snapshots.failedInSharedLog(message.index, toClusterError(message.error));

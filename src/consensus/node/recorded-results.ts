@@ -1,5 +1,5 @@
 /**
- * The hashes of a definition's acknowledged results in a data folder. A slot of the file has two little-endian 32-bit
+ * The hashes of a definition's acknowledged commands in a data folder. A slot of the file has two little-endian 32-bit
  * integers: the hash, and a checksum of that hash and of its entry's index, session and sequence. Sessions are random,
  * so a slot that is torn, or that was written for another entry, fails its checksum and counts as missing.
  */
@@ -9,12 +9,14 @@ import type { ResultDifference } from '../state-machine/result-difference.js';
 import { hashResult } from '../state-machine/result-hash.js';
 import type { DefinedMachine } from '../state-machine/state-machine.js';
 import { SLOT_BYTES, type ResultFile } from '../storage/result-file.js';
-import { commandAt, executedAmong, hashDefinedResult } from './executed-results.js';
+import { commandAt, executedAmong, hashDefinedEntry } from './executed-results.js';
 
 const CHECKSUM_OFFSET = 4;
 
 /** Both methods take entries that the definition has just applied, and their results. */
 export class RecordedResults {
+  /** False once `compare` has met an entry without a hash of its writes, whose replay is therefore unchecked. */
+  isComplete = true;
   readonly #file: ResultFile;
   readonly #definition: DefinedMachine;
 
@@ -48,6 +50,7 @@ export class RecordedResults {
       const offset = (index - firstIndex) * SLOT_BYTES;
       const hash = slots.getInt32(offset, true);
       const isRecorded = slots.getInt32(offset + CHECKSUM_OFFSET, true) === this.#checksumOf(each, hash);
+      this.isComplete &&= isRecorded && this.#definition.writeHashAt(index) !== null;
       if (isRecorded && hash !== this.#hashOf(each))
         return { index, command: this.#isMigration(index) ? 'migrate' : commandAt(runs, index, this.#definition) };
     }
@@ -55,9 +58,9 @@ export class RecordedResults {
   }
 
   /** An upgrade's result is only the version, so what `migrate` has returned takes its place. */
-  #hashOf({ index, result }: Result): number {
+  #hashOf(executed: Result): number {
     const migration = this.#definition.lastMigration();
-    return migration?.index === index ? migration.hash : hashDefinedResult(result);
+    return migration?.index === executed.index ? migration.hash : hashDefinedEntry(executed, this.#definition);
   }
 
   /** Only the last migration of a batch is known. The slot of an earlier one must then count as missing. */

@@ -10,7 +10,7 @@ import type { DefinedMachine } from '../state-machine/state-machine.js';
 import type { ResultDifference } from '../state-machine/result-difference.js';
 import { RECORDED_RESULTS } from '../state-machine/machine-record.js';
 import { ResultComparison } from '../state-machine/result-comparison.js';
-import { commandAt, executedAmong, hashDefinedResult } from './executed-results.js';
+import { commandAt, executedAmong, hashDefinedEntry } from './executed-results.js';
 
 /** Entries of other processes are kept up to twice these limits, to name the command of a late hash. */
 const KEPT_BYTES = 4 * 1024 * 1024;
@@ -31,6 +31,8 @@ export class ResultCheck {
   #comparison = new ResultComparison();
   /** The results here whose acknowledged hash has not arrived, by log index and in order. */
   readonly #uncompared = new Set<number>();
+  /** Whether an entry can no longer be compared, or has no hash of its writes. */
+  #hasGaps = false;
   #acceptedIndex = 0;
   /** The acknowledged hashes of entries that are not applied yet, by log index. */
   readonly #expected = new Map<number, number>();
@@ -49,26 +51,35 @@ export class ResultCheck {
     return this.#difference;
   }
 
+  /** Whether all entries so far have had an equal hash, which covers their writes. */
+  get isConfirmed(): boolean {
+    return this.#difference === null && !this.#hasGaps && this.#uncompared.size === 0;
+  }
+
   /** `isOwn`: this process has appended these entries. */
   applied(runs: readonly EntryRun[], results: readonly Result[], isOwn: boolean): void {
-    const hashOf = this.#options.definition === undefined ? hashResult : hashDefinedResult;
-    const hashes: ResultHashes = executedAmong(runs, results).map(({ index, result }) => [index, hashOf(result)]);
+    const { definition } = this.#options;
+    const hashes: ResultHashes = executedAmong(runs, results).map((each) => [
+      each.index,
+      definition === undefined ? hashResult(each.result) : hashDefinedEntry(each, definition),
+    ]);
     const migrations = this.#migrationAmong(hashes);
     if (isOwn) {
-      // The migration of a diverged state would make every correct process count as diverged.
-      if (hashes.length > 0) this.#options.publish(this.#difference === null ? [...migrations, ...hashes] : hashes);
+      // A diverged process acknowledges nothing, and its hashes would make every correct one count as diverged.
+      if (hashes.length > 0 && this.#difference === null) this.#options.publish([...migrations, ...hashes]);
       return;
     }
     for (const [index, hash] of migrations) this.#compareMigration(index, hash);
-    if (this.#options.definition !== undefined) this.#keep(runs);
+    if (definition !== undefined) this.#keep(runs);
     for (const [index, hash] of hashes) {
+      this.#hasGaps ||= definition?.writeHashAt(index) === null;
       this.#comparison.add(Side.here, index, hash);
       const expected = this.#expected.get(index);
       if (expected === undefined) this.#uncompared.add(index);
       else this.#compare(index, expected);
     }
     // Not every writer publishes hashes.
-    if (this.#uncompared.size > RECORDED_RESULTS) this.#uncompared.clear();
+    if (this.#uncompared.size > RECORDED_RESULTS) this.stopAwaiting(Number.POSITIVE_INFINITY);
   }
 
   acknowledged(hashes: ResultHashes, appliedIndex: number): void {
@@ -81,11 +92,12 @@ export class ResultCheck {
 
   /** Whether a hash may still show that the state at this index has diverged. */
   awaitsHashes(index: number): boolean {
-    const [first = Number.POSITIVE_INFINITY] = this.#uncompared;
-    return first <= index;
+    const [first] = this.#uncompared;
+    return first !== undefined && first <= index;
   }
 
   stopAwaiting(index: number): void {
+    this.#hasGaps ||= this.awaitsHashes(index);
     for (const each of this.#uncompared) if (each <= index) this.#uncompared.delete(each);
   }
 

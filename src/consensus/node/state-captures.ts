@@ -11,27 +11,13 @@ import type { CapturedState, HostedStateMachine } from '../state-machine/state-m
 import { must } from '../../base/errors/assert.js';
 import type { CaptureControl, CaptureForm, CaptureProgress } from '../ports/messages.js';
 
-/** The states that a replay must capture on its way. */
-export interface ReplayPlan {
-  readonly indexes: readonly number[];
-  /** Whether the replay has given the acknowledged results so far. Otherwise its state is not captured. */
-  readonly isEqual: () => boolean;
-}
-
-const NO_PLAN: ReplayPlan = { indexes: [], isEqual: () => false };
-
 export class StateCaptures implements CaptureControl {
   readonly #state: Pick<ReplicatedState, 'appliedIndex' | 'capture'>;
   readonly #machine: HostedStateMachine;
   readonly #planned = new Map<string, AgreedIndex>();
   readonly #captured = new Map<string, Record<CaptureForm, Iterator<Uint8Array>>>();
-  /** By log index. Null until the replay has reached it. */
-  readonly #replayed: Map<number, ReturnType<ReplicatedState['capture']> | null>;
-  readonly #isReplayEqual: () => boolean;
 
-  constructor(state: Pick<ReplicatedState, 'appliedIndex' | 'capture'>, machine: HostedStateMachine, replay = NO_PLAN) {
-    this.#replayed = new Map(replay.indexes.map((index) => [index, null]));
-    this.#isReplayEqual = replay.isEqual;
+  constructor(state: Pick<ReplicatedState, 'appliedIndex' | 'capture'>, machine: HostedStateMachine) {
     this.#state = state;
     this.#machine = machine;
   }
@@ -40,13 +26,6 @@ export class StateCaptures implements CaptureControl {
     const captured = this.#state.capture();
     this.#keep(id, captured);
     return captured.description;
-  }
-
-  claimReplayed(id: string, index: number): SnapshotDescription | null {
-    const captured = this.#replayed.get(index) ?? null;
-    this.#replayed.delete(index);
-    if (captured !== null) this.#keep(id, captured);
-    return captured?.description ?? null;
   }
 
   plan(id: string, agreedIndex: SharedArrayBuffer): void {
@@ -71,11 +50,11 @@ export class StateCaptures implements CaptureControl {
 
   /** Splits entries that are about to be applied at each planned index. Call `captureDue` before each part. */
   split(runs: readonly EntryRun[]): (readonly EntryRun[])[] {
-    if (this.#planned.size + this.#replayed.size === 0) return [runs];
+    if (this.#planned.size === 0) return [runs];
     const { firstIndex } = must(runs[0], 'a run');
     const lastIndex = lastIndexOf(must(runs.at(-1), 'a run'));
     const agreedIndexes = Array.from(this.#planned.values(), (agreed) => agreed.raise(lastIndex));
-    for (const index of [...agreedIndexes, ...this.#replayed.keys()])
+    for (const index of agreedIndexes)
       if (index !== null && firstIndex <= index && index < lastIndex)
         return splitRuns(runs, index).flatMap((part) => this.split(part));
     return [runs];
@@ -83,8 +62,6 @@ export class StateCaptures implements CaptureControl {
 
   captureDue(): void {
     const { appliedIndex } = this.#state;
-    if (this.#replayed.get(appliedIndex) === null && this.#isReplayEqual())
-      this.#replayed.set(appliedIndex, this.#state.capture());
     for (const [id, agreed] of this.#planned) {
       if (agreed.raise(appliedIndex) !== appliedIndex) continue;
       this.#planned.delete(id);

@@ -2,15 +2,13 @@
  * Compares a store's results with those that were acknowledged: by other processes of a shared log, or before a start
  * from a data folder. It holds back snapshots while they could make a wrong state permanent.
  */
-import type { ClusterError } from '../../base/errors/errors.js';
 import type { ResultHashes, StoreToEngine } from '../engine.js';
 import type { EntryRun } from '../raft/entries.js';
 import type { Result } from '../state-machine/envelope.js';
-import type { ResultDifference } from '../state-machine/result-difference.js';
-import { adviseOnDifference, refuseSnapshot } from '../state-machine/snapshot-not-saved.js';
-import type { DefinedMachine, Warn } from '../state-machine/state-machine.js';
+import { refuseReplay, type ResultDifference } from '../state-machine/result-difference.js';
+import type { DefinedMachine } from '../state-machine/state-machine.js';
 import type { ResultFile } from '../storage/result-file.js';
-import { ReplayCheck } from './replay-check.js';
+import { RecordedResults } from './recorded-results.js';
 import { ResultCheck } from './result-check.js';
 import type { StoreShell } from './store-shell.js';
 
@@ -23,50 +21,57 @@ export interface StoreChecksOptions {
   readonly definition: DefinedMachine | undefined;
   readonly checksResults: boolean;
   readonly resultFile: ResultFile | undefined;
-  /** Gets the refusal of further snapshots, or null once they are allowed again. */
-  readonly setDivergence: (refusal: ClusterError | null) => void;
+  /** Gets the first difference from another process, or null once the user has accepted this state. */
+  readonly setDivergence: (difference: ResultDifference | null) => void;
 }
 
 export class StoreChecks {
   readonly #shell: StoreShell;
   readonly #options: StoreChecksOptions;
   readonly #results: ResultCheck | null;
-  readonly #replay: ReplayCheck | null;
+  readonly #recorded: RecordedResults | null;
   /** The first chunk of a snapshot whose results are not all compared yet, and until when hashes may still come. */
   #heldChunk: Chunk | null = null;
   #hashesDueAt = 0;
 
   constructor(shell: StoreShell, options: StoreChecksOptions) {
     const { definition, resultFile: file } = options;
-    const warn: Warn = (...warning) => shell.warn(...warning);
     this.#shell = shell;
     this.#options = options;
     this.#results = options.checksResults ? this.#openResultCheck() : null;
-    this.#replay = file === undefined || definition === undefined ? null : new ReplayCheck({ file, definition, warn });
+    this.#recorded = file === undefined || definition === undefined ? null : new RecordedResults(file, definition);
   }
 
   get difference(): ResultDifference | null {
     return this.#results?.difference ?? null;
   }
 
-  /** False also if no replay is compared. */
-  get isReplayEqual(): boolean {
-    return this.#replay?.hasDiffered === false;
+  /** Whether each replayed command has had an equal hash of its result and its writes. */
+  get isReplayConfirmed(): boolean {
+    return this.#recorded?.isComplete ?? this.#results?.isConfirmed ?? false;
   }
 
   /**
    * A snapshot would keep a start with the right code from replaying these entries. The replay must end first, since
-   * only a late result may show what an early command has changed.
+   * only a late hash may show what an early command has changed.
    */
   isReplayInDoubt(appliedIndex: number, replayEnd: number): boolean {
-    const isCompared = this.#options.definition !== undefined && (this.#replay ?? this.#results) !== null;
-    return (isCompared && appliedIndex < replayEnd) || this.#replay?.hasDiffered === true;
+    const isCompared = this.#options.definition !== undefined && (this.#recorded ?? this.#results) !== null;
+    return isCompared && appliedIndex < replayEnd;
   }
 
-  /** `isOwn`: this store acknowledges these entries. */
+  /**
+   * `isOwn`: this store acknowledges these entries. Throws if the replay of a data folder differs. That ends the store
+   * before it has served or saved anything of that state.
+   */
   applied(runs: readonly EntryRun[], results: readonly Result[], isOwn: boolean, replayEnd: number): void {
     this.#results?.applied(runs, results, isOwn);
-    this.#replay?.applied(runs, results, isOwn, replayEnd);
+    if (isOwn) this.#recorded?.record(runs, results);
+    else if (this.#recorded !== null && (runs[0]?.firstIndex ?? 0) <= replayEnd) {
+      const replayed = results.filter(({ index }) => index <= replayEnd);
+      const difference = this.#recorded.compare(runs, replayed);
+      if (difference !== null) throw refuseReplay(difference, 'folder');
+    }
   }
 
   /** Call it after a batch of another process. */
@@ -115,10 +120,7 @@ export class StoreChecks {
     return new ResultCheck({
       definition: this.#options.definition,
       publish: (hashes) => this.#shell.postNode({ kind: 'resultHashes', hashes }),
-      found: (difference) => {
-        this.#options.setDivergence(refuseSnapshot(difference));
-        this.#shell.warn('result difference', adviseOnDifference(difference));
-      },
+      found: this.#options.setDivergence,
     });
   }
 }

@@ -108,11 +108,18 @@ export type StoreToHost =
   | ParkedResults
   | PostedPiece
   | TimesAllowed
+  | DivergenceMessage
   | SubscriptionMessage;
 
 /** On a shared log: from now on, envelopes may have a time. */
 interface TimesAllowed {
   readonly kind: 'timesAllowed';
+}
+
+/** Only on etcd. Null: the user has made this store's state that of the prefix. */
+interface DivergenceMessage {
+  readonly kind: 'divergence';
+  readonly difference: ResultDifference | null;
 }
 
 export type ListedResults =
@@ -214,11 +221,6 @@ export interface CaptureProgress {
 export interface CaptureControl {
   /** Captures the whole state now, with its sessions and request ids. */
   captureSnapshot(id: string): SnapshotDescription;
-  /**
-   * Takes over the snapshot that the replay has captured at this index, for a marked backup. Null if it has captured
-   * none, and it then no longer will.
-   */
-  claimReplayed(id: string, index: number): SnapshotDescription | null;
   /** Captures the state machine's own state once it reaches an `AgreedIndex`. */
   plan(id: string, agreedIndex: SharedArrayBuffer): void;
   progress(id: string): CaptureProgress;
@@ -235,6 +237,8 @@ export type PreparedUpgrade = ({ readonly entry: Uint8Array | null } | { readonl
 export interface StateStoreControl {
   readonly captures: CaptureControl;
   resultDifference(): ResultDifference | null;
+  /** See `NodeStore.saveConfirmedReplay`. */
+  saveConfirmedReplay(): void;
   appliedIndex(): number;
   /** Whether the rules in force are those that a leader here would put in force. */
   areRulesInForce(): boolean;

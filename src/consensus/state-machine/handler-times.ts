@@ -152,8 +152,8 @@ export class HandlerTimes {
 
 /** Wraps a user's machine, so that its commands and queries are timed. */
 export function withTimes(machine: HostedStateMachine, times: HandlerTimes): HostedStateMachine {
-  const namesCalls = machine.definition?.onCall !== undefined;
-  machine.definition?.onCall?.((name) => times.name(name));
+  const namesCalls = machine.definition !== undefined;
+  machine.definition?.onCall((name) => times.name(name));
   return {
     ...machine,
     begin() {

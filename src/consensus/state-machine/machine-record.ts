@@ -153,13 +153,8 @@ export function slotOf(position: number): number {
   return position & (RECORDED_RESULTS - 1);
 }
 
-/** Wraps a user's machine, so that its calls are written to `record`, and its results too if a host reads them. */
-export function withRecord(
-  machine: HostedStateMachine,
-  record: MachineRecord,
-  withResults = true,
-  isUpgrade: (entry: Uint8Array) => boolean = () => false,
-): HostedStateMachine {
+/** Wraps a user's machine, so that its calls are written to `record`, and their hashes too if a host reads them. */
+export function withRecord(machine: HostedStateMachine, record: MachineRecord, withResults = true): HostedStateMachine {
   function run<Result>(method: number, call: () => Result): Result {
     record.noteProgress(method);
     try {
@@ -169,7 +164,12 @@ export function withRecord(
     }
   }
   const { definition } = machine;
+  function hashEffect(index: number): number {
+    const migration = definition?.lastMigration();
+    return migration?.index === index ? migration.hash : (definition?.writeHashAt(index) ?? 0);
+  }
   record.isDefinition = definition !== undefined;
+  definition?.onUpgrade(() => record.noteProgress(Method.migrate));
   return {
     ...machine,
     ...(definition !== undefined && {
@@ -181,10 +181,11 @@ export function withRecord(
     apply(command, context) {
       // The hot path needs no `finally`, since a throw ends the node.
       record.runningIndex = context.index;
-      record.noteProgress(definition !== undefined && isUpgrade(command) ? Method.migrate : Method.apply);
+      record.noteProgress(Method.apply);
       const result = machine.apply(command, context);
       record.noteProgress();
-      if (withResults) record.addResult(context.index, hashResult(withoutErrorFields(result)));
+      if (withResults)
+        record.addResult(context.index, hashResult(withoutErrorFields(result)) ^ hashEffect(context.index));
       return result;
     },
     noteRead: (batch, position) => record.noteRead(batch, position),

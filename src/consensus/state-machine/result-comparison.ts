@@ -56,5 +56,5 @@ export class ResultComparison {
 export function describeDivergence({ index, groups }: Divergence): string {
   const ids = groups.flat();
   const replay = new Set(ids).size < ids.length ? ' (a restarted node has applied the entry again)' : '';
-  return `replicas have diverged: the results of apply() first differ at log index ${index}, on ${describeGroups(groups)}${replay}`;
+  return `replicas have diverged: the results or writes first differ at log index ${index}, on ${describeGroups(groups)}${replay}`;
 }

@@ -1,7 +1,8 @@
-/** A result that differs from the acknowledged one, and the words for it. */
+/** An entry whose result or writes differ from the acknowledged ones, and the words for it. */
 import { ADVICE } from '../../base/errors/advice.js';
+import { invalid, type ClusterError, type ErrorValue } from '../../base/errors/errors.js';
 
-/** The first result of a replay, or of a process on etcd, that differs from the acknowledged one. */
+/** The first entry of a replay, or of a process on etcd, whose result or writes differ from the acknowledged ones. */
 export interface ResultDifference {
   readonly index: number;
   /** Null for a state machine with bytes, and if the entry is no longer known. */
@@ -10,31 +11,34 @@ export interface ResultDifference {
 
 export function describeDifference({ index, command }: ResultDifference): string {
   const what = command === null ? 'the entry' : `the command "${command}"`;
-  return `this process's result of ${what} at log index ${index} differs from the acknowledged one`;
+  return `${what} at log index ${index} has another result or other writes in this process than where it was acknowledged`;
 }
 
+/** For a process on etcd that has diverged while it ran. */
 export function explainDifference(difference: ResultDifference): string {
   return (
-    `The state machine's replicas have diverged: ${describeDifference(difference)}. ` +
-    'First query each process to see which has the right state: this one may have the only right copy, which ends with it. ' +
-    'If its state is wrong because its code has changed, restart this process with the old code, or with a new version that has the old code as previous. ' +
-    'Otherwise make it deterministic: no clocks, random numbers or variables of the module. ' +
-    ADVICE.compareResults
+    `This process has diverged, and refuses calls: ${describeDifference(difference)}. ` +
+    'The process that wrote the entry may be the wrong one, so compare their states with local reads before you restart any. ' +
+    "If this state is wrong, restart this process with the writer's code and environment. " +
+    `${ADVICE.forceSnapshot} ${ADVICE.compareResults}`
   );
 }
 
-export function explainDivergedUpgrade(difference: ResultDifference): string {
-  return (
-    `upgrade() was called in a diverged process: ${describeDifference(difference)}. ` +
-    'Each process migrates its own state, and their migrations are not compared. This process stays diverged.'
+export function refuseDivergedCall(difference: ResultDifference): ClusterError {
+  return invalid(explainDifference(difference), { reason: 'diverged', index: difference.index });
+}
+
+export function refuseReplay(difference: ResultDifference, source: 'folder' | 'etcd'): ClusterError {
+  const save = source === 'folder' ? 'send a command' : `run ${ADVICE.forceMethod} while no other process runs`;
+  return invalid(
+    `The start is refused, since its replay of the log differs: ${describeDifference(difference)}. Nothing was saved. ` +
+      'To keep the acknowledged state, start the former code with its libraries and environment, such as the time zone, and stop it cleanly. ' +
+      `If this error then returns, ${save} before that stop. ` +
+      `To accept the state that this code computes instead, ${ADVICE.startUncompared}, ${save}, and stop cleanly.`,
+    { reason: 'replayDiffers', method: 'apply', index: difference.index },
   );
 }
 
-export function explainReplayDifference(difference: ResultDifference): string {
-  return (
-    `The replay of the data folder has changed the state: ${describeDifference(difference)}. ` +
-    'Stop the cluster before any further command, which would make this state permanent. ' +
-    'Start it again with the code, libraries and time zone that wrote the log. For changed code, write a new version that has the old code as previous. ' +
-    ADVICE.compareResults
-  );
+export function isRefusedReplay(error: Pick<ErrorValue, 'details'> | null): boolean {
+  return error?.details?.['reason'] === 'replayDiffers';
 }

@@ -63,7 +63,7 @@ function hashObject(fields: Record<string, unknown>): number {
 }
 
 /** Both factors are odd, so a change of either argument alone always changes the result. */
-function mix(hash: number, word: number): number {
+export function mix(hash: number, word: number): number {
   const product = Math.imul(Math.imul(hash, FNV_PRIME) ^ word, 0x9e3779b1);
   return product ^ (product >>> 15);
 }

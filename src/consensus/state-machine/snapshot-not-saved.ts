@@ -1,14 +1,9 @@
 /** How a store tells its host, and the host its user, that a snapshot was not saved. */
 import { ClusterError, invalid, isError, type ErrorValue } from '../../base/errors/errors.js';
 import { explainDifference, type ResultDifference } from './result-difference.js';
-import { ADVICE } from '../../base/errors/advice.js';
 
 /** The cause of the one warning for all snapshots that fail after a write or at a stop. */
 export const FAILED_SNAPSHOT = 'failed snapshot';
-
-export const DIVERGED_SNAPSHOT =
-  'This process has diverged, but has saved its state in etcd, since the log had to be trimmed and no healthy process ' +
-  'did that. Every later start loads this state, and the acknowledged results that differ from it no longer count.';
 
 const CODES = ['StorageFailed', 'InvalidArgument'] as const;
 
@@ -29,11 +24,6 @@ export function reviveSnapshotError(error: unknown): unknown {
   return code === undefined ? error : new ClusterError(code, (error as Error).message);
 }
 
-/** For the warning of a divergence, and for the refusal of a snapshot. */
-export function adviseOnDifference(difference: ResultDifference): string {
-  return `${explainDifference(difference)} ${ADVICE.forceSnapshot}`;
-}
-
 export function refuseSnapshot(difference: ResultDifference): ClusterError {
-  return invalid(`No snapshot was saved. ${adviseOnDifference(difference)}`, { reason: 'diverged' });
+  return invalid(`No snapshot was saved. ${explainDifference(difference)}`, { reason: 'diverged' });
 }

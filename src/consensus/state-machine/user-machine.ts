@@ -23,6 +23,11 @@ export function checkUserMachine(machine: StateMachine): void {
   // This mistake would otherwise show only at the first snapshot, which a short test may never reach.
   if (isAsyncFunction(Reflect.get(machine, 'snapshot')))
     throw new TypeError('its snapshot() is async, but must return the bytes at once');
+  const definition = Reflect.get(machine, DEFINED) as Partial<DefinedMachine> | undefined;
+  if (definition !== undefined && definition.writeHashAt === undefined)
+    throw new TypeError(
+      'it imports an earlier release of Conclave than the one that runs it. Install one release for both',
+    );
 }
 
 /** Each method of the result throws a `MethodFailure` if the user's method throws, or returns something unusable. */
@@ -31,7 +36,7 @@ export function hostUserMachine(machine: StateMachine): HostedStateMachine {
   const definition = Reflect.get(machine, DEFINED) as DefinedMachine | undefined;
   return {
     ...(definition !== undefined && { definition }),
-    begin: () => undefined,
+    begin: () => definition?.beginBatch(),
     end: () => undefined,
     apply: (command, context) => attempt('apply', () => copyPlain(synchronous(machine.apply(command, context)))),
     query(request) {

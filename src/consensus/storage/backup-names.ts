@@ -8,15 +8,6 @@ export interface Backup {
   readonly number: number;
 }
 
-/** An empty file which says that a backup was saved after a differing replay. */
-export interface Mark {
-  readonly name: string;
-  readonly backup: string;
-  readonly version: number;
-  /** The log index of the backup's state. */
-  readonly index: number;
-}
-
 /** The oldest comes first. */
 export function findBackups(names: readonly string[]): Backup[] {
   const backups = names.flatMap((name) => {
@@ -32,16 +23,7 @@ export function nextBackupName(names: readonly string[], version: number): strin
   return `before-version-${version}${newest === undefined ? '' : `-${newest.number + 1}`}.snapshot`;
 }
 
-export function markOf(backup: string, index: number): string {
-  return `${backup}.replay-differed-${index}`;
-}
-
-/** In the order of the log. */
-export function findMarks(names: readonly string[]): Mark[] {
-  const marks = names.flatMap((name) => {
-    const [, backup, version, index] =
-      /^(before-version-(\d+)(?:-\d+)?\.snapshot)\.replay-differed-(\d+)$/.exec(name) ?? [];
-    return backup === undefined ? [] : [{ name, backup, version: Number(version), index: Number(index) }];
-  });
-  return marks.sort((one, other) => one.index - other.index);
+/** The name of the empty file by which release 1.4.0 has marked a backup that it saved after a differing replay. */
+export function findMark(names: readonly string[], backup: string): string | undefined {
+  return names.find((name) => name.startsWith(`${backup}.replay-differed-`));
 }

@@ -5,8 +5,8 @@
 import type { Disk } from './disk.js';
 
 export const OLD = '.old';
-const NEWEST = /^(node-\d+|cluster\.json)\.old$/;
-const NUMBERED = /^(?:node-\d+|cluster\.json|renaming)\.old\.(\d{1,15})$/;
+const NEWEST = /^(node-\d+|cluster\.json|result-hashes)\.old$/;
+const NUMBERED = /^(?:node-\d+|cluster\.json|result-hashes|renaming)\.old\.(\d{1,15})$/;
 
 /** Frees the names that end in `.old`. A marker holds the number meanwhile, so a crash does not split a group. */
 export function numberOldFolders(disk: Disk, dataDir: string): void {

@@ -4,10 +4,18 @@
  */
 import { ClusterError } from '../../base/errors/errors.js';
 import type { Disk, DiskFile } from './disk.js';
+import { OLD } from './old-folders.js';
 
 export const SLOT_BYTES = 8;
 const FILE_BYTES = 2 ** 17 * SLOT_BYTES;
 const NAME = 'result-hashes';
+
+/** For a recovery, which keeps the state of a node that may not have acknowledged the hashed entries. */
+export function setResultFileAside(disk: Disk, dataDir: string): void {
+  if (!disk.list(dataDir).includes(NAME)) return;
+  disk.rename(`${dataDir}/${NAME}`, `${dataDir}/${NAME}${OLD}`);
+  disk.syncFolder(dataDir);
+}
 
 export class ResultFile {
   readonly #disk: Disk;

@@ -4,11 +4,11 @@
  */
 import type { Warn } from '../../consensus/state-machine/state-machine.js';
 import type { FormatRules } from '../format-rules.js';
-import { itemsOf, refill, setChild } from '../values/items.js';
+import { hasItems, itemsOf, refill, setChild } from '../values/items.js';
 import { isPrimitive, type Path } from '../values/values.js';
 
 export type Undo = () => void;
-export type Collection = Map<unknown, unknown> | Set<unknown>;
+type Collection = Map<unknown, unknown> | Set<unknown>;
 type Fields = Record<string, unknown>;
 
 /** What containers and their drafts use of the call's transaction. */
@@ -27,24 +27,29 @@ export interface StateAccess {
   checkOpen(path: Path): void;
 }
 
+/** The former value of a key that is new. */
+export const ABSENT = Symbol('absent');
+
 /** Stands in the state for a written value, until the commit has checked and copied that. */
 export class Write {
   readonly container: Container;
   /** In an array, this is the index plus the array's `offset`. */
   key: unknown;
   value: unknown;
+  /** The stored value that it replaces, or `ABSENT`. */
+  readonly before: unknown;
   /** How many writes the call had made when it last wrote this value. */
-  order: number;
+  order = 0;
   /** What the commit stores. */
   checked: unknown = undefined;
   /** See `checksRemovedEntries` of the format's rules. */
   isAlwaysChecked = false;
 
-  constructor(container: Container, key: unknown, value: unknown, order: number) {
+  constructor(container: Container, key: unknown, value: unknown, before: unknown) {
     this.container = container;
     this.key = key;
     this.value = value;
-    this.order = order;
+    this.before = before;
   }
 }
 
@@ -54,6 +59,8 @@ export abstract class Container<Content extends object = object> implements Path
   readonly content: Content;
   readonly parent: Container | null;
   readonly key: unknown;
+  /** The key before the call. It differs from `key` if the call had already shifted the elements of an array. */
+  readonly formerKey: unknown;
   readonly depth: number;
   /** What the user's code gets instead of the content. */
   draft: object | null = null;
@@ -67,12 +74,16 @@ export abstract class Container<Content extends object = object> implements Path
   isPristine = true;
   /** Whether immer has looked at the draft, and so may freeze it. */
   isKnownToImmer = false;
+  /** The sum of the hashes of its changes, and how many of those have added a key. See `write-hash.ts`. */
+  changeHash = 0;
+  additions = 0;
 
   constructor(transaction: StateAccess, content: Content, parent: Container | null, key: unknown) {
     this.transaction = transaction;
     this.content = content;
     this.parent = parent;
     this.key = key;
+    this.formerKey = parent === null ? key : parent.formerKeyOf(key);
     this.depth = parent === null ? 0 : parent.depth + 1;
   }
 
@@ -94,6 +105,11 @@ export abstract class Container<Content extends object = object> implements Path
     return write.key;
   }
 
+  /** Where the stored value at a key was before the call. */
+  formerKeyOf(key: unknown): unknown {
+    return key;
+  }
+
   /** Replaces a write by its checked value. */
   store(write: Write): void {
     setChild(this.content, this.keyOf(write), write.checked);
@@ -112,6 +128,8 @@ export class ArrayContainer extends Container<unknown[]> {
   /** How many elements the array has lost at its start, so that `shift()` need not renumber the writes. */
   #offset = 0;
   #writes: Write[] | null = null;
+  /** The splices that have moved elements: those from `start` on had an index that was higher by `distance`. */
+  #shifts: { readonly start: number; distance: number }[] | null = null;
 
   has(key: unknown): boolean {
     return Object.hasOwn(this.content, key as string);
@@ -139,15 +157,32 @@ export class ArrayContainer extends Container<unknown[]> {
     return (write.key as number) - this.#offset;
   }
 
+  override formerKeyOf(key: unknown): unknown {
+    return (
+      this.#shifts?.reduceRight(
+        (index, { start, distance }) => (index < start ? index : index + distance),
+        Number(key),
+      ) ?? key
+    );
+  }
+
   /** Replaces `count` elements by `gaps` undefined ones. */
   splice(start: number, count: number, gaps: number): Undo {
     const { content } = this;
+    if (start + count < content.length) this.#noteShift(start, count - gaps);
     if (start === 0) this.#offset += count - gaps;
     else if (start + count < content.length)
       for (const write of this.#writes ?? [])
         if (this.keyOf(write) >= start + count) write.key = (write.key as number) + gaps - count;
     const removed = replaceElements(content, start, count, Array.from({ length: gaps }));
     return () => void replaceElements(content, start, gaps, removed);
+  }
+
+  /** A loop of `shift()` adds up to one record. */
+  #noteShift(start: number, distance: number): void {
+    const last = this.#shifts?.at(-1);
+    if (last?.start === start) last.distance += distance;
+    else (this.#shifts ??= []).push({ start, distance });
   }
 }
 
@@ -246,7 +281,15 @@ export class ObjectContainer extends KeyedContainer<Fields> {
 const WITH_PRIMITIVE_KEYS = new WeakSet<Collection>();
 const MAX_SEARCHED_KEYS = 16;
 
-export function hasPrimitiveKeys(stored: Collection): boolean {
+export function isCollection(stored: object): stored is Collection {
+  return stored instanceof Map || stored instanceof Set;
+}
+
+export function isDraftable(stored: object): boolean {
+  return isCollection(stored) ? hasPrimitiveKeys(stored) : hasItems(stored);
+}
+
+function hasPrimitiveKeys(stored: Collection): boolean {
   if (WITH_PRIMITIVE_KEYS.has(stored)) return true;
   for (const key of stored.keys()) if (!isPrimitive(key)) return false;
   if (stored.size > MAX_SEARCHED_KEYS) WITH_PRIMITIVE_KEYS.add(stored);

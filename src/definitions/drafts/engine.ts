@@ -5,11 +5,11 @@ import { CollectionDrafts } from './collections.js';
 import { CollectionContainer, type ArrayContainer, type Container, type ObjectContainer } from './containers.js';
 import type { QueryContext } from '../definition.js';
 import { toFailure } from './failure.js';
-import { FORMAT_RULES, type FormatRules } from '../format-rules.js';
-import { encodeResult, encodeValue, NEWEST_FORMAT, type Outcome } from '../format.js';
+import { FORMAT_RULES, NEWEST_FORMAT, type FormatRules } from '../format-rules.js';
+import { encodeResult, encodeValue, type Outcome } from '../format.js';
 import { History, type Moment } from '../snapshots/history.js';
 import { withCloneableDrafts } from './libraries.js';
-import { warnOfField } from '../values/lost-fields.js';
+import { lostFieldError, warnOfField } from '../values/lost-fields.js';
 import { createProxy } from './proxies.js';
 import { copyDrafts, Transaction } from './transaction.js';
 import { copyValue, rootPath } from '../values/values.js';
@@ -32,6 +32,7 @@ export class Engine {
   /** Only this class may change it. */
   readonly state: object;
   readonly #history = new History();
+  #writeHash = 0;
 
   /** Takes the state over. It must come from `copyValue` or from a snapshot. */
   constructor(state: object) {
@@ -46,6 +47,13 @@ export class Engine {
     return this.#run(call, FORMAT_RULES[NEWEST_FORMAT], null);
   }
 
+  /** The hash of the changes that were committed since the last call. 0 if there are none. */
+  takeWriteHash(): number {
+    const hash = this.#writeHash;
+    this.#writeHash = 0;
+    return hash;
+  }
+
   /** A deep copy of the state. */
   copy(): object {
     return copyValue(this.state, STATE) as object;
@@ -58,8 +66,8 @@ export class Engine {
 
   /**
    * A collection takes no field: the assignment throws in strict mode, and is ignored in sloppy mode. No hook reports
-   * either. So the drafts first accept fields, and a call that has added one is undone, and run again on drafts that
-   * refuse them.
+   * either. So the drafts first accept fields, and a call that has added one is undone. Unless that fails it, it runs
+   * again on drafts that refuse them.
    */
   #run(call: Call, rules: FormatRules, history: History | null, acceptsFields = true): Outcome {
     const { warn } = call;
@@ -71,13 +79,16 @@ export class Engine {
     const transaction = new Transaction(this.state, { rules, history, warn, createDraft });
     const first = attempt(transaction, () => {
       const result = callDefinedHandler(call, transaction.root);
-      if (collections.findField() !== null) throw new TypeError('A collection has got a field.');
+      const field = collections.findField();
+      if (field !== null) throw lostFieldError(field.container, field.name);
       const encoded = (rules.hasJsonResults ? encodeResult : encodeValue)(copyDrafts(result, RESULT));
-      if (history !== null) transaction.commit();
+      if (history !== null) this.#writeHash = transaction.commit();
       return encoded;
     });
     const field = typeof first === 'string' ? null : collections.findField();
     if (field === null) return first;
+    // Libraries mark collections with symbols, which are no data.
+    if (history !== null && rules.refusesLostWrites && typeof field.name === 'string') return first;
     const second = this.#run({ ...call, args: call.decodeArgs() }, rules, history, false);
     if (typeof second === 'string') warnOfField(field.container, field.name, warn);
     return second;

@@ -4,12 +4,13 @@
  */
 import type { Warn } from '../../consensus/state-machine/state-machine.js';
 import {
+  ABSENT,
   ArrayContainer,
   CollectionContainer,
-  hasPrimitiveKeys,
+  isCollection,
+  isDraftable,
   ObjectContainer,
   Write,
-  type Collection,
   type Container,
   type StateAccess,
   type Undo,
@@ -17,10 +18,10 @@ import {
 import { containerOf } from './draft-containers.js';
 import type { FormatRules } from '../format-rules.js';
 import type { History } from '../snapshots/history.js';
-import { hasItems } from '../values/items.js';
 import { copyToStore, warnOfLostFields } from '../values/lost-fields.js';
 import { childPath, copyValue, isPrimitive, valueError, type Path } from '../values/values.js';
 import { InheritedFunctions } from './inherited-functions.js';
+import { hashChanges, noteAddition, noteRemovedKey, noteSplice } from './write-hash.js';
 
 const NO_CONTAINERS = new Map<unknown, Container>();
 
@@ -69,7 +70,9 @@ export class Transaction implements StateAccess {
 
   /** Records that the user's code has got a function from the prototype of a container. */
   noteInherited(container: Container, key: string | symbol, inherited: object): void {
-    if (this.#history !== null) (this.#inherited ??= new InheritedFunctions()).noteRead(container, key, inherited);
+    if (this.#history === null) return;
+    this.#inherited ??= new InheritedFunctions(this.rules.refusesLostWrites);
+    this.#inherited.noteRead(container, key, inherited);
   }
 
   /** Whether `read` would copy the value. */
@@ -91,7 +94,8 @@ export class Transaction implements StateAccess {
       return;
     }
     this.#noteRemoval(before);
-    const write = new Write(container, key, value, this.#writeCount);
+    const write = new Write(container, key, value, before !== undefined || container.has(key) ? before : ABSENT);
+    write.order = this.#writeCount;
     container.track(write);
     this.#undoLog.push(container.put(key, write));
     if (!isRewritten) this.#writes.push(write);
@@ -104,13 +108,16 @@ export class Transaction implements StateAccess {
     else if (!container.has(key)) {
       this.#beforeChange(container);
       this.#undoLog.push(container.put(key, null));
+      noteAddition(container, key);
     }
   }
 
   remove(container: ObjectContainer | CollectionContainer, key: unknown): boolean {
     if (!container.has(key)) return false;
     this.#beforeChange(container);
-    this.#noteRemoval(container.peek(key));
+    const stored = container.peek(key);
+    this.#noteRemoval(stored);
+    noteRemovedKey(container, key, stored);
     container.remove(key);
     return true;
   }
@@ -124,6 +131,7 @@ export class Transaction implements StateAccess {
     if (count + added.length === 0) return;
     this.#beforeChange(container);
     for (let index = start; index < start + count; index += 1) this.#noteRemoval(container.peek(index));
+    noteSplice(container, start, count, added.length);
     this.#undoLog.push(container.splice(start, count, added.length));
     for (const [offset, value] of added.entries()) this.write(container, start + offset, value);
   }
@@ -136,8 +144,11 @@ export class Transaction implements StateAccess {
     if (this.#hasEnded) throw valueError(path, 'was used after its command or query had returned.');
   }
 
-  /** Stores each write that is still in its place. If a value is wrong, it throws before it has stored any. */
-  commit(): void {
+  /**
+   * Stores each write that is still in its place, and returns the hash of the changes. If a value is wrong, it throws
+   * before it has stored any.
+   */
+  commit(): number {
     if (this.rules.checksByLastWrite) this.#writes.sort((one, other) => one.order - other.order);
     const checked: Write[] = [];
     // The list grows meanwhile, since the check of a draft reads its dates and bytes.
@@ -146,8 +157,11 @@ export class Transaction implements StateAccess {
       write.checked = this.#check(write);
       checked.push(write);
     }
+    this.#inherited?.refuseWrites();
+    const hash = this.rules.hashesWrites ? hashChanges(checked, this.#changed, this.#containers) : 0;
     for (const write of checked) write.container.store(write);
     for (const container of this.#changed) container.finish();
+    return hash;
   }
 
   undo(): void {
@@ -157,7 +171,7 @@ export class Transaction implements StateAccess {
   /** A draft that the user's code has kept must not keep all the others alive. */
   end(): void {
     this.#hasEnded = true;
-    this.#inherited?.warnOfWrites(this.warn);
+    this.#inherited?.end(this.warn);
     this.#inherited = null;
     this.#containers = NO_CONTAINERS;
     this.#copies = null;
@@ -198,7 +212,8 @@ export class Transaction implements StateAccess {
     this.#beforeChange(container);
     this.#writeCount += 1;
     container.status = 'pinned';
-    container.rewrite = new Write(container, null, container.draft, this.#writeCount);
+    container.rewrite = new Write(container, null, container.draft, ABSENT);
+    container.rewrite.order = this.#writeCount;
     this.#writes.push(container.rewrite);
     if (!this.rules.checksRemovedEntries) return;
     for (const key of container.keys()) {
@@ -215,14 +230,14 @@ export class Transaction implements StateAccess {
   #check(write: Write): unknown {
     const { container, value } = write;
     if (isPrimitive(value)) return value;
-    if (isRewrite(write)) return copyToStore(value, container, this.warn);
+    if (isRewrite(write)) return copyToStore(value, container, this.warn, this.rules.refusesLostWrites);
     return this.#moveOrCopy(value, childPath(container, container.content, container.keyOf(write)));
   }
 
   /** A part of the state that has left its place needs no copy, unless its greater depth must be checked. */
   #moveOrCopy(value: unknown, path: Path): unknown {
     const container = containerOf(value);
-    if (container === undefined) warnOfLostFields(value, path, this.warn);
+    if (container === undefined) warnOfLostFields(value, path, this.warn, this.rules.refusesLostWrites);
     const isMovable = container?.transaction === this && container.status === 'movable';
     if (!isMovable || path.depth > container.depth || !detach(container))
       return copyValue(value, path, (child, place) => this.#moveOrCopy(child, place));
@@ -252,12 +267,4 @@ function isRewrite(write: Write): boolean {
 function isInPlace(write: Write): boolean {
   const { container } = write;
   return isRewrite(write) ? container.isInPlace : container.peek(container.keyOf(write)) === write;
-}
-
-function isCollection(stored: object): stored is Collection {
-  return stored instanceof Map || stored instanceof Set;
-}
-
-function isDraftable(stored: object): boolean {
-  return isCollection(stored) ? hasPrimitiveKeys(stored) : hasItems(stored);
 }

@@ -2,7 +2,8 @@
  * The snapshot of a definition, in one of two encodings:
  *
  * - one record of format 1 with `[declared fields, state]`, which a process that knows only format 1 can read;
- * - the line `conclave/2 snapshot`, and then `[in force, declared fields, state]` as the lines of `chunks.ts`.
+ * - the line `conclave/<format> snapshot`, from format 2 on, and then `[in force, declared fields, state]` as the
+ *   lines of `chunks.ts`.
  */
 import { constants } from 'node:buffer';
 import type { DeclaredFields } from '../versions/added-fields.js';
@@ -24,7 +25,8 @@ export interface Snapshot {
 
 const PREFIX = Buffer.from('conclave/');
 const RECORD_HEADER = Buffer.from('conclave/1 0\n');
-const CHUNKED_HEADER = Buffer.from('conclave/2 snapshot\n');
+/** A release that lacks the format in force refuses the snapshot for this line. */
+const CHUNKED_HEADERS = { 2: Buffer.from('conclave/2 snapshot\n'), 3: Buffer.from('conclave/3 snapshot\n') };
 
 /** Makes each slice on demand. All of them show the state at `moment`. */
 export function* encodeSnapshot(snapshot: Snapshot, moment: Moment): Generator<Uint8Array, void, void> {
@@ -36,7 +38,7 @@ export function* encodeSnapshot(snapshot: Snapshot, moment: Moment): Generator<U
     return;
   }
   const { format, version, commands } = inForce;
-  yield CHUNKED_HEADER;
+  yield CHUNKED_HEADERS[format === 1 ? 2 : format];
   for (const line of encodeLines([{ format, version, commands }, declared, state], moment))
     yield Buffer.from(`${line}\n`);
 }
@@ -48,18 +50,19 @@ function encodeInOneString(values: readonly unknown[]): Uint8Array | null {
 }
 
 export function decodeSnapshot(bytes: Uint8Array): Snapshot {
-  const [inForce, declared, state] = startsWith(bytes, CHUNKED_HEADER)
-    ? decodeLines(bytes.subarray(CHUNKED_HEADER.length))
-    : [FIRST_IN_FORCE, ...decodeRecord(bytes).values];
+  const lines = afterChunkedHeader(bytes);
+  const [inForce, declared, state] =
+    lines === null ? [FIRST_IN_FORCE, ...decodeRecord(bytes).values] : decodeLines(lines);
   if (state === undefined) throw new Error('The snapshot has no state.');
   return { inForce, declared, state } as Snapshot;
 }
 
 /** Decodes only the first line. Undefined if no definition has written the bytes. */
 export function versionInSnapshot(bytes: Uint8Array): number | undefined {
-  if (!startsWith(bytes, CHUNKED_HEADER)) return startsWith(bytes, RECORD_HEADER) ? FIRST_IN_FORCE.version : undefined;
+  const lines = afterChunkedHeader(bytes);
+  if (lines === null) return startsWith(bytes, RECORD_HEADER) ? FIRST_IN_FORCE.version : undefined;
   try {
-    const [line = ''] = linesIn(bytes.subarray(CHUNKED_HEADER.length));
+    const [line = ''] = linesIn(lines);
     return (decodeValue(line) as [InForce])[0].version;
   } catch {
     return undefined;
@@ -75,9 +78,16 @@ export function compareSnapshots(one: Uint8Array, other: Uint8Array): string | n
 /** Like `compareSnapshots`, but yields between short steps. Format 1 is one step. */
 export function* compareSnapshotsInSteps(one: Uint8Array, other: Uint8Array): Generator<void, string | null, void> {
   if (!startsWith(one, PREFIX) || Buffer.compare(one, other) === 0) return null;
-  if (startsWith(one, CHUNKED_HEADER) && startsWith(other, CHUNKED_HEADER))
-    return yield* findLineDifference(one.subarray(CHUNKED_HEADER.length), other.subarray(CHUNKED_HEADER.length));
+  const lines = afterChunkedHeader(one);
+  const otherLines = afterChunkedHeader(other);
+  if (lines !== null && otherLines !== null) return yield* findLineDifference(lines, otherLines);
   return findDifference(decodeSnapshot(one).state, decodeSnapshot(other).state, rootPath('state'));
+}
+
+/** Null if the snapshot has another encoding. */
+function afterChunkedHeader(bytes: Uint8Array): Uint8Array | null {
+  const header = Object.values(CHUNKED_HEADERS).find((each) => startsWith(bytes, each));
+  return header === undefined ? null : bytes.subarray(header.length);
 }
 
 function startsWith(bytes: Uint8Array, start: Buffer): boolean {

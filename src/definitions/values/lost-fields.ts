@@ -1,46 +1,69 @@
-/** Warns of what a stored value loses: its getters and symbols, and the fields of anything but a plain object. */
+/** Finds what a stored value loses: its getters and symbols, and the fields of anything but a plain object. */
 import { isDate, isMap, isSet, isUint8Array } from 'node:util/types';
 import type { Warn } from '../../consensus/state-machine/state-machine.js';
 import { containerOf } from '../drafts/draft-containers.js';
 import { childPath, copyValue, formatPath, isPrimitive, type Copy, type Path } from './values.js';
 
-/** Like `copyValue`, with warnings. */
-export function copyToStore(value: unknown, path: Path, warn: Warn): unknown {
+/** What a regular expression adds to the array of its match. */
+const MATCH_FIELDS = new Set(['index', 'input', 'groups', 'indices']);
+
+/** Like `copyValue`, with the checks of `warnOfLostFields`. */
+export function copyToStore(value: unknown, path: Path, warn: Warn, refusesFields = false): unknown {
   const copy: Copy = (part, place) => {
-    if (containerOf(part) === undefined) warnOfLostFields(part, place, warn);
+    if (containerOf(part) === undefined) warnOfLostFields(part, place, warn, refusesFields);
     return copyValue(part, place, copy);
   };
   return copy(value, path);
 }
 
-/** Looks at one level of a value, which must not be a draft. */
-export function warnOfLostFields(value: unknown, path: Path, warn: Warn): void {
+/** Looks at one level of a value, which must not be a draft. `refusesFields`: a lost field throws instead. */
+export function warnOfLostFields(value: unknown, path: Path, warn: Warn, refusesFields = false): void {
   // Listing the keys of bytes or of an array would make a string for each element.
   if (isPrimitive(value) || hasOnlyElements(value)) return;
   const names = Object.keys(value);
-  if (Array.isArray(value)) {
-    // An array lists its indexes first.
-    const last = names.at(-1);
-    if (last !== undefined && String(Number(last) >>> 0) !== last) warnOfField(path, last, warn);
-  } else if (isMap(value) || isSet(value) || isDate(value)) {
-    if (names[0] !== undefined) warnOfField(path, names[0], warn);
-  } else {
-    const symbol = Object.getOwnPropertySymbols(value).find(
-      (name) => Object.getOwnPropertyDescriptor(value, name)?.enumerable,
-    );
-    if (symbol !== undefined)
-      warn(
-        'a symbol',
-        `${formatPath(path)} has a field that is not stored, since its name is ${String(symbol)}. Use a string.`,
-      );
-    const getter = names.find((name) => Object.getOwnPropertyDescriptor(value, name)?.get !== undefined);
-    if (getter !== undefined)
-      warn(
-        'a getter',
-        `${formatPath(childPath(path, {}, getter))} is a getter, but only its present value is stored. ` +
-          'Compute that value in a function instead.',
-      );
+  if (!losesFields(value)) {
+    warnOfSpecialFields(value, names, path, warn);
+    return;
   }
+  // An array lists its indexes first.
+  const fields = names.slice(Array.isArray(value) ? names.findLastIndex(isIndex) + 1 : 0);
+  const refused = refusesFields ? fields.find((name) => !(MATCH_FIELDS.has(name) && isMatch(value))) : undefined;
+  if (refused !== undefined) throw lostFieldError(path, refused);
+  const lost = fields.at(Array.isArray(value) ? -1 : 0);
+  if (lost !== undefined) warnOfField(path, lost, warn);
+}
+
+function losesFields(value: object): boolean {
+  return Array.isArray(value) || isMap(value) || isSet(value) || isDate(value);
+}
+
+function warnOfSpecialFields(value: object, names: readonly string[], path: Path, warn: Warn): void {
+  const symbol = Object.getOwnPropertySymbols(value).find(
+    (name) => Object.getOwnPropertyDescriptor(value, name)?.enumerable,
+  );
+  if (symbol !== undefined)
+    warn(
+      'a symbol',
+      `${formatPath(path)} has a field that is not stored, since its name is ${String(symbol)}. Use a string.`,
+    );
+  const getter = names.find((name) => Object.getOwnPropertyDescriptor(value, name)?.get !== undefined);
+  if (getter !== undefined)
+    warn(
+      'a getter',
+      `${formatPath(childPath(path, {}, getter))} is a getter, but only its present value is stored. ` +
+        'Compute that value in a function instead.',
+    );
+}
+
+function isIndex(name: string): boolean {
+  return String(Number(name) >>> 0) === name;
+}
+
+/** A match, and the array of its `indices`, have `groups`: undefined, or an object without a prototype. */
+function isMatch(value: object): boolean {
+  const groups = Object.getOwnPropertyDescriptor(value, 'groups');
+  if (!Array.isArray(value) || groups === undefined) return false;
+  return groups.value === undefined || Object.getPrototypeOf(Object(groups.value)) === null;
 }
 
 /** Whether it is bytes, or an array that certainly has no fields. A hole could make up for a field in the count. */
@@ -55,9 +78,16 @@ function hasOnlyElements(value: unknown): boolean {
 }
 
 export function warnOfField(path: Path, name: string | symbol, warn: Warn): void {
-  warn(
-    'a field that is not stored',
+  warn('a field that is not stored', describeLostField(path, name));
+}
+
+export function lostFieldError(path: Path, name: string | symbol): TypeError {
+  return new TypeError(describeLostField(path, name));
+}
+
+function describeLostField(path: Path, name: string | symbol): string {
+  return (
     `${formatPath(childPath(path, {}, name))} is not stored, since only a plain object keeps its fields. ` +
-      'Use set() for a Map, add() for a Set, or a plain object.',
+    'Use set() for a Map, add() for a Set, or a plain object.'
   );
 }

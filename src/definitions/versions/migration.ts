@@ -8,10 +8,21 @@ import { describeLostChecks } from '../calls/arguments.js';
 import { findDroppedField } from './added-fields.js';
 import type { AnyDefinition } from '../definition.js';
 import { findDifference } from '../values/difference.js';
-import { compositeOf, hasItems, itemsOf } from '../values/items.js';
+import { runWithInputs } from '../entry-globals.js';
+import type { EntryInputs } from '../entry-inputs.js';
+import { hashValue } from '../values/hash-value.js';
+import { hasItems } from '../values/items.js';
 import { copyToStore, warnOfLostFields } from '../values/lost-fields.js';
 import { childPath, copyValue, formatPath, kindOf, rootPath, type Path } from '../values/values.js';
-import { adopt, initialState, requireVersion, versionOf, type DeclaredState, type Upgrade } from './versions.js';
+import {
+  adopt,
+  findVersion,
+  initialState,
+  requireVersion,
+  versionOf,
+  type DeclaredState,
+  type Upgrade,
+} from './versions.js';
 
 const STATE = rootPath('state');
 
@@ -32,6 +43,8 @@ export interface MigrationOptions {
   /** Returns a new copy of the present state at each call. */
   readonly copyState: () => DeclaredState;
   readonly warn: Warn;
+  /** The clock and the random numbers of a version's `migrate`. They are the same in the trials and in the log. */
+  readonly inputsOf: (step: AnyDefinition) => EntryInputs | null;
 }
 
 /** Throws if a migration does, or if the upgrade would do harm. A logged upgrade is never refused for the latter. */
@@ -39,7 +52,7 @@ export function tryMigration(upgrade: Upgrade, options: MigrationOptions): void 
   const target = requireVersion(options.definition, upgrade.to);
   const { state } = migrate(upgrade, options, 'first trial');
   const problem =
-    describeOtherType(state, initialState(target).state, STATE) ??
+    describeNewWrongType(state, upgrade, options) ??
     describeSecondTrial(state, upgrade, options) ??
     describeLostChecks(target);
   if (problem === null) return;
@@ -64,39 +77,46 @@ function describeSecondTrial(first: object, upgrade: Upgrade, options: Migration
   );
 }
 
+/** A type that the commands of the former version had already changed in the same way needs no conversion. */
+function describeNewWrongType(
+  state: object,
+  upgrade: Upgrade,
+  { definition, copyState }: MigrationOptions,
+): string | null {
+  const found = describeWrongTypes(state, initialState(requireVersion(definition, upgrade.to)).state, STATE);
+  if (found.length === 0) return null;
+  const former = upgrade.from === null ? undefined : findVersion(definition, upgrade.from);
+  const known = former === undefined ? [] : describeWrongTypes(copyState().state, initialState(former).state, STATE);
+  return found.find((problem) => !known.includes(problem)) ?? null;
+}
+
 /**
  * A field whose collection differs from that in `state()` lacks its conversion. Below the top level, an array may stand
  * for an object and the reverse, since commands often store any JSON there.
  */
-function describeOtherType(state: object, initial: object, parent: Path): string | null {
-  for (const [name, declared] of Object.entries(initial)) {
+function describeWrongTypes(state: object, initial: object, parent: Path): string[] {
+  return Object.entries(initial).flatMap(([name, declared]: [string, unknown]) => {
     const stored: unknown = Object.hasOwn(state, name) ? Reflect.get(state, name) : undefined;
-    if (!hasItems(stored) || !hasItems(declared)) continue;
+    if (!hasItems(stored) || !hasItems(declared)) return [];
     const path = childPath(parent, initial, name);
     const found = kindOf(stored, path);
     const wanted = kindOf(declared, path);
     if (found !== wanted && (parent === STATE || [found, wanted].some((kind) => kind === 'Map' || kind === 'Set')))
       return `${formatPath(path)} would have the type ${found}, but state() declares ${wanted}. Convert that field in migrate().`;
-    const nested = found === 'Object' && wanted === 'Object' ? describeOtherType(stored, declared, path) : null;
-    if (nested !== null) return nested;
-  }
-  return null;
+    return found === 'Object' && wanted === 'Object' ? describeWrongTypes(stored, declared, path) : [];
+  });
 }
 
 /**
  * A throw outside a trial ends the replica. If the upgrade were skipped, a later replay with a corrected `migrate`
  * would run the following commands on another version.
  */
-export function migrate(
-  upgrade: Upgrade,
-  { definition, copyState, warn }: MigrationOptions,
-  run: Run = 'logged',
-): MigratedState {
-  const steps = stepsOf(upgrade, definition);
-  let current: MigratedState = { ...copyState(), hash: null };
+export function migrate(upgrade: Upgrade, options: MigrationOptions, run: Run = 'logged'): MigratedState {
+  const steps = stepsOf(upgrade, options.definition);
+  let current: MigratedState = { ...options.copyState(), hash: null };
   for (const step of steps) {
     try {
-      current = migrateTo(step, current, run, warn);
+      current = migrateTo(step, current, run, options);
     } catch (cause) {
       const what = `${step.migrate === undefined ? 'The upgrade to' : 'migrate() of'} version ${versionOf(step)}`;
       const effect =
@@ -116,7 +136,12 @@ function stepsOf({ through, to }: Upgrade, definition: AnyDefinition): AnyDefini
 }
 
 /** Turns a state of the previous version into one of this definition. */
-function migrateTo(definition: AnyDefinition, before: MigratedState, run: Run, warn: Warn): MigratedState {
+function migrateTo(
+  definition: AnyDefinition,
+  before: MigratedState,
+  run: Run,
+  { warn, inputsOf }: MigrationOptions,
+): MigratedState {
   const isTrial = run !== 'logged';
   const { migrate: convert } = definition;
   if (convert === undefined) {
@@ -126,7 +151,7 @@ function migrateTo(definition: AnyDefinition, before: MigratedState, run: Run, w
     throw new TypeError(`Its state() lacks the stored field state.${dropped}. Add migrate, to convert or drop it`);
   }
   const oldFields = Object.keys(before.state);
-  const migrated = convert(before.state);
+  const migrated = runWithInputs(inputsOf(definition), () => convert(before.state));
   if (!isPlainObject(migrated)) throw new TypeError('It must return the new state, as a plain object');
   const { declared, state: initial } = initialState(definition);
   // Only a trial may refuse this, since state() can gain fields after the upgrade is logged.
@@ -139,9 +164,4 @@ function migrateTo(definition: AnyDefinition, before: MigratedState, run: Run, w
   if (isTrial) return { declared, state, hash: null };
   const returned = Object.keys(migrated).map((name) => [name, hashValue(state[name])]);
   return { declared, state, hash: hashResult([before.hash, Object.fromEntries(returned)]) };
-}
-
-function hashValue(stored: unknown): number {
-  if (stored instanceof Date) return hashResult(['Date', stored.getTime()]);
-  return hashResult(hasItems(stored) ? [compositeOf(stored), itemsOf(stored).map(hashValue)] : stored);
 }

@@ -2,7 +2,7 @@
 import { UnsupportedVersion, type Warn } from '../../consensus/state-machine/state-machine.js';
 import { declaredFields, withAddedFields, type DeclaredFields } from './added-fields.js';
 import type { AnyDefinition } from '../definition.js';
-import { FORMAT_RULES, type FormatVersion } from '../format-rules.js';
+import { NEWEST_FORMAT, type FormatVersion } from '../format-rules.js';
 import { copyToStore } from '../values/lost-fields.js';
 import { copyValue, isPrimitive, kindOf, rootPath } from '../values/values.js';
 
@@ -102,7 +102,7 @@ export function firstUpgrade(definition: AnyDefinition): Upgrade {
 export function planUpgrade(definition: AnyDefinition, { format, version, commands }: InForce): Upgrade | null {
   const upgrade = { ...firstUpgrade(definition), from: version, through: versionsBetween(version, definition) };
   const recordsCommands = commands === null && upgrade.commands !== null;
-  return upgrade.to > version || recordsCommands || !FORMAT_RULES[format].hasUpgrades ? upgrade : null;
+  return upgrade.to > version || recordsCommands || format < NEWEST_FORMAT ? upgrade : null;
 }
 
 /** Each `migrate` must get a state of the version that it was written for. */

@@ -326,7 +326,6 @@ export class EtcdLog {
     }
     if (this.#controller.claimIsDue(head) && !this.#appender.claiming) {
       this.#controller.claimed(head);
-      this.#saving.claimsTerm(head.term + 1);
       this.#appender.claim();
     }
     this.#controller.heartbeatIfDue(head);

@@ -3,7 +3,7 @@
  * store, and the other processes those that their store demands. One process uploads at a time, and the others check
  * its claim until a snapshot covers theirs, or until the claim is gone or has stalled.
  *
- * A diverged process uploads only as the last resort: once, in a term that nobody else wanted while a snapshot was due.
+ * A diverged process uploads nothing. It writes nothing either, so the log grows only while a process can trim it.
  */
 import { assert } from '../../base/errors/assert.js';
 import { toErrorValue } from '../../base/errors/errors.js';
@@ -74,8 +74,6 @@ export class SnapshotSaving {
   /** The newest snapshot in etcd. */
   #record: SnapshotRecord | null = null;
   #attempts = 0;
-  /** The term in which this process may upload although it has diverged. */
-  #lastResortTerm = 0;
 
   constructor(options: SnapshotSavingOptions) {
     this.#options = options;
@@ -106,10 +104,9 @@ export class SnapshotSaving {
     this.#record = record;
     if (upload !== null && upload.index <= index) this.#endUpload(name === upload.name ? IDLE : ABANDONED);
     this.#timing.resetBackOff();
-    this.#lastResortTerm = 0;
     trailing.forgetBefore(index);
     if (!this.#isOwn(name)) maintenance.grew(bytes);
-    outbox.toStore({ kind: 'snapshotSaved', index, bytes, isOwn: this.#isOwn(name) });
+    outbox.toStore({ kind: 'snapshotSaved', index, bytes });
   }
 
   /** Called when all open requests are forgotten. */
@@ -149,11 +146,6 @@ export class SnapshotSaving {
     this.#indexes.demanded = 0;
   }
 
-  /** Called when this process claims a term. */
-  claimsTerm(term: number): void {
-    this.#lastResortTerm = this.#options.controller.isDiverged && this.isAhead ? term : 0;
-  }
-
   /** Called when the user has made this process's state at `index` the log's own. */
   accept(index: number): void {
     this.#indexes.accepted = index;
@@ -176,8 +168,7 @@ export class SnapshotSaving {
 
   flush(): void {
     const { controller, tail, now } = this.#options;
-    const isHeldBack = controller.isDiverged && this.isAhead && this.#upload === null && !this.#isWanted;
-    if (isHeldBack && controller.leads(tail.head)) controller.giveWayAgain();
+    if (controller.isDiverged && this.isAhead && controller.leads(tail.head)) controller.giveWayAgain();
     if (now() >= this.nextDueAt()) this.#check();
     this.#upload?.confirmLog();
   }
@@ -199,9 +190,8 @@ export class SnapshotSaving {
   /** Includes snapshots from before this process led, and interrupted ones. */
   get #isWanted(): boolean {
     const { controller, tail } = this.#options;
-    const leads = controller.leads(tail.head);
-    if (controller.isDiverged) return this.isAhead && leads && tail.head.term === this.#lastResortTerm;
-    return this.isAhead && (leads || this.#indexes.demanded > this.#savedIndex);
+    if (controller.isDiverged) return false;
+    return this.isAhead && (controller.leads(tail.head) || this.#indexes.demanded > this.#savedIndex);
   }
 
   #isOwn(name: string): boolean {
@@ -241,7 +231,6 @@ export class SnapshotSaving {
   #begin(): void {
     const { writer, trailing } = this.#options;
     this.#attempts += 1;
-    this.#lastResortTerm = 0;
     const upload = new SnapshotUpload(
       {
         ...this.#options,

@@ -50,7 +50,8 @@ export class DashboardBuilder {
     const { served, options, limits, startedAtMs } = this.#sources;
     const metrics = await served.handle.metrics({ metadata: false });
     const status = await this.#judgement(metrics);
-    const { healthy, reasons, metadata, stateWarnings } = status;
+    const { healthy, reasons, metadata } = status;
+    const stateWarnings = isEtcd(status) ? undefined : status.stateWarnings;
     const faults = faultsInForce(served, status, metrics);
     const summarize = (all: readonly { readonly text: string }[]): DashboardState['faults'] => ({
       total: all.length,

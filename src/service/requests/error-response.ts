@@ -41,6 +41,12 @@ const refusalStatus: Readonly<Record<RefusalCode, ContentfulStatusCode>> = {
   Internal: 500,
 };
 
+/** These come before the code. Another process can serve the call that a diverged one refuses. */
+const statusOfReason = new Map<unknown, ContentfulStatusCode>([
+  ['alreadyProcessed', 409],
+  ['diverged', 503],
+]);
+
 const statusOf: Readonly<Record<ErrorCode, ContentfulStatusCode>> = {
   InvalidArgument: 400,
   UnknownOperation: 400,
@@ -144,7 +150,7 @@ export function errorBody(error: unknown): ErrorBody {
 
 export function errorStatus(error: unknown): ContentfulStatusCode {
   if (!(error instanceof ClusterError)) return asRefusal(error).status;
-  return error.details['reason'] === 'alreadyProcessed' ? 409 : statusOf[error.code];
+  return statusOfReason.get(error.details['reason']) ?? statusOf[error.code];
 }
 
 function asRefusal(error: unknown): Refusal {

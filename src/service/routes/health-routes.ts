@@ -32,12 +32,14 @@ export function addHealthRoutes(app: RouteTable, { served }: CommonParts): void 
 
 /** Includes the current leader: a node, or a process. */
 function healthOf(status: ServedStatus, needsAllBrokers: boolean): object {
-  const { metadata, stateWarnings } = status;
+  const { metadata } = status;
   const ofBrokers = needsAllBrokers ? findBrokerProblems(status) : whyNoBrokerServes(status);
   const healthy = status.healthy && ofBrokers.length === 0;
   const reasons = [...status.reasons, ...ofBrokers];
-  if (!isEtcd(status))
-    return { healthy, leader: status.leader, reasons, metadata, brokerProblems: status.brokerProblems, stateWarnings };
+  if (!isEtcd(status)) {
+    const { leader, brokerProblems, stateWarnings } = status;
+    return { healthy, leader, reasons, metadata, brokerProblems, stateWarnings };
+  }
   const { engine, controller, writer, refused } = status;
-  return { healthy, engine, controller, writer, reasons, refused, metadata, stateWarnings };
+  return { healthy, engine, controller, writer, reasons, refused, metadata };
 }

@@ -18,7 +18,8 @@ export interface ExplainedFailure {
 }
 
 const DIVERGENCE_HINT =
-  'Check that state() and the commands use no random numbers, no variables of the module, and no clock but this.now.';
+  'Check that state() and the commands use no variables of the module, and that only commands read the time or random numbers, from Date and Math.random(). ' +
+  'Unlike a cluster, simulate() cannot make a reference deterministic that was taken earlier, as in const { now } = Date. Call Date.now() and Math.random() in the command itself.';
 /** The messages of these checks end with the states that they have seen. */
 const USER_CHECK = /^(invariant|postcondition): /;
 

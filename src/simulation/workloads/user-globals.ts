@@ -1,5 +1,6 @@
 /** The clock and timers that a user's state machine sees in the simulator. */
 import { createRandom, drawFraction } from '../../base/random/random.js';
+import { createDate, readEntryClock } from '../../definitions/entry-globals.js';
 
 const RealDate = globalThis.Date;
 export const FIRST_UNIX_MS = RealDate.UTC(2030, 0, 1);
@@ -8,14 +9,15 @@ const STEP_MS = 34_567_890_123;
 
 /**
  * Simulated nodes apply an entry within the same real millisecond, while real nodes may replay it days later. So each
- * simulated state machine sees a date of its own, which exposes a result that depends on the clock.
+ * simulated state machine sees a date of its own, which exposes a result that depends on the clock. The commands
+ * of a definition still get the time of their entry.
  */
 export function createSkewedDate(machineNumber: number): DateConstructor {
   let unixMs = FIRST_UNIX_MS + machineNumber * STEP_MS;
   const now = (): number => (unixMs += 1);
-  return new Proxy(RealDate, {
-    get: (target, name): unknown => (name === 'now' ? now : Reflect.get(target, name)),
-    construct: (target, given, made) => Reflect.construct(target, given.length === 0 ? [now()] : given, made) as Date,
+  const read = (): number => readEntryClock() ?? now();
+  return new Proxy(createDate(RealDate, now), {
+    get: (target, name): unknown => (name === 'now' ? read : Reflect.get(target, name)),
   });
 }
 

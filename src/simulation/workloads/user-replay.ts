@@ -32,7 +32,7 @@ export function replay(createReplica: CreateReplica, calls: readonly SimulatedCa
       if (call.upgrade === undefined) continue;
       const next = createReplica(call.upgrade.to);
       const violation =
-        upgrade(replica, next, call.index) ?? compareAcrossSwitch(replica, next, call.queries ?? [], call.now);
+        upgrade(replica, next, call) ?? compareAcrossSwitch(replica, next, call.queries ?? [], call.now);
       if (violation !== null) return { replica, outcomes, violation };
       replica = next;
     }
@@ -50,10 +50,10 @@ export function framesAt(replica: Replica<object>, index: number): string {
 }
 
 /** Does what a start with the new code does: it restores the snapshot, tries `migrate`, and logs the switch. */
-function upgrade(former: DefinedReplica, next: DefinedReplica, index: number): Violation | null {
+function upgrade(former: DefinedReplica, next: DefinedReplica, { index, now }: SimulatedCall): Violation | null {
   try {
     next.restore(former.snapshot());
-    next.apply(must(next[DEFINED].prepareUpgrade(false), 'a later version needs an upgrade'), { index, term: 1 });
+    next.apply(must(next[DEFINED].prepareUpgrade(false, now), 'a later version needs an upgrade'), { index, term: 1 });
     return null;
   } catch (error) {
     return new Violation('upgrade', [messageOf(error), ...userFramesOf(error)].join('\n'));

@@ -72,10 +72,12 @@ test('later results that agree do not hide a difference', () =>
   withDataDir(async (folder) => {
     const dataDir = `${folder}/data`;
     await crashShop(dataDir);
-    await withCluster('restarted', { stateMachine: SHOP_MODULE, dataDir }, (cluster) => cluster.client(shop).sales());
+    // Such a start saves no replay.
+    const options = { stateMachine: SHOP_MODULE, dataDir, compareResults: false };
+    await withCluster('restarted', options, (cluster) => cluster.client(shop).sales());
     const save = ['snapshot', 'save', `${folder}/backup`, '--data', dataDir];
     const { stderr } = await runCommand([...save, '--state-machine', fileURLToPath(SHOP_MODULE)], { SHOP: 'closed' });
-    assert.match(stderr, 'the replay has diverged');
+    assert.match(stderr, /Nothing was written.*"sell" at log index \d+/);
   }));
 
 test('Ctrl-C or --timeout ends a replay that is stuck, and the earlier backup stays', () =>

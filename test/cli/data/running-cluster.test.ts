@@ -1,7 +1,8 @@
 /**
- * `conclave verify` and `conclave snapshot save` on a running cluster, and the remedies of the state warnings.
+ * `conclave verify` and `conclave snapshot save` on a running cluster, and the remedies of a divergence.
  * @long Each start of a cluster is a process of its own.
  */
+import { rejects } from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -45,7 +46,7 @@ test('diverged nodes are shown, and recover gives all the state of the chosen on
       await cluster.client(ledger).drift(2, 7);
       await snapshotAll(cluster);
     });
-    await whileUp(flags, async (...at) => {
+    await whileUp([...flags, '--no-compare-results'], async (...at) => {
       const { exitCode, stdout } = await runInProcess(['verify', ...at]);
       assert.is(exitCode, 1);
       assert.match(stdout, /state\.pages\.get\(7\) differs .* nodes 1 and 3 versus node 2\n.*recover --data/);
@@ -53,11 +54,8 @@ test('diverged nodes are shown, and recover gives all the state of the chosen on
         (await runInProcess(['snapshot', 'save', join(folder, 'backup'), ...at])).stderr,
         'reports snapshotsDiffer',
       );
-      assert.match(await printedInProcess('status', ...at), /warning +The nodes' snapshots have diverged/);
-      assert.match(
-        await printedInProcess('health', '--exit-when-healthy', ...at),
-        "! The nodes' snapshots have diverged",
-      );
+      assert.match(await printedInProcess('status', ...at), /warning +The nodes' states were compared/);
+      assert.match(await printedInProcess('health', '--exit-when-healthy', ...at), "! The nodes' states were compared");
     });
     const recovery = await runInProcess(['recover', `--data=${dataDir}`, '--from-node=2', '--accept-data-loss']);
     assert.match(`${recovery.exitCode} ${recovery.stderr}`, /^0 .*this\.index can repeat/);
@@ -75,7 +73,10 @@ test('after a replay that differs, a start with the old code has the acknowledge
     const flags = [moduleIn(folder, 'refused=5'), `--data=${dataDir}`];
     await withCluster('write', { ...OPTIONS, dataDir, nodes: 1 }, (cluster) => cluster.client(ledger).add(5));
     removeSnapshots(dataDir);
-    assert.match(await whileUp(flags), /"add" at log index \d+ differs.*--no-compare-results/);
+    await rejects(
+      whileUp(flags),
+      /"add" at log index \d+ has another.*start conclave up once with --no-compare-results/,
+    );
     assert.not.match(await whileUp([...flags, '--no-compare-results']), 'differs');
     moduleIn(folder);
     await whileUp(flags, async (...at) => assert.match(await printedInProcess('call', 'amounts', ...at), '5'));
@@ -114,22 +115,16 @@ test('a finished download makes room for the next one', () =>
     }),
   ));
 
-withEtcd('on etcd, the status has the warnings, and both commands name what exists there', (etcd) =>
+withEtcd('on etcd, both commands name what exists there', (etcd) =>
   withDataDir(async (folder) => {
     const flags = [moduleIn(folder), '--engine=etcd', `--endpoints=${optionsAt(etcd, 0, {}).endpoints.join()}`];
     await whileUp([...flags, '--prefix=/warned'], async (...at) => {
-      await printedInProcess('call', 'explain', 'constructor', 'text', ...at);
-      assert.match(await printedInProcess('status', ...at), /warning +In the command explain/);
       assert.match(
         (await runInProcess(['snapshot', 'save', join(folder, 'backup'), ...at])).stderr,
         'conclave migrate --from etcd',
       );
       assert.match((await runInProcess(['verify', ...at])).stderr, 'conclave status');
     });
-    const stderr = await whileUp([...flags, '--prefix=/silent', '--no-compare-results'], (...at) =>
-      printedInProcess('call', 'explain', 'constructor', 'text', ...at),
-    );
-    assert.not.match(stderr, 'Warning');
   }),
 );
 
@@ -143,7 +138,7 @@ withEtcd('on etcd, a diverged process recovers by a restart with the right code,
         await writer.client(ledger).add(amount);
         await writer.close();
         await eventually(
-          async () => (await printedInProcess('status', ...at)).includes('have diverged'),
+          async () => (await printedInProcess('status', ...at)).includes('has diverged'),
           'the divergence',
         );
         if (amount === 5) assert.is((await runInProcess(['snapshot', 'force', ...at])).exitCode, 2);

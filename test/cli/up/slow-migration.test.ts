@@ -8,9 +8,8 @@ import * as assert from 'uvu/assert';
 import { watchReadiness } from '../../../src/cli/up/stay-up.js';
 import { UnreadyTime } from '../../../src/cli/up/unready-time.js';
 import { check } from '../../../src/cluster/status.js';
-import { BuiltInCommand, encodeCall } from '../../../src/definitions/format.js';
-import { isUpgradeEntry } from '../../../src/definitions/upgrade-entry.js';
 import { checkStore, type EtcdReport } from '../../../src/etcd/etcd-status.js';
+import { encodeCall } from '../../../src/definitions/format.js';
 import { startCluster } from '../../../src/index.js';
 import { whyNotReady } from '../../../src/service/readiness.js';
 import type { ServedHandle } from '../../../src/service/served.js';
@@ -57,11 +56,6 @@ for (const [engine, statusIn] of Object.entries(ENGINES)) {
     await rejects(watchReadiness(handle, 1, AbortSignal.timeout(60_000)), /apply\(\) has not returned/);
   });
 }
-
-test("an upgrade's first bytes distinguish it from a command", () => {
-  assert.ok(isUpgradeEntry(encodeCall(BuiltInCommand.upgrade, [{ from: 1, to: 2, through: [], commands: ['a'] }])));
-  assert.not.ok(isUpgradeEntry(encodeCall('0', [0])));
-});
 
 /** Version 2 blocks in this run of its `migrate`, and says so through a channel that is named after the folder. */
 function writeVersions(folder: string, blockedRun: number): [URL, URL] {

@@ -342,7 +342,7 @@ withEtcd(
     import { v2 } from '${moduleOf('v2').href}';
     export default defineStateMachine({
       ...v2,
-      migrate: (state) => ({ salt: state.euros > 1 ? Math.random() : 0, ...v2.migrate(state) }),
+      migrate: (state) => ({ salt: state.euros > 1 ? performance.now() : 0, ...v2.migrate(state) }),
     });`,
     );
     const stateMachine = pathToFileURL(module);
@@ -367,10 +367,7 @@ withEtcd(
           await upgradeAfter(1, '--dry-run'),
           /^0 the trials of version 2 passed; .* still has version 1\n$/,
         );
-        assert.match(
-          await upgradeAfter(12, '--dry-run'),
-          /^1 .*warning: migrate\(\) calls Math.random.*\n.*13 is unlucky/,
-        );
+        assert.match(await upgradeAfter(12, '--dry-run'), /^1 .*13 is unlucky/);
         assert.match(await upgradeAfter(1, '--dry-run'), /^1 [^]*differ at state\.salt/);
         const headers = { Authorization: 'Bearer caller' };
         assert.is((await ask(service, 'POST /v1/upgrade/dry-run', { headers })).status, 403);

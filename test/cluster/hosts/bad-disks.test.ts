@@ -46,6 +46,29 @@ test('restart() and addNode() keep their timeout on a stalled disk, and the othe
     }),
   ));
 
+test('an addNode() that fails at the folder, or at any write of cluster.json, leaves nothing behind', () =>
+  withSlowDisks(({ dataDir, whileFailing }) =>
+    withCluster('failed addition', { ...OPTIONS, dataDir, stateMachine, nodes: 1 }, async (cluster) => {
+      const leavesNothing = async (adding: Promise<unknown>): Promise<void> => {
+        await rejects(adding, { code: 'StorageFailed' });
+        const { links } = await cluster.status();
+        assert.equal([cluster.nodeIds, listedNodes(dataDir), nodeFolders(dataDir), links], [[1], [1], ['node-1'], []]);
+      };
+      await cluster.client(failing).add();
+      await cluster.node(1).takeSnapshot();
+      await whileFailing('node-2', () => leavesNothing(cluster.addNode()));
+      const { writeSync } = fs;
+      fs.writeSync = () => {
+        throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
+      };
+      const adding = cluster.addNode();
+      fs.writeSync = writeSync;
+      await leavesNothing(adding);
+      await cluster.addNode();
+      assert.is((await cluster.waitForHealthy()).nodes.length, 2);
+    }),
+  ));
+
 test('a kill ends a restart whose folder is not ready yet', () =>
   withDataDir((dataDir) =>
     withCluster('early kill', { dataDir, nodes: 1 }, async (cluster) => {

@@ -10,16 +10,9 @@ test('a comparison of an earlier index that ends later does not clear a differen
   const verified = new VerifiedState();
   verified.record({ ...EQUAL, equal: false, index: 10, difference: { index: 10, groups: [[1], [2]], path: null } });
   verified.record({ ...EQUAL, index: 9 });
-  assert.is(verified.addTo([]).length, 1);
+  assert.is(verified.describe().stateWarnings?.length, 1);
   verified.record({ ...EQUAL, index: 10 });
-  assert.equal(verified.addTo([]), []);
-});
-
-test("the start's warning of differing snapshots is neither replaced nor repeated", () => {
-  const atStart = [{ kind: 'snapshotsDiffer', message: 'found at the start' }] as const;
-  const verified = new VerifiedState();
-  verified.record({ ...EQUAL, equal: false, index: 10, difference: { index: 10, groups: [[1], [2]], path: null } });
-  assert.equal(verified.addTo(atStart), atStart);
+  assert.equal(verified.describe(), {});
 });
 
 test.run();

@@ -1,9 +1,10 @@
 /**
- * Seeded histories of one data folder: correct code gets no warning, and a changed result of a recorded command does.
+ * Seeded histories of one data folder: correct code starts without a warning, and a changed command is refused.
  * In full, some runs use the release 1.0.0. Otherwise `compareResults: false` stands in for it, and records nothing
  * too.
  * @long Each seed starts five clusters.
  */
+import { rejects } from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -105,14 +106,12 @@ class History {
     if (planted === undefined) return false;
     const [amount, index] = planted;
     const parameters = `version=${this.version}&refused=${amount}`;
-    const warnings = await warningsOf(async () => (await startPresent(this.options, parameters)).stop());
-    assert.is(warnings.length, 1, `the warnings for ${parameters}`);
-    assert.match(warnings.join(), `"add" at log index ${index} differs`);
+    await rejects(startPresent(this.options, parameters), new RegExp(`"add" at log index ${index} has another result`));
     return true;
   }
 }
 
-test('correct code gets no warning, and each planted change gets one', async () => {
+test('correct code gets no warning, and each planted change is refused', async () => {
   const startRelease = await loadRelease();
   let planted = 0;
   for (let seed = 1; seed <= SEEDS; seed += 1) {

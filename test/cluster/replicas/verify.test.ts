@@ -17,6 +17,8 @@ import till from '../../support/machines/till-machine.js';
 
 const test = suite('verify');
 const OPTIONS = { stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 };
+/** The hashes of the writes would report the difference first. */
+const UNHASHED = { ...OPTIONS, compareResults: false };
 const EQUAL = { equal: true, compared: [1, 2, 3], skipped: [], difference: null };
 
 test('it compares all nodes when they are new, idle and under load, and adds no log entry', () =>
@@ -40,7 +42,7 @@ test('it compares all nodes when they are new, idle and under load, and adds no 
   }));
 
 test('under load it names the nodes and the path of a difference, and the cluster stays healthy', () =>
-  withCluster('different', OPTIONS, async (cluster) => {
+  withCluster('different', UNHASHED, async (cluster) => {
     const client = cluster.client(ledger);
     await client.fill(1_200);
     await client.drift(2, 1_100);
@@ -54,7 +56,7 @@ test('under load it names the nodes and the path of a difference, and the cluste
 
 test('the status keeps one warning of a difference until all nodes are equal, and backups are doubtful', () =>
   withDataDir((folder) =>
-    withCluster('remembered', OPTIONS, async (cluster) => {
+    withCluster('remembered', UNHASHED, async (cluster) => {
       const client = cluster.client(ledger);
       const verify = async () => {
         const { equal } = await cluster.verify();

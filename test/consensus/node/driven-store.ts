@@ -23,12 +23,12 @@ export const defineText = (suffix = '') =>
 export const READ_TEXT = encodeCall('text', [], 0);
 
 /** One entry for each letter, and for `+` the opening of the session. A repeated letter is a retry. */
-export function entriesOf(letters: string, session = 1): Uint8Array[] {
+export function entriesOf(letters: string, session = 1, format?: 2): Uint8Array[] {
   return Array.from(letters, (letter) => {
     if (letter === '+') return opening(session);
     const sequence = letter.charCodeAt(0);
     const envelope = { session: sessionOf(session), sequence, lowestUnanswered: 0, fingerprint: sequence };
-    return sealEnvelope(envelope, encodeCall('add', [letter], 0));
+    return sealEnvelope(envelope, encodeCall('add', [letter], 0, format));
   });
 }
 
@@ -62,8 +62,15 @@ export class DrivenStore {
     this.shell.onTimer = (timer) => this.store.timerFired(timer);
   }
 
-  commit(letters: string, { answer = true, replayEnd = 0, session = 1 } = {}): this {
-    const run = { firstIndex: this.state.appliedIndex + 1, term: 1, ...packPayloads(entriesOf(letters, session)) };
+  commit(
+    letters: string,
+    { answer = true, replayEnd = 0, session = 1, format = undefined as 2 | undefined } = {},
+  ): this {
+    const run = {
+      firstIndex: this.state.appliedIndex + 1,
+      term: 1,
+      ...packPayloads(entriesOf(letters, session, format)),
+    };
     this.store.receiveFromNode({ kind: 'committed', runs: [run], answer, replayEnd });
     return this;
   }

@@ -18,7 +18,11 @@ function run(
   hashes?: { readonly before?: ResultHashes; readonly after?: ResultHashes },
   migration: MigrationHash | null = null,
 ) {
-  const definition = { commandIn, lastMigration: () => migration } as DefinedMachine;
+  const definition = {
+    commandIn,
+    lastMigration: () => migration,
+    writeHashAt: () => null,
+  } as unknown as DefinedMachine;
   let published: ResultHashes = [];
   const check = new ResultCheck({ definition, publish: (own) => (published = own), found: () => undefined });
   const envelope = { session, sequence: 1, lowestUnanswered: 1, fingerprint: 0 };

@@ -42,7 +42,9 @@ class Bench {
 
   constructor(options: Partial<NodeStoreOptions>) {
     this.store = new NodeStore(this.shell, {
-      machine: { definition: { lastWriteIndex: () => this.#state.appliedIndex, lastMigration: () => null } } as never,
+      machine: {
+        definition: { lastWriteIndex: () => this.#state.appliedIndex, lastMigration: () => null, writeHashAt: () => 0 },
+      } as never,
       controller: null,
       pendingRules: () => null,
       publish: () => null,
@@ -71,7 +73,7 @@ class Bench {
   }
 
   saved(index: number, bytes: number): void {
-    this.store.receiveFromNode({ kind: 'snapshotSaved', index, bytes, isOwn: false });
+    this.store.receiveFromNode({ kind: 'snapshotSaved', index, bytes });
   }
 
   #snapshot() {

@@ -2,6 +2,7 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { must } from '../../../src/base/errors/assert.js';
 import { AgreedIndex } from '../../../src/consensus/state-machine/agreed-index.js';
 import { hashResult } from '../../../src/consensus/state-machine/result-hash.js';
 import { diskFailure } from '../../../src/consensus/storage/disk.js';
@@ -185,20 +186,53 @@ test('every field of a result counts in the comparison of a state machine with b
   assert.equal(differences, [2]);
 });
 
-test('a replay with changed code warns, and trims no log until a caller has built on it', () => {
+function startOn(disk: FaultyDisk, suffix = ''): DrivenStore {
+  if (!disk.list('.').includes('data')) disk.makeFolder('data');
+  return new DrivenStore({ resultFile: new ResultFile(disk, 'data') }, suffix);
+}
+const REPLAY = { answer: false, replayEnd: 3 };
+
+test('a replay with changed code ends the store before it has saved a state or a hash', () => {
   const disk = new FaultyDisk();
-  disk.makeFolder('data');
-  const start = (suffix: string) =>
-    new DrivenStore({ resultFile: new ResultFile(disk, 'data'), snapshotEntries: 1 }, suffix);
-  start('').commit('+ab');
-  const replay = { answer: false, replayEnd: 3 };
-  const changed = start('!');
-  for (const letter of '+ab') assert.equal(changed.commit(letter, replay).snapshotsLater(), []);
-  assert.is(changed.shell.warnings.length, 1);
-  assert.equal(changed.commit('b', { replayEnd: 3 }).snapshotsLater(), [], 'a retry is no new command');
-  assert.equal(changed.commit('c', { replayEnd: 3 }).snapshotsLater(), [5]);
-  const same = start('').commit('+ab', replay);
-  assert.equal([same.snapshotsLater(), same.shell.warnings], [[3], []]);
+  startOn(disk).commit('+ab');
+  const changed = startOn(disk, '!');
+  assert.throws(() => changed.commit('+ab', REPLAY), /"add" at log index 2 has another result/);
+  assert.equal([changed.snapshotsLater(), changed.toHost], [[], []]);
+  assert.not.throws(() => startOn(disk).commit('+ab', REPLAY));
+});
+
+test('a start saves its replay only if each command has had an equal hash of its writes', () => {
+  const savedAfter = (acknowledged: string, format?: 2): number[] => {
+    const disk = new FaultyDisk();
+    startOn(disk).commit(acknowledged, { format });
+    const restarted = startOn(disk).commit('+ab', { ...REPLAY, format });
+    assert.equal(restarted.snapshotsLater(), [], 'the start has not passed yet');
+    restarted.store.saveConfirmedReplay();
+    return restarted.snapshotsLater();
+  };
+  assert.equal([savedAfter('+ab'), savedAfter('+a'), savedAfter('+ab', 2)], [[3], [], []]);
+});
+
+test('on etcd too, a start saves its replay only if each command has had an equal hash of its writes', () => {
+  const isSavedAfter = (acknowledged: string, format?: 2): boolean => {
+    const [hashes] = new DrivenStore(SHARED).commit(acknowledged, { format }).toEngine('resultHashes');
+    const restarted = new DrivenStore(SHARED);
+    restarted.store.receiveFromNode(must(hashes, 'the hashes'));
+    restarted.commit('+ab', { answer: false, replayEnd: Infinity, format }).store.saveConfirmedReplay();
+    return restarted.snapshotsLater().length > 0;
+  };
+  assert.equal([isSavedAfter('+ab'), isSavedAfter('+a'), isSavedAfter('+ab', 2)], [true, false, false]);
+});
+
+test('a store that has diverged tells its host before any later result, and publishes no hash', () => {
+  const [hashes] = new DrivenStore(SHARED).commit('+a').toEngine('resultHashes');
+  const driven = new DrivenStore(SHARED, '!').commit('+a', { answer: false });
+  driven.store.receiveFromNode(must(hashes, 'the hashes'));
+  driven.commit('b');
+  assert.equal(
+    [driven.toHost.map(({ kind }) => kind), driven.toEngine('resultHashes')],
+    [['timesAllowed', 'divergence', 'answers'], []],
+  );
 });
 
 for (const isEarly of [true, false]) {
@@ -217,7 +251,7 @@ for (const isEarly of [true, false]) {
     driven.store.receiveFromNode({ kind: 'stateAccepted', index: 3 });
     driven.store.receiveFromNode(hashes);
     const taken = driven.store.snapshots.take();
-    driven.store.receiveFromNode({ kind: 'snapshotSaved', index: 3, bytes: 1, isOwn: true });
+    driven.store.receiveFromNode({ kind: 'snapshotSaved', index: 3, bytes: 1 });
     assert.equal([await taken, driven.store.resultDifference], [3, null]);
     assert.equal(
       driven.toEngine('divergence').map(({ isDiverged }) => isDiverged),
@@ -225,19 +259,6 @@ for (const isEarly of [true, false]) {
     );
   });
 }
-
-test('a store warns of a saved snapshot only if it is its own, and its state has diverged', () => {
-  const [hashes] = new DrivenStore(SHARED).commit('+ab').toEngine('resultHashes');
-  assert.ok(hashes);
-  const warningsAfterSave = (suffix: string, isOwn: boolean): number => {
-    const { store, shell } = new DrivenStore(SHARED, suffix).commit('+ab', { answer: false });
-    store.receiveFromNode(hashes);
-    const before = shell.warnings.length;
-    store.receiveFromNode({ kind: 'snapshotSaved', index: 3, bytes: 1, isOwn });
-    return shell.warnings.length - before;
-  };
-  assert.equal([warningsAfterSave('!', true), warningsAfterSave('!', false), warningsAfterSave('', true)], [1, 0, 0]);
-});
 
 test('the rules are in force unless a controller has some to activate', () => {
   const areInForce = (controller: unknown, pending: number | null): boolean =>

@@ -15,6 +15,12 @@ const NO_SPECIAL_FIELDS = 'is a draft, which cannot be frozen or get special pro
 const UNSUPPORTED =
   'cannot be replicated. Use primitives, plain objects, arrays, Map, Set, Date, Uint8Array or Buffer.';
 
+/** From format 3 on, the command fails. Before, it acts `like` one without that field. */
+const losesField =
+  (path, like) =>
+  ({ format }) =>
+    format > 2 ? { error: `${path} ${ARE_NOT_STORED}` } : { like, warning: `${path} ${ARE_NOT_STORED}` };
+
 const REPLAY_ADVICE =
   'If another build has acknowledged this call, its write is now missing. ' +
   'Then stop this process before it takes a command, and start it with that build.';
@@ -192,6 +198,7 @@ const LANGUAGE = {
     },
     expects({ format, isSloppy }) {
       if (format === 1) return { error: `state.map ${NO_SPECIAL_FIELDS}` };
+      if (format > 2) return { error: `state.map.ann ${ARE_NOT_STORED}` };
       if (!isSloppy) return { error: 'Cannot add property ann, object is not extensible' };
       return { like: (state) => void state.archive.push('ann'), warning: `state.map.ann ${ARE_NOT_STORED}` };
     },
@@ -202,18 +209,30 @@ const LANGUAGE = {
   },
   'a field on a new Set': {
     run: ({ archive }) => archive.push({ seen: Object.assign(new Set(), { ann: true }) }),
-    expects: () => ({
-      like: ({ archive }) => archive.push({ seen: new Set() }),
-      warning: `state.archive[0].seen.ann ${ARE_NOT_STORED}`,
-    }),
+    expects: losesField('state.archive[0].seen.ann', ({ archive }) => archive.push({ seen: new Set() })),
   },
   'a field on a new array in a Map with an object as a key': {
     run: ({ map }) => void map.set({}, Object.assign([1], { ann: true })),
-    expects: () => ({ like: ({ map }) => void map.set({}, [1]), warning: `state.map[…].ann ${ARE_NOT_STORED}` }),
+    expects: losesField('state.map[…].ann', ({ map }) => void map.set({}, [1])),
   },
   'a field on a stored date': {
     run: ({ dated }) => void (dated.at.zone = 'UTC'),
-    expects: () => ({ like: () => undefined, warning: `state.dated.at.zone ${ARE_NOT_STORED}` }),
+    expects: losesField('state.dated.at.zone', () => undefined),
+  },
+  'a field on a new array, after those of a match': {
+    run: (state) => void (state.parts = Object.assign('a-b'.match(/(\w)-/), { ann: 1 })),
+    expects: losesField('state.parts.ann', (state) => void (state.parts = ['a-', 'a'])),
+  },
+  'a field on a new array that a match would have too': {
+    run: (state) => void (state.parts = Object.assign([1], { groups: ['ann'] })),
+    expects: losesField('state.parts.groups', (state) => void (state.parts = [1])),
+  },
+  'a match with named groups and indices': {
+    run: (state) => void (state.parts = /(?<first>\w)-/d.exec('a-b')),
+    expects: () => ({
+      like: (state) => void (state.parts = ['a-', 'a']),
+      warning: `state.parts.indices ${ARE_NOT_STORED}`,
+    }),
   },
   'a symbol as the name of a new field': {
     run: ({ archive }) => archive.push({ [Symbol.for('tag')]: 1 }),

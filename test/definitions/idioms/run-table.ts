@@ -8,9 +8,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import util from 'node:util';
 import { runInThisContext } from 'node:vm';
 import { DEFINED, type DefinedMachine } from '../../../src/consensus/state-machine/state-machine.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { decodeValue, encodeCall, type Outcome } from '../../../src/definitions/format.js';
-import { NondeterminismCheck } from '../../../src/definitions/nondeterminism.js';
+import { wrapGlobals } from '../../../src/definitions/entry-globals.js';
 import type * as Conclave from '../../../src/definitions/state-machine.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { show } from '../random-commands.js';
@@ -19,7 +18,7 @@ type Module = Record<string, unknown>;
 type Run = (state: object, libraries: Module, names: string[]) => unknown;
 
 interface Conditions {
-  readonly format: 1 | 2;
+  readonly format: 1 | 2 | 3;
   readonly size: number;
   readonly node: number;
   readonly isSloppy: boolean;
@@ -73,7 +72,7 @@ async function loadImmer(name: string): Promise<Module> {
 }
 
 // As in a store's thread, the wrappers of the clock come first.
-const nondeterminism = new NondeterminismCheck(() => undefined);
+wrapGlobals();
 const entry = resolve(build, isSloppy ? 'dist/commonjs/state-machine.cjs' : 'dist/library/state-machine.js');
 const { defineStateMachine, copy } = (await load(isSloppy ? entry : pathToFileURL(entry).href)) as typeof Conclave;
 const immers: Module = {};
@@ -124,8 +123,6 @@ function replicatedEffect(run: Run, used: Module, { format, size }: Conditions, 
   const replica = defineStateMachine({ name: 'idioms', state: () => initialState(size), commands })();
   const definition = Reflect.get(replica, DEFINED) as DefinedMachine | undefined;
   definition?.warnWith((_, message) => warnings.push(message));
-  // A machine that needs no check must keep the `Date` that its libraries have seen.
-  nondeterminism.watch({ ...hostUserMachine(replica), definition: undefined as never });
   const outcome = replica.apply(encodeCall('run', [['ann', 'bob']], 0, format), { index: 7, term: 1 }) as Outcome;
   if (typeof outcome === 'string') return { result: decodeValue(outcome), error: null, state: replica.state() };
   return { result: undefined, error: outcome.message, state: replica.state() };
@@ -163,7 +160,7 @@ const isMinified = isSloppy && process.env['NODE_ENV'] === 'production';
 const problems: string[] = [];
 let cells = 0;
 for (const size of sizes.split(',').map(Number))
-  for (const format of [1, 2] as const)
+  for (const format of [1, 2, 3] as const)
     for (const [name, row] of Object.entries(ROWS)) {
       cells += 1;
       let problem: string | null;

@@ -161,7 +161,7 @@ test('a process that cannot read the log says why, confirms no read, and joins o
   assert.equal([other.log.status().problem, other.log.status().joined], [null, true]);
 });
 
-test('a diverged process uploads its snapshot only as the last resort, when no other process leads', () => {
+test('a diverged process uploads no snapshot, even if no other process leads', () => {
   const { prefix, controller: diverged, other } = start(BANK);
   diverged.write(['a']);
   prefix.wait();
@@ -171,7 +171,7 @@ test('a diverged process uploads its snapshot only as the last resort, when no o
   assert.equal([diverged.toStore('snapshotRead'), diverged.log.status().controller], [[], other.log.status().writer]);
   other.isPaused = true;
   prefix.wait(4 * TAKEOVER_MS);
-  assert.is(diverged.toStore('snapshotRead').length, 1);
+  assert.equal([diverged.toStore('snapshotRead'), diverged.log.status().head.term > 2], [[], true]);
 });
 
 test('only the controller uploads a snapshot unasked, and a store that has asked learns of a refusal', () => {

@@ -139,7 +139,6 @@ onBoth('errors and one warning name an overload, and unsent calls have no effect
   assert.is(warnings.length, 1);
   assert.match(warnings.join(), /The costliest call is block\(\)\. .* set maxPendingCalls to 1\./);
   assert.is(await runner.client(slow).count(), 4);
-  assert.is((await runner.status()).stateWarnings, undefined);
 });
 
 onBoth('a query whose caller has hung up does not run', {}, (runner) =>

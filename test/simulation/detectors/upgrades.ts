@@ -39,7 +39,7 @@ class Model {
 }
 
 function prepareUpgrade(replica: Replica<object>): Uint8Array {
-  return must((Reflect.get(replica, DEFINED) as DefinedMachine).prepareUpgrade(true), 'an upgrade');
+  return must((Reflect.get(replica, DEFINED) as DefinedMachine).prepareUpgrade(true, 0), 'an upgrade');
 }
 
 /** The entries that processes with different code prepare, at different versions. */

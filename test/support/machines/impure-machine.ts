@@ -1,5 +1,5 @@
-/** A definition whose commands read the clock and random sources. `?silent` in its URL turns the warning off. */
-import { randomBytes } from 'node:crypto';
+/** A definition whose commands read the clock and random sources. With `?real` in its URL, they get the real ones. */
+import { randomBytes, randomInt } from 'node:crypto';
 import { defineStateMachine } from '../../../src/definitions/state-machine.js';
 
 const { random } = Math;
@@ -7,16 +7,17 @@ const LoadedDate = Date;
 
 export default defineStateMachine({
   name: 'impure',
-  checkDeterminism: !import.meta.url.endsWith('?silent'),
+  checkDeterminism: !import.meta.url.endsWith('?real'),
   state: () => ({}),
   commands: {
     now: () => Date.now(),
     date: () => new Date().getTime(),
-    text: () => typeof Date(),
-    random: () => typeof random(),
+    text: () => Date(),
+    random: () => random(),
     uuid: () => crypto.randomUUID().length,
     values: () => crypto.getRandomValues(new Uint8Array(2)).length,
     bytes: () => randomBytes(2).length,
+    integer: () => randomInt(9),
     pure() {
       class Deadline extends Date {}
       const date = new Date(this.now);

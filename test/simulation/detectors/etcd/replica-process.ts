@@ -58,7 +58,12 @@ export class ReplicaProcess {
       { random, unixMs: () => Math.floor(time.now) },
     );
     const state = this.#createState();
-    const definition = { lastWriteIndex: () => state.appliedIndex, lastMigration: () => null, commandIn: () => null };
+    const definition = {
+      lastWriteIndex: () => state.appliedIndex,
+      lastMigration: () => null,
+      writeHashAt: () => 0,
+      commandIn: () => null,
+    };
     this.#store = new NodeStore(this.#createShell(), {
       machine: { definition } as never,
       controller: null,
