@@ -10,6 +10,7 @@ const UPGRADE = 'conclave upgrade --url URL';
 const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   compareResults: 'If the results differ on purpose, start conclave up with --no-compare-results.',
   startUncompared: 'start conclave up once with --no-compare-results',
+  localReads: 'conclave call QUERY --local --url URL',
   forceSnapshot: `If it is right, stop all other processes, and run ${FORCE} with the --url of this one.`,
   forceMethod: FORCE,
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
@@ -35,7 +36,7 @@ const MAJORITY_REMEDIES = {
 };
 
 const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
-  ['diverged', ['compareResults', 'forceSnapshot']],
+  ['diverged', ['compareResults', 'localReads', 'forceSnapshot']],
   ['forcedSnapshot', ['forceMethod']],
   ['notInVersion', ['upgrade', 'upgradeForCommand']],
   ['replayDiffers', ['startUncompared', 'forceMethod']],

@@ -15,6 +15,7 @@ import { moduleOf, v1, v2 } from '../support/machines/till.js';
 import { eventually } from '../support/deadline.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { ask, withService } from '../support/service/service.js';
+import { runInProcess } from '../support/cli/in-process.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite('upgrades of a definition on etcd');
@@ -98,6 +99,9 @@ onCluster(
           'GET /v1/state',
         ])
           assert.is((await ask(service, route)).status, 200, route);
+        const call = (...flags: string[]) => runInProcess(['call', 'amounts', '--url', service.url, ...flags]);
+        assert.match((await call()).stderr, 'conclave call QUERY --local');
+        assert.is((await call('--local')).stdout, '[]\n');
       });
     });
     assert.is(warnings.length, 1);

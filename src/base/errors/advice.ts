@@ -5,6 +5,7 @@
 export const ADVICE = {
   compareResults: 'If the results differ on purpose, set compareResults: false.',
   startUncompared: 'start once with compareResults: false',
+  localReads: "queries that have consistency: 'local'",
   forceSnapshot: 'If it is right, stop all other processes, and call takeSnapshot({ force: true }) in this one.',
   forceMethod: 'takeSnapshot({ force: true })',
   proposalTimeout: 'Keep less in the state, or set a larger proposalTimeoutMs.',

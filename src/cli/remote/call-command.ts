@@ -42,6 +42,13 @@ interface CallRequest {
   readonly name: string;
   readonly words: readonly string[];
   readonly requestId: string | undefined;
+  /** Empty, or the query string of a local read. */
+  readonly query: string;
+}
+
+interface CallOptions extends ParsedRemoteOptions {
+  readonly requestId?: string;
+  readonly local?: boolean;
 }
 
 const COLUMNS: readonly Column<Row>[] = [
@@ -52,18 +59,20 @@ const COLUMNS: readonly Column<Row>[] = [
 export function callCommand(ask: AskRemote): Command {
   return verb('call [name] [args...]', 'run a command or query of your state machine, or list them')
     .option('--request-id <id>', 'a repeat with this id has no second effect, and gets the first result')
+    .option('--local', 'let a query read what one replica has applied, also without a leader or after a divergence')
     .addHelpText('after', HELP)
-    .action((name: string | undefined, words: string[], options: ParsedRemoteOptions & { requestId?: string }) => {
+    .action((name: string | undefined, words: string[], options: CallOptions) => {
+      const query = options.local === true ? '?consistency=local' : '';
       ask(options, (remote, _print, takeOver) => {
-        if (name === undefined) return listCalls(remote);
+        if (name === undefined) return listCalls(remote, query);
         const warn = (text: string): void => remark(takeOver().stderr, text);
-        return call(remote, { name, words, requestId: options.requestId }, warn).catch(withDetails);
+        return call(remote, { name, words, requestId: options.requestId, query }, warn).catch(withDetails);
       });
     });
 }
 
-async function listCalls(remote: Remote): Promise<VerbResult> {
-  const list = (await remote.get('/calls')) as CallList;
+async function listCalls(remote: Remote, query: string): Promise<VerbResult> {
+  const list = (await remote.get(`/calls${query}`)) as CallList;
   const rows = [
     ...list.commands.map((name) => [name, 'command'] as const),
     ...list.queries.map((name) => [name, 'query'] as const),
@@ -75,9 +84,9 @@ async function listCalls(remote: Remote): Promise<VerbResult> {
 
 /** The declared types cost a further read, so it asks for them only if a word is doubtful, or a schema refuses one. */
 async function call(remote: Remote, request: CallRequest, warn: (text: string) => void): Promise<VerbResult> {
-  const { name, words } = request;
+  const { words } = request;
   const isDoubtful = findRefusal(words) !== null || listRespelledNumbers(words).length > 0;
-  const declared = isDoubtful ? await readDeclared(remote, name) : undefined;
+  const declared = isDoubtful ? await readDeclared(remote, request) : undefined;
   const args = readArguments(words, declared);
   const problem = findRefusal(words, declared);
   if (problem !== null) throw usageError(problem);
@@ -85,7 +94,7 @@ async function call(remote: Remote, request: CallRequest, warn: (text: string) =
   return send(remote, request, args).catch(async (error: unknown) => {
     if (!(error instanceof ServiceError) || error.details['reason'] !== 'refusedArguments') throw error;
     // A refused call has not reached the log.
-    const known = declared ?? (await readDeclared(remote, name));
+    const known = declared ?? (await readDeclared(remote, request));
     const typed = readArguments(words, known);
     const explain = (refusal: unknown): never => withQuotingAdvice(refusal, words, known);
     return isDeepStrictEqual(typed, args) ? explain(error) : send(remote, request, typed).catch(explain);
@@ -112,13 +121,18 @@ function findRefusal(words: readonly string[], declared?: readonly DeclaredArgum
 }
 
 /** Undefined also if the cluster does not respond, which the call itself reports. */
-async function readDeclared(remote: Remote, name: string): Promise<readonly DeclaredArgument[] | undefined> {
-  const list = (await remote.get('/calls').catch(() => undefined)) as CallList | undefined;
+async function readDeclared(
+  remote: Remote,
+  { name, query }: CallRequest,
+): Promise<readonly DeclaredArgument[] | undefined> {
+  const list = (await remote.get(`/calls${query}`).catch(() => undefined)) as CallList | undefined;
   return declaredFor(name, list?.args);
 }
 
-async function send(remote: Remote, { name, requestId }: CallRequest, args: unknown[]): Promise<VerbResult> {
-  const { result } = (await remote.send('POST', `/calls/${segment(name)}`, { args, requestId })) as { result: unknown };
+async function send(remote: Remote, { name, requestId, query }: CallRequest, args: unknown[]): Promise<VerbResult> {
+  const { result } = (await remote.send('POST', `/calls/${segment(name)}${query}`, { args, requestId })) as {
+    result: unknown;
+  };
   return { json: result, text: () => printableJson(result) };
 }
 

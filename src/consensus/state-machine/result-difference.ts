@@ -18,7 +18,7 @@ export function describeDifference({ index, command }: ResultDifference): string
 export function explainDifference(difference: ResultDifference): string {
   return (
     `This process has diverged, and refuses calls: ${describeDifference(difference)}. ` +
-    'The process that wrote the entry may be the wrong one, so compare their states with local reads before you restart any. ' +
+    `The process that wrote the entry may be the wrong one. Before you restart any process, compare their states with ${ADVICE.localReads}. ` +
     "If this state is wrong, restart this process with the writer's code and environment. " +
     `${ADVICE.forceSnapshot} ${ADVICE.compareResults}`
   );
