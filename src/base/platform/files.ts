@@ -14,7 +14,7 @@ const PAUSES_MS = [1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 800, 1_000];
 const CANNOT_SYNC = ['EPERM', 'EACCES', 'EBUSY', 'EISDIR', 'EINVAL', 'ENOTSUP'];
 
 /** A state can hold credentials, so only its user may read what is created for it. Windows ignores these modes. */
-const PRIVATE_FILE = 0o600;
+export const PRIVATE_FILE = 0o600;
 export const PRIVATE_FOLDER = 0o700;
 
 /** Returns the result of the call. On Windows it blocks for up to three seconds while the file is in use. */

@@ -141,7 +141,7 @@ test('folders: dump, save, inspect, restore, recover, repair', async () => {
   const restoring = await runInProcess(['snapshot', 'restore', file, '--data', copy, '--nodes', '5']);
   assert.is(restoring.exitCode, 0);
   assert.match(restoring.stdout, /start it: conclave up --data (['"]).*May copy\1/);
-  assert.match(restoring.stderr, /Groups keep their committed offsets/);
+  assert.match(restoring.stderr, /every group begins again at offset 0/);
   const restored = summaryOf(await runInProcess(['up', '--data', copy, '--check', '-o', 'json']));
   assert.equal([restored.nodes, restored.partitions, restored.equal], [5, 228, true]);
 

@@ -89,7 +89,7 @@ test('learners make no majority, for a backup either', () =>
     wipe(data, 1);
     assert.not.ok((await verifyFolder(data)).hasMajority);
     const save = ['snapshot', 'save', `${data}/backup`, '--data', data, '--state-machine', fileURLToPath(SHOP_MODULE)];
-    assert.match((await runCommand(save)).stderr, 'may lack acknowledged writes');
+    assert.match((await runCommand(save)).stderr, /backup\.doubtful.*acknowledged writes may be missing/);
   }));
 
 test('it accepts the folders that releases wrote', async () => {

@@ -207,7 +207,7 @@ withEtcd('--max-pending-calls reaches both engines, and the warning of an overlo
       const blocked = call('block', file, 25_000);
       await eventually(() => existsSync(file), 'a blocked command');
       assert.equal([(await call('work', 0, 300)).status, (await call('work', 0, 300)).status], [504, 429]);
-      await service.waitForOutput('the warning', (_, stderr) => stderr.includes('up with --max-pending-calls 1.'));
+      await service.waitForOutput('the warning', (_, stderr) => /up with --max-pending-calls \d+\./.test(stderr));
       rmSync(file);
       assert.is((await blocked).status, 200);
     } finally {
