@@ -7,7 +7,7 @@ import { digestOf } from '../../src/consensus/state-machine/digest.js';
 import { encodeCall, type FormatVersion } from '../../src/definitions/format.js';
 import { change, initial, type MoreSteps } from './random-commands.js';
 
-/** For each format, the digest of each log as that format's first release applies it: f8f6ac33, and e3119a39. */
+/** For each format, the digest of each log as that format's first release applies it: f8f6ac33, e3119a39 and 2.0.0. */
 export const RECORDED = new URL('../../../test/definitions/released-logs.json', import.meta.url);
 const ENTRIES_A_LOG = 40;
 
