@@ -5,7 +5,7 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/index.js';
+import { restoreSnapshot, type Cluster } from '../../src/index.js';
 import { equalState, startTestCluster, withCluster } from '../support/clusters.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
@@ -16,6 +16,7 @@ import board from '../definitions/board-machine.js';
 const test = suite('a data folder of a definition');
 /** Version 1.1.0, the first with `result-hashes`. */
 const WITH_HASHES = 'dbfd8459';
+const FORMAT_3 = '5c3ecf09';
 
 /** Resolves with the warnings. */
 function open(commit: string, parameters: string, body: (cluster: Cluster) => Promise<unknown>): Promise<string[]> {
@@ -26,7 +27,7 @@ function open(commit: string, parameters: string, body: (cluster: Cluster) => Pr
   });
 }
 
-for (const commit of ['e3119a39', '8f973b3e', WITH_HASHES]) {
+for (const commit of ['e3119a39', '8f973b3e', WITH_HASHES, 'b917b637', FORMAT_3]) {
   test(`that of ${commit} opens with its state and its request ids`, async () => {
     const warnings = await open(commit, 'version=2', async (cluster) => {
       assert.equal(await cluster.client(ledger).amounts(), [1, 2]);
@@ -38,11 +39,23 @@ for (const commit of ['e3119a39', '8f973b3e', WITH_HASHES]) {
   });
 }
 
-test('its recorded hashes still expose a changed command, and a changed migration', async () => {
-  const replay = (change: string) => open(WITH_HASHES, `version=2&${change}`, (cluster) => cluster.waitForHealthy());
-  await rejects(replay('refused=2'), /"add" at log index \d+ has another result/);
-  await rejects(replay('skewed'), /"migrate"/);
-});
+for (const commit of [WITH_HASHES, FORMAT_3]) {
+  test(`the hashes of ${commit} still expose a changed command, and a changed migration`, async () => {
+    const replay = (change: string) => open(commit, `version=2&${change}`, (cluster) => cluster.waitForHealthy());
+    await rejects(replay('refused=2'), /"add" at log index \d+ has another result/);
+    await rejects(replay('skewed'), /"migrate"/);
+  });
+}
+
+test('a folder in which 1.4.0 has marked a former state opens, and a restore refuses that state', () =>
+  withDataDir(async (folder) => {
+    const dataDir = `${folder}/data`;
+    restoreFiles(readFixture('definition-b917b637-marked') as KeptFile[], dataDir);
+    const restoring = restoreSnapshot(`${dataDir}/before-version-3.snapshot`, `${folder}/new`, { stateMachine: ledger });
+    await rejects(restoring, /before-version-3\.snapshot\.replay-differed-\d+/);
+    const options = { dataDir, stateMachine: ledgerAt('version=3'), proposalTimeoutMs: 60_000 };
+    await withCluster('marked', options, async (cluster) => assert.equal(await cluster.client(ledger).amounts(), [1, 2]));
+  }));
 
 // 95c717c8 wrote this folder with its own immer: one node, a call of `remove(1)` that threw, and no snapshot.
 test('a command that threw with the immer of 1.2.0 succeeds in a replay, which must be accepted', () =>

@@ -1,7 +1,9 @@
 /**
  * Writes a fixture of `definition-folder.test.ts` with the build of a commit:
  *
- *     node dist/test/upgrade/write-definition-folder.js COMMIT
+ *     node dist/test/upgrade/write-definition-folder.js COMMIT [marked]
+ *
+ * With `marked`, wrong code replays the last entries and upgrades to version 3, for which 1.4.0 leaves a mark.
  */
 import fs from 'node:fs';
 import { gzipSync } from 'node:zlib';
@@ -11,7 +13,7 @@ import { repositoryRoot } from '../support/project/repository.js';
 import { removeSnapshots, withDataDir } from '../support/storage/data-dirs.js';
 import { keepFiles, restoreFiles } from './fixture.js';
 
-const [commit = ''] = process.argv.slice(2);
+const [commit = '', marked] = process.argv.slice(2);
 const start = await loadReleasedLedger(commit);
 
 await withDataDir(async (dataDir) => {
@@ -27,6 +29,8 @@ await withDataDir(async (dataDir) => {
   // As after a crash, the last entries have no snapshot.
   removeSnapshots(dataDir);
   restoreFiles(snapshots, dataDir);
-  const file = new URL(`test/upgrade/definition-${commit}.json.gz`, repositoryRoot);
+  if (marked !== undefined) await (await start({ dataDir, nodes: 3 }, 'version=3&refused=2')).stop();
+  const name = marked === undefined ? commit : `${commit}-marked`;
+  const file = new URL(`test/upgrade/definition-${name}.json.gz`, repositoryRoot);
   fs.writeFileSync(file, gzipSync(JSON.stringify(keepFiles(dataDir)), { level: 9 }));
 });

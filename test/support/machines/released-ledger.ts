@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Cluster, ClusterOptions, startCluster } from '../../../src/index.js';
 import { buildRelease } from '../project/releases.js';
-import { ledgerAt } from './ledger-machine.js';
+import { ledgerAt, type default as ledger } from './ledger-machine.js';
 
 /** `parameters`: those of `ledgerAt()`. */
 export type StartLedger = (options: ClusterOptions, parameters: string) => Promise<Cluster>;
@@ -17,5 +17,11 @@ export async function loadReleasedLedger(commit: string): Promise<StartLedger> {
   fs.mkdirSync(new URL('.', module), { recursive: true });
   fs.writeFileSync(module, fs.readFileSync(ledgerAt(), 'utf8').replace('/src/definitions/', `/src/${folder}/`));
   const release = (await import(new URL('src/index.js', root).href)) as { startCluster: typeof startCluster };
-  return (options, parameters) => release.startCluster({ ...options, stateMachine: new URL(`?${parameters}`, module) });
+  const { default: released } = (await import(module.href)) as { default: typeof ledger };
+  return async (options, parameters) => {
+    const cluster = await release.startCluster({ ...options, stateMachine: new URL(`?${parameters}`, module) });
+    // Today's definition would encode its calls in today's format.
+    const client = cluster.client.bind(cluster);
+    return Object.assign(cluster, { client: (_: unknown, given?: object) => client(released, given) });
+  };
 }
