@@ -3,17 +3,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster, LinkFaults, LinkHandle, NodeHandle } from '../../src/index.js';
 import { codeOf } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import {
-  onCluster,
-  PATIENT,
-  PLAIN,
-  refuses,
-  shownBy,
-  waitsUntil,
-  warns,
-  type Evidence,
-  type MethodRows,
-} from './rows.js';
+import { onCluster, PATIENT, PLAIN, refuses, shownBy, waitsUntil, type Evidence, type MethodRows } from './rows.js';
 
 export const onNodes = onCluster({ nodes: 3 });
 

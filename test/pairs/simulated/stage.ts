@@ -125,7 +125,8 @@ async function startCluster(plan: Plan, time: VirtualTime) {
     age: (ms) => age({ ...watched, until, deadline: within(PATIENCE_MS, 'ageing') }, ms),
     moveLeader: (place) => moveLeader(brokers, store, place, undefined),
     evictMember: (groupId) => evictMember(store, groupId, undefined),
-    disturbRequests: (fault) => brokers.disturbances.disturb(fault, until, () => store),
+    disturbRequests: (fault) =>
+      brokers.disturbances.disturb(fault, until, { kafkaVersion: undefined, store: () => store }),
     consumerGroups: () => consumerGroups(store.groups, (partitions) => brokers.endOffsets(partitions)),
     waitForGroup: (groupId, options) => waitForGroup(reach(options?.timeoutMs), groupId, NEVER),
     waitForConsumers: (groupId, options) => waitForConsumers(reach(options?.timeoutMs), groupId, NEVER),
