@@ -5,7 +5,7 @@
  */
 import { startCluster, type Cluster } from '../src/index.js';
 import { runClosedLoop, type LoopResult } from './load/closed-loop.js';
-import { diskBytesWritten, measureSyncUs, withDataDir } from './load/data-dir.js';
+import { checkSyncsReachDisk, diskBytesWritten, measureSyncUs, withDataDir } from './load/data-dir.js';
 import { median, type Figure } from './report/figure.js';
 import { contender, countText, inTurns, medianFigure, rateFigure, shareFigure, type Turns } from './load/in-turns.js';
 import { leaderChanges, registerBrokers, type LeaderChanges } from './load/leader-changes.js';
@@ -20,6 +20,7 @@ const withThroughputGoal = 1024;
 const probedSyncs = 300;
 
 export async function measureDurability({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
+  checkSyncsReachDisk();
   return withDataDir((osDir) => withDataDir((fsyncDir) => measureIn(osDir, fsyncDir, quick)));
 }
 

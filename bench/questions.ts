@@ -8,6 +8,7 @@ import { measureFailover } from './failover.js';
 import { measureFencing } from './fencing.js';
 import type { Figure } from './report/figure.js';
 import { measureFloor } from './floor.js';
+import { measureInterfaces } from './interfaces.js';
 import { measureCycle } from './kafka/cycle.js';
 import { measureBrokerFailover } from './kafka/failover.js';
 import { measureFreshStart } from './kafka/fresh-start.js';
@@ -20,13 +21,11 @@ import { measureOperations } from './operations.js';
 import { measureEtcd } from './peers/etcd.js';
 import { measureMillionPartitions } from './million-partitions.js';
 import { measureMillionRecords } from './million-records.js';
-import { measureLiferaft } from './peers/liferaft.js';
 import { measureStoreInEtcd } from './peers/store-in-etcd.js';
-import { measureNats } from './peers/nats.js';
 import { measurePage } from './page.js';
 import { measureRaftLibraries } from './peers/raft-libraries.js';
 import { measureRecovery } from './recovery.js';
-import type { Settings } from './settings.js';
+import { UsageError, type Settings } from './settings.js';
 import { measureSnapshot } from './snapshot.js';
 import { measureStart } from './start.js';
 import { measureStateMachine } from './state-machine.js';
@@ -73,9 +72,9 @@ export const questions: readonly Question[] = [
   { name: 'watch', measure: measureWatch, seconds: 27, quickSeconds: null },
   { name: 'view', measure: measureView, seconds: 28, quickSeconds: 16 },
   { name: 'page', measure: measurePage, seconds: 42, quickSeconds: null },
+  { name: 'interfaces', measure: measureInterfaces, seconds: 60, quickSeconds: null },
   { name: 'etcd', measure: measureEtcd, seconds: 260, quickSeconds: 60, uses: ['charts'] },
   { name: 'store-in-etcd', measure: measureStoreInEtcd, seconds: 65, quickSeconds: 40 },
-  { name: 'nats', measure: measureNats, seconds: 55, quickSeconds: 10, uses: ['charts'] },
   {
     name: 'kafka-cycle',
     measure: measureCycle,
@@ -110,7 +109,6 @@ export const questions: readonly Question[] = [
     uses: ['charts', 'kafkaJars'],
   },
   { name: 'raft-libraries', measure: measureRaftLibraries, seconds: 260, quickSeconds: null },
-  { name: 'liferaft', measure: measureLiferaft, seconds: 50, quickSeconds: null },
 ];
 
 /** A quick run leaves out benchmarks without a goal, unless they are named. */
@@ -119,18 +117,14 @@ export function questionsFor({ only, quick }: Pick<Settings, 'only' | 'quick'>):
   return questions.filter(({ name, partOf = name }) => only.includes(name) || (!quick && only.includes(partOf)));
 }
 
-/** Warns of each flag that none of the asked questions uses. */
-export function warnOfUnusedFlags(
-  asked: readonly Question[],
-  settings: Settings,
-  warn: (message: string) => void,
-): void {
+/** Throws a `UsageError` for a flag that none of the asked questions uses. */
+export function refuseUnusedFlags(asked: readonly Question[], settings: Settings): void {
   for (const setting of Object.keys(OPTIONAL_FLAGS) as (keyof typeof OPTIONAL_FLAGS)[]) {
     const isUser = ({ uses = [] }: Question): boolean => uses.includes(setting);
     if ((settings[setting] ?? null) === null || asked.some(isUser)) continue;
     const users = questions.filter(isUser).map(({ name }) => name);
     const isOfLoads = setting === 'charts' || setting === 'checkout';
     const others = `${users.join(', ')}${isOfLoads ? ', and to conclave bench ops' : ''}`;
-    warn(`${OPTIONAL_FLAGS[setting]} has no effect on these questions. It applies to ${others}.`);
+    throw new UsageError(`${OPTIONAL_FLAGS[setting]} has no effect on these questions. It applies to ${others}.`);
   }
 }

@@ -20,7 +20,7 @@ import { openFiles, writeJson, type SavedRun } from './report/files.js';
 import { isMet } from './report/figure.js';
 import { circumstancesText, describeCircumstances, warnOfDifferences } from './report/machine.js';
 import { createProgress } from './report/progress.js';
-import { questions, questionsFor, warnOfUnusedFlags, type Question } from './questions.js';
+import { questions, questionsFor, refuseUnusedFlags, type Question } from './questions.js';
 import { ExitCode, parseSettings, UsageError, type Settings } from './settings.js';
 import { changeTable, figureTable, goalTable } from './report/tables.js';
 
@@ -125,12 +125,11 @@ async function runSuite(words: readonly string[]): Promise<number> {
   const [first = '--'] = words;
   if (!first.startsWith('-'))
     throw new UsageError(`Unknown load "${first}". Use ops, or the path of a module, such as ./load.mjs.`);
-  const warn = (message: string): void => console.error(`bench: warning: ${message}`);
-  const settings = parseSettings(words, names, (text) => process.stdout.write(text), warn);
+  const settings = parseSettings(words, names, (text) => process.stdout.write(text));
   if (settings === undefined) return ExitCode.ok;
   const asked = questionsFor(settings);
-  warnOfUnusedFlags(asked, settings, warn);
-  const before = openFiles(settings);
+  refuseUnusedFlags(asked, settings);
+  const before = await openFiles(settings);
   const run: Run = { ...describeCircumstances(settings.quick), ...(await answerAll(asked, settings)) };
   writeFiles(run, settings);
   const isMissed = run.figures.some((figure) => !isMet(figure));

@@ -50,7 +50,7 @@ Examples:
   $ conclave bench --charts charts                  also draws SVG charts
 
 Each figure and what it is compared with are measured in turns, so that a busy machine slows both.
-Programs to compare with (etcd, nats-server, Go) are used where they are installed.
+Programs to compare with (etcd, Go) are used where they are installed.
 A goal is a regression limit, with a margin below what Conclave reaches on an idle machine.
 
 Exit codes:
@@ -64,7 +64,6 @@ export function parseSettings(
   words: readonly string[],
   questions: readonly string[],
   print: (text: string) => void,
-  warn: (message: string) => void,
 ): Settings | undefined {
   const command = new Command('conclave bench')
     .usage('ops [options]\n       conclave bench ./load.mjs [options]\n       conclave bench [options]')
@@ -90,7 +89,7 @@ export function parseSettings(
   if (options === undefined) return undefined;
   const { threshold, ...given } = options;
   if (given.compare === undefined && command.getOptionValueSource('threshold') === 'cli')
-    warn('--threshold has no effect without --compare.');
+    throw new UsageError('--threshold has no effect without --compare.');
   const absent = { only: null, json: null, compare: null, charts: null, kafkaJars: null, checkout: null };
   return { ...absent, ...given, thresholdPercent: threshold };
 }

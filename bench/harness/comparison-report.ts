@@ -1,33 +1,71 @@
-/** Compares all rows with those of a checkout or of a saved run, and names the rows that cannot be compared. Pure. */
-import type { Colours } from '../../src/cli/output/screen.js';
+/** Compares all rows with their other side or with a saved run, and names the rows that cannot be compared. Pure. */
+import { coloursFor, type Colours } from '../../src/cli/output/screen.js';
+import { invalid } from '../../src/base/errors/errors.js';
+import { refuseUnknown } from '../../src/base/input/known-names.js';
 import { oneLine } from '../../src/base/text/printable.js';
 import { compareAnswers, type Answer, type Change } from '../report/compare.js';
 import type { SavedRun } from '../report/files.js';
 import { changeTable } from '../report/tables.js';
 import { compareRow } from './comparison.js';
 import { nameOf } from './measurement.js';
-import { figureOf } from './report.js';
-import type { Measurement } from './types.js';
+import { figureOf, formatRows } from './report.js';
+import { otherSideOf } from './sides.js';
+import type { BenchmarkResult, Measurement } from './types.js';
 
 type SavedRows = Pick<SavedRun, 'figures' | 'measurements'>;
 
-interface RowComparison {
+export interface RowComparison {
   readonly name: string;
+  /** `worse` if any figure is. Empty if no change counts, or if the row was not compared. */
+  readonly verdict: Change['verdict'];
+  /** The row's main figure, and each further one that has a verdict. */
   readonly changes: readonly Change[];
   /** Why the row was not compared. */
   readonly reason?: string;
 }
 
-export const rowNameOf = ({ name }: Answer): string => name.replace(/: p99$/, '');
-export const isWorse = ({ changes }: RowComparison): boolean => changes.some(({ verdict }) => verdict === 'worse');
-const notCompared = (name: string, reason: string): RowComparison => ({ name, changes: [], reason });
+export interface CompareOptions {
+  /** The least change that counts, in percent. Default: 15. */
+  readonly threshold?: number | undefined;
+}
 
-export function compareWithCheckout(rows: readonly Measurement[], thresholdPercent: number): RowComparison[] {
-  return rows.map((row) =>
-    row.checkout?.repeats.some((rate) => rate > 0) === true
-      ? { name: nameOf(row), changes: compareRow(row.checkout, row, { thresholdPercent, isPaired: true }) }
-      : notCompared(nameOf(row), 'no operation succeeded in the checkout'),
-  );
+/** Runs in turns differ less than runs at different times. */
+export const THRESHOLD_PERCENT = { inTurns: 15, saved: 20 };
+
+export const rowNameOf = ({ name }: Answer): string => name.replace(/: p99$/, '');
+export const isWorse = ({ verdict }: RowComparison): boolean => verdict === 'worse';
+const notCompared = (name: string, reason: string): RowComparison => ({ name, verdict: '', changes: [], reason });
+
+function compared(name: string, changes: readonly Change[]): RowComparison {
+  const verdicts = new Set(changes.map(({ verdict }) => verdict));
+  return { name, verdict: (['worse', 'better'] as const).find((each) => verdicts.has(each)) ?? '', changes };
+}
+
+/** Judges each row of a benchmark that ran with `against` or `checkout`. */
+export function compare(
+  { measurements, unmatched = [] }: BenchmarkResult,
+  options: CompareOptions = {},
+): RowComparison[] {
+  refuseUnknown(options, ['threshold'], 'option');
+  const { threshold: thresholdPercent = THRESHOLD_PERCENT.inTurns } = options;
+  if (!Number.isFinite(thresholdPercent) || thresholdPercent < 0)
+    throw invalid(`threshold must be a number of percent, such as 15, but got ${String(thresholdPercent)}.`);
+  if (!measurements.some(otherSideOf))
+    throw invalid('compare() needs a benchmark with the option against or checkout.');
+  const rows = measurements.map((row) => {
+    const before = otherSideOf(row)?.side;
+    if (before === undefined) return notCompared(nameOf(row), 'the other side has no load of this name');
+    if (!before.repeats.some((rate) => rate > 0))
+      return notCompared(nameOf(row), 'no operation succeeded on the other side');
+    return compared(nameOf(row), compareRow(before, row, { thresholdPercent, isPaired: true }));
+  });
+  return [...rows, ...unmatched.map((name) => notCompared(name, 'only the other side has this load'))];
+}
+
+/** One row for each measurement, and notes on them. With `against` or `checkout`, also both sides and the verdicts. */
+export function formatTable(result: BenchmarkResult, options?: CompareOptions): string {
+  if (!result.measurements.some(otherSideOf)) return formatRows(result);
+  return `${formatRows(result)}\n\n${formatComparison(compare(result, options), coloursFor({ write: () => true }, {}))}`;
 }
 
 export function compareWithSaved(
@@ -35,7 +73,7 @@ export function compareWithSaved(
   rows: readonly Measurement[],
   thresholdPercent: number,
 ): RowComparison[] {
-  const compare = (row: Measurement): RowComparison => {
+  const compareOne = (row: Measurement): RowComparison => {
     const name = nameOf(row);
     const figure = saved.figures.find((each) => rowNameOf(each) === name);
     if (figure === undefined) return notCompared(name, 'it is missing from the saved run');
@@ -45,12 +83,12 @@ export function compareWithSaved(
     );
     // A figure that was written or edited by hand has no measurement behind it.
     if (before === undefined)
-      return { name, changes: compareAnswers([{ ...figure, question: '' }], [figureOf(row)], thresholdPercent) };
-    return { name, changes: compareRow(before, row, { thresholdPercent, isPaired: false }) };
+      return compared(name, compareAnswers([{ ...figure, question: '' }], [figureOf(row)], thresholdPercent));
+    return compared(name, compareRow(before, row, { thresholdPercent, isPaired: false }));
   };
   const measured = new Set(rows.map(nameOf));
   const onlySaved = saved.figures.map(rowNameOf).filter((name) => !measured.has(name));
-  return [...rows.map(compare), ...onlySaved.map((name) => notCompared(name, 'it is only in the saved run'))];
+  return [...rows.map(compareOne), ...onlySaved.map((name) => notCompared(name, 'it is only in the saved run'))];
 }
 
 export function formatComparison(rows: readonly RowComparison[], colours: Colours): string {

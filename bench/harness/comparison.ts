@@ -73,9 +73,10 @@ export function compareRow(before: Throughput, now: Measurement, method: Method)
   const metrics =
     now.rate === undefined ? [RATE, LONGEST] : [percentile('p99'), percentile('p50'), RATE, LONGEST, DROPPED];
   const changes = metrics.map((metric) => changeOf(metric, before, now, method));
-  // Failed and dropped calls have no latency, so losing the slowest calls looks like a gain.
+  // Failed and dropped calls have no latency, so losing the slowest calls looks like a gain. So does losing a node.
   const isGainDoubtful =
     before.failed + now.failed > 0 ||
+    (before.problems ?? now.problems) !== undefined ||
     DROPPED.valueOf(now) > DROPPED.valueOf(before) ||
     changes.some(({ verdict }) => verdict === 'worse');
   return changes

@@ -5,6 +5,7 @@ import { counted } from '../../src/base/text/words.js';
 import { drawLines, type Line, type LineChart } from '../report/svg-lines.js';
 import { colours } from '../report/svg.js';
 import { BUSY_PERCENT } from './other-programs.js';
+import { sidesOf } from './sides.js';
 import type { BenchmarkResult, Measurement, Throughput } from './types.js';
 
 interface Dimension {
@@ -118,9 +119,7 @@ function linesOf(
     if (point.y > 0) lines.set(name, [...(lines.get(name) ?? []), point]);
   };
   for (const [x, value] of valuesOf(rows, dimension).entries())
-    for (const row of rows.filter((each) => each[dimension.field] === value)) {
-      add(nameOf(row), x, row);
-      if (row.checkout) add(`${nameOf(row)}, in the checkout`, x, row.checkout);
-    }
+    for (const row of rows.filter((each) => each[dimension.field] === value))
+      for (const { name, side } of sidesOf(row, nameOf(row))) add(name, x, side);
   return Array.from(lines, ([name, points]) => ({ name, points }));
 }

@@ -10,7 +10,7 @@ import { exportsOf } from '../../src/base/input/module-exports.js';
 import { isObject } from '../../src/base/input/objects.js';
 import { importNatively } from '../../src/runtime/native-import.js';
 import { isDefinition } from '../../src/definitions/calls/methods.js';
-import { CHECKOUT_QUERY, initialize, resolveSync } from './module-instances.js';
+import { initialize, OTHER_SIDE_QUERY, resolveSync } from './module-instances.js';
 import { LOAD_FIELDS } from './options.js';
 import { DefinitionWithoutLoad } from './sample-load.js';
 import type { Load } from './types.js';
@@ -22,11 +22,11 @@ const BUNDLES = {
   'conclave/testing': 'testing.js',
 };
 
-export async function importLoads(path: string, query = ''): Promise<Load[]> {
+type Importer = (url: string) => Promise<unknown>;
+
+export async function importLoads(path: string, load: Importer = importNatively): Promise<Load[]> {
   if (!existsSync(path)) throw invalid(`The load ${path} does not exist.`);
-  const url = pathToFileURL(resolve(path)).href + query;
-  // Only Node's own loader can redirect the imports of a second instance.
-  const namespace: unknown = await (query === '' ? importNatively(url) : import(url)).catch((error: unknown) => {
+  const namespace = await load(pathToFileURL(resolve(path)).href).catch((error: unknown) => {
     throw invalid(`Cannot import ${path}: ${String(error)}${importHint(error)}`);
   });
   // A compiler nests the default export of the source one level deeper.
@@ -35,15 +35,14 @@ export async function importLoads(path: string, query = ''): Promise<Load[]> {
   const shared = Object.fromEntries(
     LOAD_FIELDS.filter((name) => name in exported).map((name) => [name, exported[name]]),
   );
-  // Released versions measure `operation`, whatever else the module exports.
   if ('operation' in exported && 'loads' in exported)
-    console.error(`bench: warning: ${path} exports "operation", so "loads" is ignored. Move operation into each load.`);
+    throw invalid(`${path} exports both "operation" and "loads". Move operation into each load, or remove loads.`);
   if ('operation' in exported) return [{ name: basename(path, extname(path)), ...shared } as Load];
   const list = exported['loads'] ?? exported['default'];
   if (isDefinition(list)) throw new DefinitionWithoutLoad(path, list);
   if (!Array.isArray(list) || !list.every(isObject))
     throw invalid(`${path} must export a function named operation, or an array of loads named loads.`);
-  const loads = list.map((load) => ({ ...shared, ...load }) as unknown as Load);
+  const loads = list.map((own) => ({ ...shared, ...own }) as unknown as Load);
   if (new Set(loads.map(({ name }) => name)).size < loads.length)
     throw invalid(`Each load of ${path} needs its own name.`);
   return loads;
@@ -58,22 +57,31 @@ function importHint(error: unknown): string {
     : '';
 }
 
-/** Imports a second instance of the module and of its own files. Packages other than Conclave stay shared. */
-export function importLoadsAgain(path: string, checkout: string): Promise<Load[]> {
-  redirectImports(checkout);
+/**
+ * Imports a second instance of the module and of its own files, so that two sides share no variables. Packages stay
+ * shared, apart from Conclave if there is a `checkout`.
+ */
+export function importOtherSide(path: string, checkout?: string): Promise<Load[]> {
+  redirectImports(checkout === undefined ? new Map() : entryPointsOf(checkout));
   const { cache } = createRequire(import.meta.url);
   for (const file of Object.keys(cache))
     if (file === resolve(path) || !/node_modules|dist[\\/](commonjs|library)|\.node$/.test(file))
       Reflect.deleteProperty(cache, file);
-  return importLoads(path, CHECKOUT_QUERY);
+  // Only Node's own loader can redirect imports to the checkout.
+  const load: Importer = checkout === undefined ? importNatively : (url) => import(url);
+  return importLoads(path, (url) => load(url + OTHER_SIDE_QUERY));
 }
 
-function redirectImports(checkout: string): void {
+function entryPointsOf(checkout: string): Map<string, string> {
   const entryPoints = new Map<string, string>();
   for (const [specifier, bundle] of Object.entries(BUNDLES)) {
     const file = resolve(checkout, 'dist/library', bundle);
     if (existsSync(file)) entryPoints.set(specifier, pathToFileURL(realpathSync(file)).href);
   }
+  return entryPoints;
+}
+
+function redirectImports(entryPoints: ReadonlyMap<string, string>): void {
   // Node 26 deprecates `register`, and Node 20 has no `registerHooks`.
   const { registerHooks } = Module as { registerHooks?: (hooks: { resolve: typeof resolveSync }) => unknown };
   if (registerHooks === undefined) register('./module-instances.js', import.meta.url, { data: entryPoints });
@@ -89,10 +97,7 @@ function checkSpelling(path: string, exported: object): void {
     const meant = LOAD_FIELDS.find(
       (field) => field !== name && editDistance(name.toLowerCase(), field.toLowerCase()) <= (field.length > 4 ? 1 : 0),
     );
-    if (meant === undefined || meant in exported) continue;
-    const message = `${path} exports "${name}". Did you mean "${meant}"?`;
-    // Released versions accept an export such as `tearDown`.
-    if (meant !== 'teardown') throw invalid(message);
-    console.error(`bench: warning: ${message}`);
+    if (meant !== undefined && !(meant in exported))
+      throw invalid(`${path} exports "${name}". Did you mean "${meant}"?`);
   }
 }

@@ -8,8 +8,11 @@ import { runArrivals } from '../load/arrivals.js';
 import { realClock } from '../load/clock.js';
 import { readStateBytes } from '../load/growth.js';
 import { runClosedLoop, type LoopResult } from '../load/closed-loop.js';
+import type { ErrorCounter } from '../load/error-counts.js';
+import type { Timeline } from '../load/timeline.js';
 import { delayLinks, keepDelay } from './link-delays.js';
 import type { BenchmarkOptions, Load, LoadContext } from './types.js';
+import { UnfinishedCalls } from './unfinished-calls.js';
 
 /** The defaults of `timeoutMs`. A call of the cluster ends sooner than `operation` says, by its own deadline. */
 const TIMEOUTS_MS = { setup: 600_000, beforeRun: 600_000, operation: 120_000, afterRun: 600_000, teardown: 30_000 };
@@ -22,6 +25,8 @@ interface Run {
   readonly linkDelayMs?: number;
   readonly durationMs: number;
   readonly isWarmUp?: boolean;
+  readonly errors: ErrorCounter;
+  readonly timeline?: Timeline;
   /** Wraps only the measured part. */
   readonly around?: ((loop: () => Promise<LoopResult>) => Promise<LoopResult>) | undefined;
 }
@@ -48,6 +53,8 @@ export async function prepareLoad(
   let linkDelayMs: number | undefined;
   // Before the set-up, which may keep the handle of a link.
   const stopKeepingDelay = options.linkDelayMs && keepDelay(cluster, () => linkDelayMs ?? 0, options.regions);
+  // The check of the first operations takes real time.
+  let unchecked = clock === realClock ? new UnfinishedCalls(cluster, stores.get(cluster)) : null;
   const context = createContext(cluster, await step('setup', () => load.setup?.(createContext(cluster, undefined))));
   const maxCalls = load.maxOperations ?? Number.POSITIVE_INFINITY;
   let sequence = 0;
@@ -55,7 +62,8 @@ export async function prepareLoad(
     linkDelayMs = delayMs;
     if (delayMs !== undefined) await delayLinks(cluster, delayMs, options.regions);
   };
-  const loop = ({ clients, rate, durationMs, isWarmUp = false }: Run, end: AbortController): Promise<LoopResult> => {
+  const loop = async (run: Run, end: AbortController): Promise<LoopResult> => {
+    const { clients, rate, durationMs, isWarmUp = false, errors, timeline } = run;
     const call = (): PromiseLike<unknown> => {
       const result = load.operation(context, sequence++);
       // The loop would count operations that have only begun.
@@ -65,9 +73,14 @@ export async function prepareLoad(
         warn(`The first operation of "${load.name}" has waited for nothing. If it makes a call, await or return it.`);
       return result;
     };
-    const limits = { maxCalls, signal: end.signal, clock };
+    const limits = { maxCalls, errors, timeline, signal: end.signal, clock };
+    // Without a warm-up, a load with `maxOperations` may have data only for the measured runs.
+    if (durationMs > 0 || load.maxOperations === undefined)
+      limits.maxCalls -= (await unchecked?.check(call, { ...limits, loadName: load.name })) ?? 0;
+    unchecked?.end();
+    unchecked = null;
     return rate === undefined
-      ? runClosedLoop(clients, durationMs, call, { ...limits, countsFailures: true })
+      ? runClosedLoop(clients, durationMs, call, limits)
       : runArrivals(clients, durationMs, call, { ...limits, rate, drainMs: isWarmUp ? 0 : DRAIN_MS });
   };
   return {

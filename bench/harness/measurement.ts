@@ -1,13 +1,15 @@
 /** Measures one row of the table: the warm-up, the runs, and their statistics. */
 import { must } from '../../src/base/errors/assert.js';
-import { messageOf } from '../../src/base/errors/errors.js';
 import type { Clock } from '../load/clock.js';
 import type { LoopResult } from '../load/closed-loop.js';
+import { ErrorCounter } from '../load/error-counts.js';
 import { GrowthWatch } from '../load/growth.js';
 import { countText, rateOf } from '../load/in-turns.js';
 import { percentilesOf } from '../load/latency.js';
+import { Timeline } from '../load/timeline.js';
 import type { WarmUp } from '../load/warm-up.js';
 import { median, sum } from '../report/figure.js';
+import type { ClusterWatch } from './cluster-watch.js';
 import type { PreparedLoad } from './load-runs.js';
 import type { ResolvedOptions } from './options.js';
 import type { OtherCpu } from './other-programs.js';
@@ -20,13 +22,19 @@ const REACHED_SHARE = 0.95;
 const SINGLE_WARM_UP_MS = 1_000;
 
 type Combination = Pick<Measurement, 'load' | 'nodes' | 'clients' | 'durability' | 'rate' | 'linkDelayMs'>;
-type Failures = Pick<LoopResult, 'failed' | 'firstError'>;
+
+interface Watches {
+  readonly threads: ThreadWatch;
+  readonly cluster: ClusterWatch;
+}
 
 interface Build {
   readonly side: PreparedLoad;
-  readonly watch: ThreadWatch | undefined;
+  readonly watch: Watches | undefined;
   readonly runs: LoopResult[];
-  readonly warmUpFailures: Failures[];
+  readonly timeline: Timeline;
+  readonly errors: ErrorCounter;
+  readonly warmUpErrors: ErrorCounter;
 }
 
 interface Instruments {
@@ -35,7 +43,7 @@ interface Instruments {
   /** Absent if the clock is simulated. */
   readonly meterOtherCpu?: () => () => OtherCpu;
   /** One for each side. Absent if the clock is simulated. */
-  readonly threads?: readonly ThreadWatch[];
+  readonly watches?: readonly Watches[];
 }
 
 /** Saved rows are found by their names. A delay of 0 is not named, so that it compares with a run without delays. */
@@ -55,58 +63,73 @@ export function levelsOf({
   return delays?.flatMap((linkDelayMs) => levels.map((level) => ({ ...level, linkDelayMs }))) ?? levels;
 }
 
-/** `sides`: this build's load, and then the checkout's. */
+/** `sides`: the load, and then that of `against` or of the checkout. */
 export async function measure(
   sides: readonly PreparedLoad[],
   combination: Combination,
-  { warmUpMs, runMs, repeats, onWarmUp }: ResolvedOptions,
-  { warmUp, clock, meterOtherCpu, threads }: Instruments,
+  { warmUpMs, runMs, repeats, onWarmUp, against }: ResolvedOptions,
+  { warmUp, clock, meterOtherCpu, watches }: Instruments,
 ): Promise<Measurement> {
-  const { maxOperations, readStateBytes } = must(sides[0], 'this build has a load');
   const builds = sides.map((side, position): Build => ({
     side,
-    watch: threads?.[position],
+    watch: watches?.[position],
     runs: [],
-    warmUpFailures: [],
+    timeline: new Timeline(runMs * repeats),
+    errors: new ErrorCounter(),
+    warmUpErrors: new ErrorCounter(),
   }));
-  const unmeasured = builds.map(({ side, warmUpFailures }) => async (durationMs: number) => {
-    const run = await side.run({ ...combination, durationMs, isWarmUp: true });
-    if (run.failed > 0) warmUpFailures.push({ failed: run.failed, firstError: run.firstError });
-    return run;
-  });
-  // Both builds run the same load, so this build's state stands for both.
-  const growth = readStateBytes === null ? undefined : new GrowthWatch(readStateBytes);
+  const unmeasured = builds.map(
+    ({ side, warmUpErrors: errors }) =>
+      (durationMs: number) =>
+        side.run({ ...combination, durationMs, errors, isWarmUp: true }),
+  );
+  const growth = watchGrowth(sides);
   let areLevel: boolean[] = [];
   if (warmUpMs !== undefined) for (const run of unmeasured) await repeatFor(warmUpMs, run, clock);
-  else if (maxOperations === undefined) areLevel = await warmUp.untilLevel(unmeasured, onWarmUp, growth);
+  else if (sides.every(({ maxOperations }) => maxOperations === undefined))
+    areLevel = await warmUp.untilLevel(unmeasured, onWarmUp, growth);
   else for (const run of unmeasured) await run(SINGLE_WARM_UP_MS);
   const readOtherCpu = meterOtherCpu?.();
   await runInTurns(builds, { ...combination, durationMs: runMs }, repeats);
   const otherCpu = readOtherCpu?.();
-  const summaries = await Promise.all(builds.map(async ({ watch }) => await watch?.summarize()));
-  const [own, checkout] = builds.map(({ runs, warmUpFailures }, position): Throughput => {
-    const failures = failuresOf(warmUpFailures);
-    return {
-      ...throughputOf(runs, combination.rate),
-      ...(failures.failed > 0 && { warmUp: failures }),
-      ...(warmUpMs === undefined && { isLevel: areLevel[position] ?? false }),
-      ...(growth?.isGrowing === true && { isGrowing: true }),
-      ...(maxOperations !== undefined && { maxOperations }),
-      ...summaries[position],
-    };
-  });
-  return { ...combination, ...must(own, 'this build has run'), ...otherCpu, ...(checkout && { checkout }) };
+  const summaries = await Promise.all(builds.map(summarize));
+  const [own, other] = builds.map((build, position): Throughput => ({
+    ...throughputOf(build.runs, combination.rate),
+    ...failuresOf(build.errors),
+    ...(build.warmUpErrors.counts.length > 0 && { warmUp: failuresOf(build.warmUpErrors) }),
+    ...(warmUpMs === undefined && { isLevel: areLevel[position] ?? false }),
+    ...(growth?.isGrowing === true && { isGrowing: true }),
+    ...(build.side.maxOperations !== undefined && { maxOperations: build.side.maxOperations }),
+    ...summaries[position],
+    timeline: build.timeline.points,
+  }));
+  const otherSide = other && (against === undefined ? { checkout: other } : { against: other });
+  return { ...combination, ...must(own, 'this build has run'), ...otherCpu, ...otherSide };
+}
+
+/** The sides warm up in turns, so the larger state ends the warm-up of both. */
+function watchGrowth(sides: readonly PreparedLoad[]): GrowthWatch | undefined {
+  const readers = sides.flatMap(({ readStateBytes }) => readStateBytes ?? []);
+  if (readers.length === 0) return undefined;
+  return new GrowthWatch(async () => Math.max(...(await Promise.all(readers.map((read) => read())))));
+}
+
+async function summarize({ watch }: Build): Promise<Partial<Throughput>> {
+  return { ...(await watch?.threads.summarize()), ...(await watch?.cluster.summarize()) };
 }
 
 /** Neither build always runs first. No call between the runs goes unmeasured, since it could hide a stall. */
 async function runInTurns(
   builds: readonly Build[],
-  run: Parameters<PreparedLoad['run']>[0],
+  run: Combination & { readonly durationMs: number },
   repeats: number,
 ): Promise<void> {
   for (let round = 0; round < repeats; round += 1)
-    for (const { side, watch, runs } of round % 2 === 0 ? builds : builds.toReversed())
-      runs.push(await side.run({ ...run, around: watch?.record }));
+    for (const { side, watch, runs, errors, timeline } of round % 2 === 0 ? builds : builds.toReversed()) {
+      const around = (loop: () => Promise<LoopResult>): Promise<LoopResult> =>
+        watch?.threads.record(() => watch.cluster.record(timeline.lengthMs, loop)) ?? loop();
+      runs.push(await side.run({ ...run, errors, timeline, around }));
+    }
 }
 
 /** A run can end early at `maxOperations`, so a warm-up of a given length may need many. */
@@ -116,7 +139,7 @@ async function repeatFor(totalMs: number, run: (durationMs: number) => Promise<u
   while (clock.now() < endsAt);
 }
 
-function throughputOf(runs: readonly LoopResult[], rate: number | undefined): Throughput {
+function throughputOf(runs: readonly LoopResult[], rate: number | undefined): Omit<Throughput, 'failed'> {
   const repeats = runs.map(rateOf);
   const operationsPerSecond = median(repeats);
   const succeeded = runs.filter(({ latencyNs }) => latencyNs.count > 0);
@@ -130,7 +153,6 @@ function throughputOf(runs: readonly LoopResult[], rate: number | undefined): Th
     latency: succeeded.length === 0 ? null : percentilesOf(histograms),
     latencyRepeats: histograms.map((histogram) => percentilesOf([histogram])),
     cpuUs: succeeded.length === 0 ? null : median(succeeded.map(({ cpuUs }) => cpuUs)),
-    ...failuresOf(runs),
   };
   if (rate === undefined) return throughput;
   const dropped = sum(runs.map((run) => run.dropped ?? 0));
@@ -140,15 +162,12 @@ function throughputOf(runs: readonly LoopResult[], rate: number | undefined): Th
   return { ...throughput, cpuUs: null, schedule: { isReached, dropped, isLimitedByClients, lateness } };
 }
 
-function failuresOf(runs: readonly Failures[]): Pick<Throughput, 'failed' | 'firstError'> {
-  const first = runs.find(({ failed }) => failed > 0);
+function failuresOf({ counts }: ErrorCounter): Pick<Throughput, 'failed' | 'firstError' | 'errors'> {
+  const [first] = counts;
+  if (first === undefined) return { failed: 0 };
   return {
-    failed: sum(runs.map(({ failed }) => failed)),
-    ...(first && { firstError: describeError(first.firstError) }),
+    failed: sum(counts.map(({ count }) => count)),
+    firstError: `${first.code}: ${first.message}`,
+    errors: counts.toSorted((one, other) => other.count - one.count),
   };
-}
-
-function describeError(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? `${String(error.code)}: ` : '';
-  return code + messageOf(error);
 }

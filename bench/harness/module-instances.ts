@@ -1,10 +1,10 @@
 /**
- * Resolve hooks for the checkout's instance of a load. They pass the module's query on to the user's files that it
- * imports, so each is loaded again, and they resolve `conclave` to the checkout.
+ * Resolve hooks for the other side's instance of a load. They pass the module's query on to the user's files that it
+ * imports, so each is loaded again, and they resolve `conclave` to the checkout, if there is one.
  */
 import type { ResolveFnOutput, ResolveHook, ResolveHookContext } from 'node:module';
 
-export const CHECKOUT_QUERY = '?conclave-checkout';
+export const OTHER_SIDE_QUERY = '?conclave-other-side';
 
 /** The URLs of the checkout's entry points, by specifier. */
 let entryPoints: ReadonlyMap<string, string> = new Map();
@@ -27,7 +27,10 @@ export function resolveSync(
 }
 
 function redirect(specifier: string, context: ResolveHookContext, resolved: ResolveFnOutput): ResolveFnOutput {
-  if (context.parentURL?.endsWith(CHECKOUT_QUERY) !== true) return resolved;
+  if (context.parentURL?.endsWith(OTHER_SIDE_QUERY) !== true) return resolved;
   const isOwnFile = /^([./#]|file:)/.test(specifier) && resolved.url.startsWith('file:');
-  return { ...resolved, url: isOwnFile ? resolved.url + CHECKOUT_QUERY : (entryPoints.get(specifier) ?? resolved.url) };
+  return {
+    ...resolved,
+    url: isOwnFile ? resolved.url + OTHER_SIDE_QUERY : (entryPoints.get(specifier) ?? resolved.url),
+  };
 }

@@ -7,6 +7,7 @@ import { colourOf, picture, round, text, width } from '../report/svg.js';
 import { drawLines, type Line } from '../report/svg-lines.js';
 import { nameOf } from './measurement.js';
 import { notesOnOtherPrograms } from './other-programs.js';
+import { otherSideOf, sidesOf } from './sides.js';
 import { notesOnBusiest, notesOnLeaders } from './thread-notes.js';
 import type { BenchmarkResult, Measurement, Throughput } from './types.js';
 
@@ -20,7 +21,9 @@ const LEFT_ALIGNED = new Set(['OPERATION', 'STORAGE']);
 const countText = (count: number): string =>
   count < 100 ? String(Number(count.toPrecision(3))) : Math.round(count).toLocaleString('en-US');
 
-const delayText = ({ linkDelayMs = 0 }: Measurement): string => `${linkDelayMs} ms`;
+const delayText = ({ linkDelayMs = 0 }: TableLine): string => `${linkDelayMs} ms`;
+
+const nodesText = ({ nodes, problems }: TableLine): string => `${problems === undefined ? '' : '!'}${nodes}`;
 
 function timeText(us: number | null | undefined): string {
   if (typeof us !== 'number') return '-';
@@ -28,19 +31,18 @@ function timeText(us: number | null | undefined): string {
 }
 
 /** One row for each measurement, and notes on failures, the warm-up, uneven runs and rates that were not reached. */
-export function formatTable({ measurements }: BenchmarkResult): string {
+export function formatRows({ measurements }: BenchmarkResult): string {
   const hasRates = measurements.some(({ rate }) => rate !== undefined);
   const hasDelays = measurements.some(({ linkDelayMs }) => linkDelayMs !== undefined);
   const results = ['OPS/S', 'P50', 'P99', 'MAX'];
   const figures = hasRates ? ['RATE', ...results] : [...results, 'CPU/OP'];
   const headings = ['OPERATION', 'NODES', 'CLIENTS', 'STORAGE', ...(hasDelays ? ['DELAY'] : []), ...figures, 'SPREAD'];
-  const rows = [headings, ...measurements.map((each) => cellsOf(each, hasRates, hasDelays))];
+  const rows = [headings, ...measurements.flatMap(linesOf).map((each) => cellsOf(each, hasRates, hasDelays))];
   const wide = layOut(rows, MAX_COLUMNS);
   const lines = wide.every((line) => line.length <= MAX_COLUMNS) ? wide : layOut(rows, MAX_NAME_LENGTH);
-  const notes = measurements.flatMap((each) => [
-    ...notesOn(oneLine(nameOf(each)), each),
-    ...(each.checkout ? notesOn(`${oneLine(nameOf(each))}, in the checkout`, each.checkout) : []),
-  ]);
+  const notes = measurements
+    .flatMap((each) => sidesOf(each, oneLine(nameOf(each))))
+    .flatMap(({ name, side }) => notesOn(name, side));
   return [
     lines.join('\n'),
     ...notesOnDelays(measurements),
@@ -49,6 +51,18 @@ export function formatTable({ measurements }: BenchmarkResult): string {
     ...notesOnOtherPrograms(measurements),
     ...notesOnBusiest(measurements),
   ].join('\n\n');
+}
+
+type TableLine = Throughput & Pick<Measurement, 'load' | 'nodes' | 'clients' | 'durability' | 'rate' | 'linkDelayMs'>;
+
+/** The other side stands below its row, with its label in place of the load's name. */
+function linesOf(row: Measurement): TableLine[] {
+  const { nodes, clients, durability, rate, linkDelayMs = 0 } = row;
+  const other = otherSideOf(row);
+  const own = { ...row, load: oneLine(row.load) };
+  if (other === undefined) return [own];
+  const conditions = { nodes, clients, durability, linkDelayMs, ...(rate !== undefined && { rate }) };
+  return [own, { ...other.side, ...conditions, load: `  ${other.label}` }];
 }
 
 function notesOnDelays(measurements: readonly Measurement[]): string[] {
@@ -75,11 +89,11 @@ function layOut(rows: readonly string[][], maxNameLength: number): string[] {
   );
 }
 
-function cellsOf(row: Measurement, hasRates: boolean, hasDelays: boolean): string[] {
+function cellsOf(row: TableLine, hasRates: boolean, hasDelays: boolean): string[] {
   const offered = row.rate === undefined ? '-' : countText(row.rate);
   return [
-    oneLine(row.load),
-    String(row.nodes),
+    row.load,
+    nodesText(row),
     countText(row.clients),
     row.durability,
     ...(hasDelays ? [delayText(row)] : []),
@@ -91,12 +105,17 @@ function cellsOf(row: Measurement, hasRates: boolean, hasDelays: boolean): strin
   ];
 }
 
-const firstErrorText = (error = ''): string => `The first:\n  ${oneLine(error)}`;
+/** One line for each code, with its first message. */
+function errorsText({ errors = [] }: Pick<Throughput, 'errors'>): string {
+  return errors.map(({ count, code, message }) => `\n  ${countText(count)} ${oneLine(`${code}: ${message}`)}`).join('');
+}
 
 function notesOn(name: string, side: Throughput): string[] {
-  const { operationsPerSecond, overallPerSecond = operationsPerSecond, failed, firstError, schedule } = side;
+  const { operationsPerSecond, overallPerSecond = operationsPerSecond, failed, problems, schedule } = side;
   const overall = `Over all runs, ${countText(overallPerSecond)} operations a second succeeded`;
   const notes: string[] = [];
+  if (problems !== undefined)
+    notes.push([`! ${name}: these are not the figures of a sound cluster.`, ...problems.map(oneLine)].join('\n  '));
   const limit =
     schedule?.isLimitedByClients === true ? '\n  All clients were busy, so --clients may be the limit.' : '';
   if (schedule?.isReached === false)
@@ -105,15 +124,13 @@ function notesOn(name: string, side: Throughput): string[] {
     );
   else if (overallPerSecond < UNEVEN_SHARE * operationsPerSecond)
     notes.push(`${name}: the runs were uneven.\n  ${overall}.`);
-  if (failed > 0)
-    notes.push(`${name}: ${countText(failed)} failed, and are not counted. ${firstErrorText(firstError)}`);
+  if (failed > 0) notes.push(`${name}: ${countText(failed)} failed, and are not counted.${errorsText(side)}`);
   return [...notes, ...notesOnWarmUp(name, side)];
 }
 
 function notesOnWarmUp(name: string, { warmUp, isLevel, isGrowing, maxOperations, failed }: Throughput): string[] {
   const notes: string[] = [];
-  if (warmUp)
-    notes.push(`${name}: ${countText(warmUp.failed)} failed in the warm-up. ${firstErrorText(warmUp.firstError)}`);
+  if (warmUp) notes.push(`${name}: ${countText(warmUp.failed)} failed in the warm-up.${errorsText(warmUp)}`);
   if (isGrowing === true) {
     const advice = 'The figures depend on its size. Remove what a run has added in afterRun(), or set --warm-up-ms.';
     return [...notes, `~ ${name}: the warm-up ended early, since the state keeps growing.\n  ${advice}`];
@@ -154,9 +171,11 @@ export function drawChart({ measurements }: BenchmarkResult): string {
     const label =
       oneLine(nameOf(each)) +
       (each.schedule?.isReached === false ? ' (not reached)' : '') +
-      (each.isLevel === false ? ' (not yet level)' : '');
+      (each.isLevel === false ? ' (not yet level)' : '') +
+      (each.problems === undefined ? '' : ' (crashed or diverged)');
     const own = { ...each, label, series: `${each.clients} ${each.durability}` };
-    return each.checkout === undefined ? [own] : [own, { ...each.checkout, label: '  in the checkout', series: '' }];
+    const other = otherSideOf(each);
+    return other === undefined ? [own] : [own, { ...other.side, label: `  ${other.label}`, series: '' }];
   });
   const series = [...new Set(bars.map((bar) => bar.series))];
   const fastest = Math.max(1, ...bars.flatMap(({ repeats }) => repeats));
@@ -190,8 +209,7 @@ export function drawLatencyChart({ measurements }: BenchmarkResult): string | nu
   };
   for (const { rate, ...each } of measurements) {
     if (rate === undefined) continue;
-    add(nameOf(each), rate, each);
-    if (each.checkout) add(`${nameOf(each)}, in the checkout`, rate, each.checkout);
+    for (const { name, side } of sidesOf(each, nameOf(each))) add(name, rate, side);
   }
   if (series.size === 0) return null;
   return drawLines({

@@ -3,6 +3,7 @@ import { groupBy } from '../../src/base/collections/group-by.js';
 import { oneLine } from '../../src/base/text/printable.js';
 import { crossesRegions } from '../../src/cluster/options/regions.js';
 import { nameOf } from './measurement.js';
+import { otherSideOf } from './sides.js';
 import type { Measurement, Throughput } from './types.js';
 
 /** One line for each thread that was the busiest in some rows. */
@@ -36,17 +37,18 @@ function whichRows(own: readonly Measurement[], all: readonly Measurement[]): st
   return ` in ${own.length === 1 ? 'row' : 'rows'} ${ranges.join()}`;
 }
 
-/** A warning for each row whose leader was in another region than that of the checkout, or of its saved row. */
+/** A warning for each row whose leader was in another region than that of its other side, or of its saved row. */
 export function describeMovedLeaders(rows: readonly Measurement[], saved: readonly Measurement[]): string[] {
   return rows.flatMap((row) => {
-    const { leader, regions, linkDelayMs, checkout } = row;
-    const other: Throughput | undefined = checkout ?? saved.find((each) => nameOf(each) === nameOf(row));
+    const { leader, regions, linkDelayMs } = row;
+    const inTurns = otherSideOf(row);
+    const other: Throughput | undefined = inTurns?.side ?? saved.find((each) => nameOf(each) === nameOf(row));
     const before = other?.leader;
     if (regions === undefined || linkDelayMs === 0 || leader === undefined || before === undefined) return [];
     if (leader === before || !crossesRegions(regions, [leader, before])) return [];
-    const where = checkout === undefined ? 'the saved run' : 'the checkout';
+    const where = inTurns?.label ?? 'in the saved run';
     return [
-      `${oneLine(nameOf(row))}: node ${leader} led, but node ${before} of another region led in ${where}. ` +
+      `${oneLine(nameOf(row))}: node ${leader} led, but node ${before} of another region led ${where}. ` +
         "That alone can change the figures. Choose the leader in a load's setup(), with cluster.transferLeadership().",
     ];
   });

@@ -1,6 +1,8 @@
 /** What a user gives to the harness, and what it returns. Types only. */
 import type { Cluster, ClusterOptions, MetadataStore } from '../../src/index.js';
+import type { ErrorCount } from '../load/error-counts.js';
 import type { Latency } from '../load/latency.js';
+import type { TimelinePoint } from '../load/timeline.js';
 import type { WarmUpProgress } from '../load/warm-up.js';
 import type { ActorProfile } from './profile.js';
 
@@ -43,6 +45,9 @@ export interface Load<State = unknown> {
 
 export type Loads<State = unknown> = Load<State> | readonly Load<State>[];
 
+/** Loads, or a function that returns them. */
+export type LoadSource<State = unknown> = Loads<State> | (() => Loads<State> | Promise<Loads<State>>);
+
 /** Every combination of `nodes`, `clients`, `rate`, `durability` and `linkDelayMs` is measured. */
 export interface BenchmarkOptions {
   /** Default: [3]. */
@@ -70,10 +75,12 @@ export interface BenchmarkOptions {
   readonly durability?: readonly Durability[];
   /** The unmeasured time before the runs of each combination. Default: until the cost is level, at most 30 s. */
   readonly warmUpMs?: number;
-  /** The length of one run. Default: 400, or 2000 with `rate`, or else 200 with `checkout`. */
+  /** The length of one run. Default: 400, or 2000 with `rate`, or else 200 with `against` or `checkout`. */
   readonly runMs?: number;
-  /** The number of runs. Default: 3, or 21 with `checkout`, or 12 with `checkout` and `rate`. */
+  /** The number of runs. Default: 3. With `against` or `checkout`, it is 21, or 12 with `rate`. */
   readonly repeats?: number;
+  /** Another version of the loads, matched by name. Its runs alternate with theirs, on its own clusters. */
+  readonly against?: LoadSource;
   /** The folder of another built Conclave. Its runs alternate with those of this one. */
   readonly checkout?: string;
   /** Adds one run under the CPU profiler to each combination, which does not count for the rates. */
@@ -82,6 +89,12 @@ export interface BenchmarkOptions {
   readonly onProgress?: (step: { readonly name: string; readonly done: number; readonly total: number }) => void;
   /** Called before each run of the default warm-up, and at its end. */
   readonly onWarmUp?: (progress: WarmUpProgress) => void;
+}
+
+/** A change of the leader or of a node, such as `node 2 killed`. */
+export interface TimelineEvent {
+  readonly atMs: number;
+  readonly text: string;
 }
 
 export interface Throughput {
@@ -101,8 +114,16 @@ export interface Throughput {
   readonly failed: number;
   /** The first of their errors. */
   readonly firstError?: string;
+  /** Their errors by code, the most frequent first. Absent if there were none. */
+  readonly errors?: readonly ErrorCount[];
+  /** One sentence for each crashed node, and for diverged replicas. Absent if there are none. */
+  readonly problems?: readonly string[];
+  /** One point for each 100 ms of the runs, laid end to end. Beyond a minute, the intervals are longer. */
+  readonly timeline?: readonly TimelinePoint[];
+  /** What happened to the cluster during the runs, on the time scale of `timeline`. */
+  readonly events?: readonly TimelineEvent[];
   /** The failures outside the measured runs, if there were any. */
-  readonly warmUp?: Pick<Throughput, 'failed' | 'firstError'>;
+  readonly warmUp?: Pick<Throughput, 'failed' | 'firstError' | 'errors'>;
   /** Whether the default warm-up has reached a level cost per operation. Absent with `warmUpMs`. */
   readonly isLevel?: boolean;
   /** Set if the default warm-up has ended early, because the replicated state kept growing. */
@@ -148,10 +169,14 @@ export interface Measurement extends Throughput {
   readonly otherCpuPercent?: number;
   /** The same on the build of `checkout`. */
   readonly checkout?: Throughput;
+  /** The same for the matching load of `against`. */
+  readonly against?: Throughput;
 }
 
 export interface BenchmarkResult {
   readonly measurements: readonly Measurement[];
+  /** The names of the loads that only the other side of a comparison has. Absent if there are none. */
+  readonly unmatched?: readonly string[];
   /** With `profile`: the sum over all combinations, the busiest actor first. */
   readonly profile?: readonly ActorProfile[];
 }

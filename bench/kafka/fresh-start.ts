@@ -22,11 +22,6 @@ const PROCESS = fileURLToPath(new URL('./fresh-process.js', import.meta.url));
 /** The first process stays until it has saved its compiled code for the last time. */
 const FIRST_STAY_MS = 2_300;
 const PROCESS_MS = 60_000;
-/** The goals, as fractions of the figures of these released commits. */
-const GOALS: Readonly<Record<string, Goals>> = {
-  '6713551': { time: 0.9, memory: 0.9 },
-  a9abee2: { time: 1.5, memory: 1.2 },
-};
 const COMMIT_DIGITS = 7;
 const MEASURES = [
   { what: 'time', unit: 'ms', of: ({ totalMs }: Started) => totalMs },
@@ -37,13 +32,11 @@ const SIZES = [
   { size: 1, name: 'one broker, one node' },
 ] as const;
 
-type Goals = Readonly<Partial<Record<'time' | 'memory', number>>>;
-
 interface Side {
   readonly name: string;
   readonly note: string;
-  /** If set, Conclave is also shown as a multiple of this side, with these goals. */
-  readonly ratio?: Goals;
+  /** Whether Conclave is also shown as a multiple of this side. */
+  readonly hasRatio?: boolean;
   /** `stayMs`: how long the process lives after its message. */
   start(size: number, stayMs: number): Promise<Started>;
 }
@@ -70,7 +63,7 @@ export async function measureFreshStart({ quick, checkout }: Settings): Promise<
 function figuresOf(cluster: string, results: ReadonlyMap<Side, readonly Started[]>): Figure[] {
   const [own = []] = results.values();
   return MEASURES.flatMap(({ what, unit, of }) =>
-    [...results].flatMap(([{ name, note, ratio }, started]): Figure[] => {
+    [...results].flatMap(([{ name, note, hasRatio = false }, started]): Figure[] => {
       const work = `${cluster}: ${what} to the first message`;
       const repeats = started.map(of);
       const figure = {
@@ -81,14 +74,9 @@ function figuresOf(cluster: string, results: ReadonlyMap<Side, readonly Started[
         isReference: isReference(name),
         note,
       };
-      if (ratio === undefined) return [figure];
+      if (!hasRatio) return [figure];
       const times = own.map((each, round) => of(each) / must(repeats[round], 'in turns'));
-      const atMost = ratio[what];
-      const goals = atMost === undefined ? {} : { goal: { atMost } };
-      return [
-        figure,
-        { name: `${work}, times ${name}`, value: median(times), unit: 'x', repeats: times, ...goals, note: '' },
-      ];
+      return [figure, { name: `${work}, times ${name}`, value: median(times), unit: 'x', repeats: times, note: '' }];
     }),
   );
 }
@@ -104,7 +92,7 @@ function ownSides(folder: string): Side[] {
     {
       name: 'bare threads',
       note: 'as many, which load no code and send no message',
-      ratio: {},
+      hasRatio: true,
       start: (size) => run(process.execPath, [PROCESS, 'bare', String(size)]),
     },
   ];
@@ -119,7 +107,7 @@ function otherSide(checkout: string, folder: string): Side {
   return {
     name: commit === null ? 'the other checkout' : `commit ${commit}`,
     note: '',
-    ratio: GOALS[commit ?? ''] ?? {},
+    hasRatio: true,
     start: startIn(checkout, join(folder, 'other')),
   };
 }

@@ -3,74 +3,84 @@
  * latency counts from the intended arrival, so every call that was due during a stall sees that stall. A closed loop
  * would see it only once ("coordinated omission").
  */
+import { createHistogram } from 'node:perf_hooks';
 import { realClock } from './clock.js';
 import { CALLS_PER_TURN, loopResultOf, type LoopOptions, type LoopResult } from './closed-loop.js';
-import { histogramOf } from './latency.js';
+import type { ErrorCounter } from './error-counts.js';
+import { recordMs } from './latency.js';
+import { Timeline } from './timeline.js';
 
-interface ArrivalOptions extends Omit<LoopOptions, 'countsFailures'> {
+interface ArrivalOptions extends LoopOptions {
+  readonly errors: ErrorCounter;
   /** Calls a second. */
   readonly rate: number;
   /** How long overdue calls are still issued after the run. The remaining ones are dropped. */
   readonly drainMs: number;
 }
 
+/** The most calls at the end of a run whose latencies tell its lag. */
+const LAST_CALLS = 1_024;
+
 /** At most `clients` calls are in flight. The backlog is only a position in the schedule, so it takes no memory. */
 export async function runArrivals(
   clients: number,
   durationMs: number,
   call: () => PromiseLike<unknown>,
-  { rate, drainMs, maxCalls = Number.POSITIVE_INFINITY, signal, clock = realClock }: ArrivalOptions,
+  options: ArrivalOptions,
 ): Promise<LoopResult> {
-  const count = Math.min(maxCalls, Math.ceil((rate * durationMs) / 1000));
+  const { rate, drainMs, errors, signal, timeline = new Timeline(), clock = realClock } = options;
+  const count = Math.min(options.maxCalls ?? Number.POSITIVE_INFINITY, Math.ceil((rate * durationMs) / 1000));
   const startedAt = clock.now();
   const dueAt = (position: number): number => startedAt + (position * 1000) / rate;
-  // In the order of the schedule, with null for a call that has not succeeded.
-  const outcomesMs: (number | null)[] = [];
-  const latenessMs: number[] = [];
-  const inFlight = new Set<number>();
+  // A ring in the order of the schedule, with Infinity for a call that has not succeeded.
+  const lastLatenciesMs = new Float64Array(LAST_CALLS);
+  const latenessNs = createHistogram();
+  let issued = 0;
+  let inFlight = 0;
   let queued = 0;
-  let failed = 0;
-  let firstError: unknown;
   let onCallEnded: (() => void) | undefined;
   const callEnded = (): Promise<void> => new Promise((resolve) => (onCallEnded = resolve));
   const issue = async (position: number): Promise<void> => {
-    inFlight.add(position);
-    outcomesMs.push(null);
-    latenessMs.push(clock.now() - dueAt(position));
+    inFlight += 1;
+    lastLatenciesMs[position % LAST_CALLS] = Number.POSITIVE_INFINITY;
+    recordMs(latenessNs, clock.now() - dueAt(position));
     try {
       await call();
-      outcomesMs[position] = clock.now() - dueAt(position);
+      const endedAt = clock.now();
+      timeline.addSuccess(endedAt, endedAt - dueAt(position));
+      if (issued - position <= LAST_CALLS) lastLatenciesMs[position % LAST_CALLS] = endedAt - dueAt(position);
     } catch (error) {
-      if ((failed += 1) === 1) firstError = error;
+      errors.add(error);
+      timeline.addFailure(clock.now());
     }
-    inFlight.delete(position);
+    inFlight -= 1;
     onCallEnded?.();
   };
-  for (let position = 0; position < count; position += 1) {
-    if (clock.now() < dueAt(position) || (position + 1) % CALLS_PER_TURN === 0) await clock.waitUntil(dueAt(position));
-    if (inFlight.size === clients) {
+  timeline.beginRun(startedAt);
+  for (; issued < count; issued += 1) {
+    if (clock.now() < dueAt(issued) || (issued + 1) % CALLS_PER_TURN === 0) await clock.waitUntil(dueAt(issued));
+    if (inFlight === clients) {
       queued += 1;
       await callEnded();
     }
     if (signal?.aborted === true || clock.now() > startedAt + durationMs + drainMs) break;
-    void issue(position);
+    void issue(issued);
   }
-  const issued = outcomesMs.length;
-  while (inFlight.size > 0) await callEnded();
+  while (inFlight > 0) await callEnded();
   await clock.waitUntil(dueAt(issued));
-  const latenciesMs = outcomesMs.filter((latencyMs) => latencyMs !== null);
-  const tookMs = Math.max(dueAt(count), dueAt(issued) + finalLagMs(latenciesMs)) - startedAt;
+  const latencyNs = timeline.endRun(clock.now());
+  const lagMs = finalLagMs(lastLatenciesMs, issued, latencyNs.min / 1e6);
+  const tookMs = Math.max(dueAt(count), dueAt(issued) + lagMs) - startedAt;
   // The CPU time would mostly be that of polling the clock.
-  const result = loopResultOf({ latenciesMs, tookMs, cpuMs: Number.NaN });
-  return { ...result, failed, firstError, queued, dropped: count - issued, latenessNs: histogramOf(latenessMs) };
+  return { ...loopResultOf({ latencyNs, tookMs, cpuMs: Number.NaN }), queued, dropped: count - issued, latenessNs };
 }
 
 /**
  * How far the server has fallen behind the schedule: the growth of the least latency, by the last percent of the calls.
  * Neither a constant latency nor a single slow call is a lag.
  */
-function finalLagMs(latenciesMs: readonly number[]): number {
-  if (latenciesMs.length === 0) return 0;
-  const least = (values: readonly number[]): number => values.reduce((a, b) => Math.min(a, b));
-  return least(latenciesMs.slice(-1 - Math.ceil(latenciesMs.length / 100))) - least(latenciesMs);
+function finalLagMs(ring: Float64Array, issued: number, leastMs: number): number {
+  const length = Math.min(LAST_CALLS, issued, 1 + Math.ceil(issued / 100));
+  const lastMs = Math.min(...Array.from({ length }, (_, back) => ring[(issued - 1 - back) % LAST_CALLS] ?? 0));
+  return Number.isFinite(lastMs) ? Math.max(0, lastMs - leastMs) : 0;
 }

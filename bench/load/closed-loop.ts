@@ -5,7 +5,8 @@
  */
 import type { RecordableHistogram } from 'node:perf_hooks';
 import { realClock, type Clock } from './clock.js';
-import { histogramOf } from './latency.js';
+import type { ErrorCounter } from './error-counts.js';
+import { Timeline } from './timeline.js';
 
 export interface LoopResult {
   readonly operationsPerSecond: number;
@@ -25,20 +26,19 @@ export interface LoopResult {
   readonly latenessNs?: RecordableHistogram;
   /** In the suite: whether the warm-up before this run has reached a level cost. */
   readonly isLevel?: boolean;
-  readonly failed: number;
-  readonly firstError: unknown;
 }
 
 /** The successful calls of one loop, and its total times. */
-export interface TimedCalls {
-  readonly latenciesMs: readonly number[];
+interface TimedCalls {
+  readonly latencyNs: RecordableHistogram;
   readonly tookMs: number;
   readonly cpuMs: number;
 }
 
 export interface LoopOptions {
-  /** Whether a rejected call is counted. By default it ends the measurement. */
-  readonly countsFailures?: boolean;
+  /** Counts the rejected calls. Without it, the first one ends a closed loop. */
+  readonly errors?: ErrorCounter;
+  readonly timeline?: Timeline | undefined;
   /** The loop ends early after this many calls. */
   readonly maxCalls?: number;
   /** Once it is aborted, no further call is issued. */
@@ -53,30 +53,35 @@ export async function runClosedLoop(
   clients: number,
   durationMs: number,
   call: () => PromiseLike<unknown>,
-  { countsFailures = false, maxCalls = Number.POSITIVE_INFINITY, signal, clock = realClock }: LoopOptions = {},
+  {
+    errors,
+    timeline = new Timeline(),
+    maxCalls = Number.POSITIVE_INFINITY,
+    signal,
+    clock = realClock,
+  }: LoopOptions = {},
 ): Promise<LoopResult> {
-  // A growing array costs the host a tenth more than a histogram. But the reference bare-thread baseline keeps an
-  // array, and only a baseline of the same cost gives valid ratios.
-  const latenciesMs: number[] = [];
   const cpuBeforeMs = clock.cpuMs();
   const startedAt = clock.now();
   const endsAt = startedAt + durationMs;
   let calls = 0;
-  let failed = 0;
-  let firstError: unknown;
+  timeline.beginRun(startedAt);
   const times = { clients: 0, activeMs: 0, firstCallsMs: 0 };
   const client = async (): Promise<void> => {
     let ownCalls = 0;
-    while (calls < maxCalls && clock.now() < endsAt) {
+    while (calls < maxCalls) {
+      const issuedAt = clock.now();
+      if (issuedAt >= endsAt) break;
       if (signal?.aborted === true) return;
       calls += 1;
-      const issuedAt = clock.now();
       try {
         await call();
-        latenciesMs.push(clock.now() - issuedAt);
+        const endedAt = clock.now();
+        timeline.addSuccess(endedAt, endedAt - issuedAt);
       } catch (error) {
-        if (!countsFailures) throw error;
-        if ((failed += 1) === 1) firstError = error;
+        if (errors === undefined) throw error;
+        errors.add(error);
+        timeline.addFailure(clock.now());
       }
       if ((ownCalls += 1) === 1) times.firstCallsMs += clock.now() - startedAt;
       if (ownCalls % CALLS_PER_TURN === 0) await clock.waitUntil(0);
@@ -86,8 +91,10 @@ export async function runClosedLoop(
     times.activeMs += clock.now() - startedAt;
   };
   await Promise.all(Array.from({ length: clients }, client));
-  const tookMs = Math.min(clock.now() - startedAt, timeAtFullLoadMs(calls, times));
-  return { ...loopResultOf({ latenciesMs, tookMs, cpuMs: clock.cpuMs() - cpuBeforeMs }), failed, firstError };
+  const endedAt = clock.now();
+  const cpuMs = clock.cpuMs() - cpuBeforeMs;
+  const tookMs = Math.min(endedAt - startedAt, timeAtFullLoadMs(calls, times));
+  return loopResultOf({ latencyNs: timeline.endRun(endedAt), tookMs, cpuMs });
 }
 
 /**
@@ -102,17 +109,14 @@ function timeAtFullLoadMs(calls: number, times: Record<'clients' | 'activeMs' | 
   return Math.max(activeMs, calls * laterCallMs) / clients;
 }
 
-export function loopResultOf({ latenciesMs, tookMs, cpuMs }: TimedCalls): LoopResult {
-  const latencyNs = histogramOf(latenciesMs);
+export function loopResultOf({ latencyNs, tookMs, cpuMs }: TimedCalls): LoopResult {
   return {
-    operationsPerSecond: (latenciesMs.length / tookMs) * 1000,
+    operationsPerSecond: (latencyNs.count / tookMs) * 1000,
     medianUs: latencyNs.percentile(50) / 1000,
     p99Us: latencyNs.percentile(99) / 1000,
     longestUs: latencyNs.max / 1000,
-    cpuUs: (cpuMs * 1000) / latenciesMs.length,
+    cpuUs: (cpuMs * 1000) / latencyNs.count,
     latencyNs,
     tookMs,
-    failed: 0,
-    firstError: undefined,
   };
 }

@@ -2,7 +2,20 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { invalid } from '../../src/base/errors/errors.js';
 import { median } from '../report/figure.js';
+
+/** The types that `statfs` reports on Linux for tmpfs and ramfs. */
+const MEMORY_FILE_SYSTEMS = new Set([0x01_02_19_94, 0x85_84_58_f6]);
+
+/** Call it before measuring with `fsync`. */
+export function checkSyncsReachDisk(): void {
+  if (MEMORY_FILE_SYSTEMS.has(fs.statfsSync(tmpdir()).type))
+    throw invalid(
+      `Cannot measure fsync in ${tmpdir()}, which is a file system in memory, where a sync costs nothing. ` +
+        'Set TMPDIR to a folder on a disk, such as /var/tmp.',
+    );
+}
 
 export async function withDataDir<T>(body: (dataDir: string) => Promise<T>): Promise<T> {
   const dataDir = fs.mkdtempSync(join(tmpdir(), 'conclave-bench-'));

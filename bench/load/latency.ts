@@ -13,9 +13,13 @@ export interface Latency {
   readonly longestUs: number;
 }
 
+export function recordMs(histogram: RecordableHistogram, latencyMs: number): void {
+  histogram.record(Math.max(1, Math.round(latencyMs * 1e6)));
+}
+
 export function histogramOf(latenciesMs: readonly number[]): RecordableHistogram {
   const histogram = createHistogram();
-  for (const latencyMs of latenciesMs) histogram.record(Math.max(1, Math.round(latencyMs * 1e6)));
+  for (const latencyMs of latenciesMs) recordMs(histogram, latencyMs);
   return histogram;
 }
 

@@ -8,7 +8,7 @@ const RUN_MS = 250;
 const MIN_WARM_UP_MS = 3_000;
 /** The minimum for a cluster's first row, while it may still speed up. */
 const FIRST_WARM_UP_MS = 20_000;
-export const MAX_WARM_UP_MS = 30_000;
+const MAX_WARM_UP_MS = 30_000;
 /** The rows of a cluster share `totalMs`, which keeps `bench ops` within two minutes. Each is sure of `reservedMs`. */
 const BUDGET = { totalMs: 88_000, perRowMs: 5_500, reservedMs: 4_000 };
 

@@ -5,7 +5,7 @@
  */
 import { must } from '../../src/base/errors/assert.js';
 import { startCluster } from '../../src/index.js';
-import { withDataDir } from '../load/data-dir.js';
+import { checkSyncsReachDisk, withDataDir } from '../load/data-dir.js';
 import { median, quantity, type Figure } from '../report/figure.js';
 import { contender, countText, inTurns, inTurnsByClients, turnsBesidePeer, type Contender } from '../load/in-turns.js';
 import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
@@ -39,6 +39,7 @@ export async function measureEtcd({ quick }: { readonly quick: boolean }): Promi
   if (program === null) return [notInstalled('etcd', 'apt-get install etcd-server')];
   const library = await importInstalled(() => import('etcd3'));
   if (library === null) return [notInstalled('etcd', 'npm install --no-save etcd3@1.1.2')];
+  checkSyncsReachDisk();
   return withDataDir(async (folder) => measure({ program, library }, await buildGoProgram(folder), quick));
 }
 

@@ -3,7 +3,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { loopResultOf, type TimedCalls } from '../load/closed-loop.js';
+import { loopResultOf } from '../load/closed-loop.js';
+import { histogramOf } from '../load/latency.js';
 import type { Contender } from '../load/in-turns.js';
 import { startLineProgram } from '../load/line-program.js';
 import { findProgram } from './availability.js';
@@ -36,7 +37,8 @@ export function startGoPeer(path: string, peer: string, ...words: string[]): GoP
   return {
     contender: (operation) => async (clients, durationMs) => {
       program.write(JSON.stringify({ operation, clients, durationMs }));
-      return loopResultOf(JSON.parse(await program.read()) as TimedCalls);
+      const run = JSON.parse(await program.read()) as { latenciesMs: number[]; tookMs: number; cpuMs: number };
+      return loopResultOf({ ...run, latencyNs: histogramOf(run.latenciesMs) });
     },
     [Symbol.dispose]: () => program[Symbol.dispose](),
   };

@@ -6,7 +6,7 @@
 import type { ChartPoint } from '../report/chart-list.js';
 import type { LoopResult } from '../load/closed-loop.js';
 import { median, quantity, type Figure } from '../report/figure.js';
-import { rateFigure, rateOf, ratios, warmUp, type Contender } from '../load/in-turns.js';
+import { rateFigure, rateOf, ratios, type Contender } from '../load/in-turns.js';
 import type { ServerProcesses } from './server-processes.js';
 
 /** `cpuUs` is the CPU time of all of Conclave, or of the peer's client. */
@@ -16,28 +16,6 @@ export interface Run extends LoopResult {
    * it.
    */
   readonly serversCpuUs?: number | null;
-}
-
-export interface Load {
-  readonly clients: number;
-  readonly runMs: number;
-}
-
-/** Name the most clients first, since they warm the code up soonest. */
-export function loadsOf(counts: readonly number[], runMs: number): Load[] {
-  return counts.map((clients) => ({ clients, runMs }));
-}
-
-export async function runLoads(loads: readonly Load[], run: Contender, servers?: ServerProcesses): Promise<Run[]> {
-  const runs: Run[] = [];
-  for (const load of loads) runs.push(await runLoad(load, run, servers));
-  return runs;
-}
-
-export async function runLoad(load: Load, run: Contender, servers?: ServerProcesses): Promise<Run> {
-  const isLevel = await warmUp(run, load.clients);
-  const measured = servers === undefined ? run : withServers(run, servers);
-  return { ...(await measured(load.clients, load.runMs)), isLevel };
 }
 
 /** Adds the servers' CPU time to each result. */
@@ -91,9 +69,4 @@ function serversNote(runs: readonly Run[]): Partial<Figure> {
   const serversUs = median(runs.map(({ serversCpuUs }) => serversCpuUs ?? 0));
   const client = `that is the client, ${quantity(busyPercent, '%')} of a core`;
   return { note: `${client}; the servers ${quantity(serversUs, 'µs')} more` };
-}
-
-/** The runs of all rounds under one of several loads. */
-export function ofLoad(rounds: readonly (readonly Run[])[], load: number): Run[] {
-  return rounds.flatMap((runs) => runs[load] ?? []);
 }

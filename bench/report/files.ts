@@ -1,11 +1,11 @@
 /** The files of `--json`, `--csv`, `--compare` and `--charts`. */
-import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { messageOf } from '../../src/base/errors/errors.js';
 import { isObject } from '../../src/base/input/objects.js';
-import { decodeText } from '../../src/base/input/text-input.js';
+import { readTextFile } from '../../src/cli/input/text-file.js';
 import type { Measurement } from '../harness/types.js';
-import { UsageError, type Settings } from '../settings.js';
+import { UsageError } from '../settings.js';
 import type { Answer } from './compare.js';
 import type { Circumstances } from './machine.js';
 
@@ -17,18 +17,14 @@ export interface SavedRun extends Circumstances {
   readonly error?: string;
 }
 
-interface Paths extends Pick<Settings, 'compare' | 'charts' | 'json'> {
-  readonly csv?: string | null;
-}
+type Paths = { readonly [Flag in 'compare' | 'charts' | 'json' | 'csv']?: string | null | undefined };
 
 /** Checks all files before anything is measured. Returns the run to compare with. Throws a `UsageError`. */
-export function openFiles({ compare, charts, json, csv = null }: Paths): SavedRun | null {
-  if (csv !== null && [json, compare].some((path) => path !== null && resolve(path) === resolve(csv)))
-    throw new UsageError(`--csv would replace the saved run ${csv}. Name another file.`);
-  for (const [flag, path] of Object.entries({ json, csv }))
-    if (path === '-') console.error(`bench: warning: --${flag} - writes a file named "-", not to standard output.`);
+export async function openFiles(paths: Paths): Promise<SavedRun | null> {
+  const { compare = null, charts = null, json = null, csv = null } = paths;
+  checkTargets(json, csv, compare);
   try {
-    const before = compare === null ? null : readRun(compare);
+    const before = compare === null ? null : await readRun(compare);
     if (charts !== null) mkdirSync(charts, { recursive: true });
     for (const path of [json, csv].filter((each) => each !== null)) {
       mkdirSync(dirname(path), { recursive: true });
@@ -40,17 +36,25 @@ export function openFiles({ compare, charts, json, csv = null }: Paths): SavedRu
   }
 }
 
+function checkTargets(json: string | null, csv: string | null, compare: string | null): void {
+  if (csv !== null && [json, compare].some((path) => path !== null && resolve(path) === resolve(csv)))
+    throw new UsageError(`--csv would replace the saved run ${csv}. Name another file.`);
+  for (const [flag, path] of Object.entries({ json, csv }))
+    if (path === '-')
+      throw new UsageError(`--${flag} cannot write to standard output, which has the table. Name a file.`);
+}
+
 export function writeJson(path: string, run: object): void {
   writeFileSync(path, `${JSON.stringify(run, null, 2)}\n`);
 }
 
-function readRun(path: string): SavedRun {
-  const text = decodeText(readFileSync(path));
+async function readRun(path: string): Promise<SavedRun> {
+  const text = await readTextFile(path);
   let run: unknown;
   try {
     run = JSON.parse(text);
-  } catch {
-    // Refused below, with the name of the file.
+  } catch (error) {
+    throw new TypeError(`${path} is not a file written by --json: ${messageOf(error)}`, { cause: error });
   }
   if (
     isObject(run) &&

@@ -73,7 +73,7 @@ function powersAround(values: readonly number[]): number[] {
 }
 
 /** Even steps from 0 to this value or above it. */
-function stepsUpTo(most: number): number[] {
+export function stepsUpTo(most: number): number[] {
   const power = 10 ** Math.floor(Math.log10(most));
   const step = most < 5 * power ? power / 2 : power;
   return Array.from({ length: Math.ceil(most / step) + 1 }, (_, at) => at * step);
@@ -98,7 +98,7 @@ function stroke(at: number, path: string): string {
 }
 
 /** Formats numbers as 100, 1k, 2.5M. */
-function shortNumber(value: number): string {
+export function shortNumber(value: number): string {
   if (value >= 1e6) return `${round(value / 1e6)}M`;
   return value >= 1e4 ? `${round(value / 1e3)}k` : value.toLocaleString('en-US');
 }

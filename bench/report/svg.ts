@@ -54,8 +54,14 @@ export function round(value: number): number {
   return Math.round(value * 10) / 10;
 }
 
+/** XML cannot hold U+FFFE and U+FFFF at all. */
 function escape(content: string): string {
-  return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
+  return content
+    .replaceAll(/[\ufffe\uffff]/g, '\ufffd')
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;')
+    .replaceAll('"', '&quot;');
 }
 
 /** The entries stand in rows of three below the title. `sample` draws what an entry looks like, from this point on. */

@@ -105,8 +105,6 @@ function result(operationsPerSecond: number, latenciesMs: readonly number[] = [1
     cpuUs: 7,
     latencyNs,
     tookMs: 1000,
-    failed: 0,
-    firstError: undefined,
   };
 }
 

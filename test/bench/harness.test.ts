@@ -45,7 +45,7 @@ test('a failed operation is counted and shown, and is no success', async () => {
   const result = await benchmark(load, { ...BRIEF, runMs: 60_000 });
   const [{ operationsPerSecond, failed, latency } = measurement([])] = result.measurements;
   assert.equal({ operationsPerSecond, failed, latency }, { operationsPerSecond: 0, failed: 5, latency: null });
-  assert.match(formatTable(result), /5 failed, and are not counted\. The first:\n {2}\w+: .*none/);
+  assert.match(formatTable(result), /5 failed, and are not counted\.\n {2}5 TopicNotFound: .*none/);
 });
 
 test('every load of "bench ops" succeeds, and the table fits 100 columns', async () => {

@@ -104,11 +104,11 @@ if (isInFull)
   });
 
 if (isInFull)
-  test('loads beside an operation get a warning', async () => {
+  test('loads beside an operation are refused', async () => {
     const source = `export const operation = ${READ}, loads = [{ name: 'small' }];`;
     const { exitCode, stderr } = await bench(save('both.mjs', source)).ended;
-    assert.is(exitCode, 0);
-    assert.match(stderr, /warning: .*"loads" is ignored/);
+    assert.is(exitCode, 2);
+    assert.match(stderr, 'exports both "operation" and "loads"');
   });
 
 test('--only takes names with commas, and --json creates its folder', async () => {
@@ -123,6 +123,7 @@ for (const [mistake, advice] of [
   [`stateMachine = './machine.mjs'`, /^bench: stateMachine must be a URL.*\n$/],
   ['clusterOptions = { broker: 3 }', /^bench: .*Did you mean "brokers"\?\n$/],
   ['clusterOptions = { nodes: 5 }', /use --nodes/],
+  ['tearDown = () => {}', /Did you mean "teardown"/],
   ['setup = (=>', /To see the line/],
 ] as const) {
   test(`${mistake} is refused with advice`, async () => {
@@ -152,14 +153,17 @@ if (isInFull)
     assert.match(stderr, 'conclave bench ./load.mjs [flags]');
   });
 
-test('--compare reads a byte order mark, warns of other settings and of failures, and refuses a damaged file', async () => {
+test('--compare reads a byte order mark, warns of other settings, and refuses failures and a damaged file', async () => {
   const path = save('reads.mjs', `export const operation = ${READ};`);
-  const saved = JSON.stringify({ figures: [{ name: 'reads, 1 node, 1 client, memory', value: 1 }] });
+  const saved = JSON.stringify({
+    configuration: { runMs: 400 },
+    figures: [{ name: 'reads, 1 node, 1 client, memory', value: 1 }],
+  });
   const compare = async (text: string): Promise<string> =>
     (await bench(path, '--compare', save('saved.json', text)).ended).stderr;
   assert.match(await compare(`\uFEFF${saved}`), 'runMs was 400, and is now 100');
-  assert.match(await compare(saved.replace('{', '{"measurements":[{"failed":1}],')), 'Operations failed');
-  assert.match(await compare(saved.slice(0, -1)), 'saved.json is not a file written by --json');
+  assert.match(await compare(saved.replace('{', '{"measurements":[{"failed":1}],')), 'Save a run without failures');
+  assert.match(await compare(saved.slice(0, -1)), /saved.json is not a file written by --json: .*JSON/);
   assert.match(await compare(saved.replace('1 node', '3 nodes')), /It has "reads, 3 nodes.*measures "reads, 1 node/);
   assert.match(await compare('{"figures":[null]}'), 'is not a file written by --json');
 });

@@ -3,6 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runArrivals } from '../../bench/load/arrivals.js';
 import { runClosedLoop } from '../../bench/load/closed-loop.js';
+import { ErrorCounter } from '../../bench/load/error-counts.js';
 import { percentilesOf } from '../../bench/load/latency.js';
 import { ClusterError } from '../../src/base/errors/errors.js';
 
@@ -22,9 +23,10 @@ function stallingOnce(): () => Promise<void> {
 }
 
 test('open loop: requests due during a stall count the time that they waited', async () => {
-  const { latencyNs, failed } = await runArrivals(8, stallMs, stallingOnce(), { rate: 1000, drainMs: 60_000 });
+  const errors = new ErrorCounter();
+  const { latencyNs } = await runArrivals(8, stallMs, stallingOnce(), { rate: 1000, drainMs: 60_000, errors });
   assert.is(latencyNs.count, 40);
-  assert.is(failed, 0);
+  assert.equal(errors.counts, []);
   // Counted from the time of issue, 39 of 40 calls would have taken no time.
   assert.ok(percentilesOf([latencyNs]).p50Us > (stallMs * 1000) / 4);
 });

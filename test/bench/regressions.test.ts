@@ -1,7 +1,7 @@
 /** Comparisons on a simulated clock with noise: planted regressions are caught, and equal builds pass. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { compareWithCheckout, compareWithSaved, formatComparison } from '../../bench/harness/comparison-report.js';
+import { compare, compareWithSaved, formatComparison } from '../../bench/harness/comparison-report.js';
 import { figureOf } from '../../bench/harness/report.js';
 import { coloursFor } from '../../src/cli/output/screen.js';
 import { createRandom, drawInteger } from '../../src/base/random/random.js';
@@ -53,7 +53,7 @@ for (const flag of ['--checkout', '--compare']) {
     const rows = [await measureServices(saved === null ? [later, earlier] : [later], scenario)];
     const [row] =
       saved === null
-        ? compareWithCheckout(rows, 15)
+        ? compare({ measurements: rows })
         : compareWithSaved({ figures: [figureOf(saved)], measurements: [saved] }, rows, 20);
     return [...new Set(row?.changes.map(({ verdict }) => verdict))].join('');
   };
@@ -92,7 +92,7 @@ test('rows that cannot be compared are named, and not counted', async () => {
     formatComparison(compareWithSaved({ figures: measurements.map(figureOf), measurements }, rows, 20), PLAIN),
     /Not compared:\n +failing.*no operation.*\n +added.*missing.*\n +removed.*only in.*\n\n0 of 1 worse/,
   );
-  assert.match(formatComparison(compareWithCheckout([{ ...row, checkout: failing }], 15), PLAIN), /^Not compared/);
+  assert.match(formatComparison(compare({ measurements: [{ ...row, checkout: failing }] }), PLAIN), /^Not compared/);
 });
 
 test.run();

@@ -10,8 +10,8 @@ import { answer } from './samples.js';
 
 const flags = suite('flags');
 
-const parse = (words: string, warn: (message: string) => void = assert.unreachable): Settings | undefined => {
-  return parseSettings(words === '' ? [] : words.split(' '), ['clients', 'nodes'], () => undefined, warn);
+const parse = (words: string): Settings | undefined => {
+  return parseSettings(words === '' ? [] : words.split(' '), ['clients', 'nodes'], () => undefined);
 };
 
 flags('no flags: all questions, no files, no comparison', () => {
@@ -43,10 +43,8 @@ flags('a mistake causes one line with the correct form', () => {
   assert.throws(() => parse('clients'), /too many arguments/);
 });
 
-flags('--threshold without --compare gets a warning', () => {
-  const warnings: string[] = [];
-  assert.is(parse('--threshold 5', (message) => warnings.push(message))?.thresholdPercent, 5);
-  assert.equal(warnings, ['--threshold has no effect without --compare.']);
+flags('--threshold without --compare is refused', () => {
+  assert.throws(() => parse('--threshold 5'), /--threshold has no effect without --compare/);
 });
 
 flags.run();
@@ -117,7 +115,7 @@ tables('the changes: before, now, percent', () => {
 
 tables("the help begins with ops and a user's load, and only then describes the suite", () => {
   let help = '';
-  parseSettings(['--help'], ['start'], (text) => (help += text), assert.unreachable);
+  parseSettings(['--help'], ['start'], (text) => (help += text));
   assert.match(help, /\$ conclave bench ops .*\$ conclave bench \.\/load\.mjs .*own suite.*--quick/s);
 });
 

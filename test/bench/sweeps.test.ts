@@ -79,17 +79,15 @@ test('the delay between the regions outlives what a load does to the links, and 
   assert.throws(() => resolveOptions({ regions: [[1]] }), /Also set linkDelayMs/);
 });
 
-test('a comparison warns of another election timeout, and a file named "-" gets a warning', async () => {
+test('a comparison warns of another election timeout, and a file named "-" is refused', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-sweep-'));
   const bench = (flags: string): ReturnType<typeof runCommand> =>
     runCommand(`bench ops --only getPartition --nodes 1 --warm-up-ms 0 --run-ms 20 --repeats 1 ${flags}`.split(' '));
   const before = process.cwd();
   try {
     process.chdir(folder);
-    assert.match(
-      (await bench('--link-delay-ms 0,40 --json run.json --csv -')).stderr,
-      '--csv - writes a file named "-"',
-    );
+    assert.match((await bench('--csv -')).stderr, '--csv cannot write to standard output');
+    await bench('--link-delay-ms 0,40 --json run.json');
     const { stderr } = await bench('--link-delay-ms 0,50 --compare run.json');
     assert.match(stderr, 'electionTimeoutMs was 400, and is now 500');
   } finally {
@@ -120,7 +118,7 @@ test('CSV has plain numbers, and names stay text', () => {
   for (const [load, cell] of Object.entries(cells))
     assert.is(
       formatCsv({ measurements: [row({ load })] }).split('\n')[1],
-      `${cell},3,256,memory,0,,12345.679,1500,3000,5000,,2,0,,,,,,,`,
+      `${cell},3,256,memory,0,,12345.679,1500,3000,5000,,2,0,,,,,,,,`,
     );
   assert.match(
     formatCsv({ measurements: [row({ checkout: row({ operationsPerSecond: 77 }) })] }),
@@ -153,7 +151,7 @@ test("a row has its leader and its busiest thread, for which the hooks' work doe
   assert.ok(Number(hook?.busiest?.share) < 0.7, JSON.stringify(hook?.busiest));
 });
 
-test('the CSV ends with them, and the rows that share a thread or a leader share a line below the table', () => {
+test('the CSV has them, and the rows that share a thread or a leader share a line below the table', () => {
   const regions = [[1], [2, 3]];
   const measurements = [
     row({ regions, leader: 3, busiest: { thread: 'store 1', share: 0.5 } }),
@@ -161,7 +159,7 @@ test('the CSV ends with them, and the rows that share a thread or a leader share
     row({ regions, leader: 3, busiest: { thread: 'store 1', share: 0.75 } }),
     row({ regions, leader: 3, busiest: { thread: 'store 1', share: 0.6 } }),
   ];
-  assert.match(formatCsv({ measurements }), /,leader,busiestThread,busiestShare\n.*,3,store 1,0\.5\n/);
+  assert.match(formatCsv({ measurements }), /,leader,busiestThread,busiestShare,problems\n.*,3,store 1,0\.5,\n/);
   const table = formatTable({ measurements });
   assert.match(table, '\nLeader: node 3.\n');
   assert.match(
@@ -218,7 +216,7 @@ test('the command writes the CSV and the curves', async () => {
     const { stderr } = await runCommand([...words.split(' '), '--csv', csv, '--charts', folder]);
     assert.equal(
       readdirSync(folder).sort(),
-      ['latency-by-link-delay.svg', 'rows.csv', 'throughput-by-link-delay.svg', 'throughput.svg'],
+      ['latency-by-link-delay.svg', 'rows.csv', 'throughput-by-link-delay.svg', 'throughput.svg', 'timeline.svg'],
       stderr,
     );
     assert.match(readFileSync(csv, 'utf8'), /^load,.*\n(getPartition,1,256,memory,[012],.*\n){3}$/);

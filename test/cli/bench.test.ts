@@ -72,10 +72,10 @@ test('a mistyped load is refused with the forms that work', async () => {
   assert.match(stderr, 'Unknown load "opps". Use ops, or the path of a module');
 });
 
-test('a flag without effect gets a warning in the suite, and is refused for a load', async () => {
-  const { stdout, stderr } = await runCommand(['bench', '--quick', '--only', 'start', '--charts', folder]);
-  assert.match(stderr, /^bench: warning: --charts has no effect on these questions.*\n$/);
-  assert.match(stdout, 'goals reached');
+test('a flag without effect is refused', async () => {
+  const { exitCode, stderr } = await runCommand(['bench', '--quick', '--only', 'start', '--charts', folder]);
+  assert.match(stderr, /^bench: --charts has no effect on these questions.*\n$/);
+  assert.is(exitCode, 2);
   assert.is((await runCommand(['bench', 'ops', '--threshold', '5'])).exitCode, 2);
 });
 

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runClosedLoop } from '../../../bench/load/closed-loop.js';
 import { detailText, isMet } from '../../../bench/report/figure.js';
-import { compareRates, ofLoad, type Run } from '../../../bench/peers/side-by-side.js';
+import { compareRates, type Run } from '../../../bench/peers/side-by-side.js';
 
 const test = suite('side by side');
 const anyRun = await runClosedLoop(1, 1, () => Promise.resolve());
@@ -43,12 +43,6 @@ test('a rate that was not yet level says so', () => {
   const [cold = '', warm = ''] = compareRates({ ...comparison, ofPeer }).map(detailText);
   assert.match(cold, 'not yet level');
   assert.not.match(warm, 'not yet level');
-});
-
-test('the runs of a load come in the order of rounds, and a round without one adds none', () => {
-  const [first, second, third] = runsAt([1, 2, 3], { cpuUs: 1, serversCpuUs: null }) as [Run, Run, Run];
-  assert.equal(ofLoad([[first, second], [third]], 1), [second]);
-  assert.equal(ofLoad([[first, second], [third]], 0), [first, third]);
 });
 
 test.run();

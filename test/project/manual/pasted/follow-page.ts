@@ -35,7 +35,7 @@ const { cwd, env } = writeReaderProject(home, pythonPackages);
 function shortened(command: string): string {
   if (command.includes('conclave drill ')) return command.replace(' -- ', ' --budget 1ms -- ');
   if (!command.includes('conclave bench ')) return command;
-  const threshold = /--(compare|checkout)/.test(command) ? ' --threshold 100000' : '';
+  const threshold = /--(against|compare|checkout)/.test(command) ? ' --threshold 100000' : '';
   return `${command} --warm-up-ms 0 --run-ms 20 --repeats 1${threshold}`;
 }
 

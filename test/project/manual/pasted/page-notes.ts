@@ -21,6 +21,9 @@ const DOCKER = { cannotRun: 'It needs Docker, and images from a registry.' };
 export const PAGE_NOTES: Readonly<Record<string, Readonly<Record<string, Note>>>> = {
   'src/docs/start/containers.md': { 'docker compose exec': DOCKER },
   'src/docs/guides/benchmarks.md': {
+    'git worktree add': {
+      before: 'git init -q && git add *.mjs && git -c user.name=a -c user.email=a@example.com commit -qm Start',
+    },
     'npx conclave bench ops --only mix --checkout': { before: 'ln -s "$REPOSITORY" ../before' },
     'conclave bench\n': { cannotRun: 'It takes 20 minutes, and its exit code depends on the speed of the machine.' },
   },
