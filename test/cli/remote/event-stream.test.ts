@@ -22,7 +22,6 @@ test('the same events, however the stream is cut into pieces, and with any kind 
     ': a comment',
     '',
     'id: 7',
-    '',
     'event: cluster',
     'data: {"a":1}',
     '',
