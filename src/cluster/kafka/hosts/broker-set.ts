@@ -20,6 +20,7 @@ import { endsBy, type Deadline } from '../../../consensus/client/waiting.js';
 import { Advisor } from '../report/advisor.js';
 import { askIfServing, type BrokerCall } from './broker-calls.js';
 import type { BrokerHost } from './broker-host.js';
+import { ClientRecords } from './client-records.js';
 import { ClientUses } from './client-uses.js';
 import { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { FaultReply } from '../../../kafka/broker/faults/fault-messages.js';
@@ -61,6 +62,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
   protected readonly uses = new ClientUses();
+  protected readonly records = new ClientRecords();
   /** The pending activity request to each broker, which all waits share. */
   readonly #activityTracker = new Map<number, Promise<void>>();
   #hasHadClients = false;
@@ -176,6 +178,17 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
   clientUses(): ClientUses {
     this.drainNotices();
     return this.uses;
+  }
+
+  /** Like `clients`, with the records of brokers that have ended or do not respond. */
+  async clientHistory(): Promise<ClientInfo[]> {
+    const { ids } = this;
+    const responses = await Promise.all(ids.map((id) => askIfServing(this.hostOf(id), (broker) => broker.clients())));
+    this.drainNotices();
+    // A broker that has ended since its response must not count twice.
+    const silent = ids.filter((id, at) => responses[at] === null || this.hosts.get(id)?.isServing !== true);
+    const current = ids.flatMap((id, at) => (silent.includes(id) ? [] : (responses[at] ?? [])));
+    return listClients([...this.records.list(silent), ...current]);
   }
 
   async clients(): Promise<ClientInfo[]> {
@@ -338,6 +351,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     this.drainNotices();
     this.#findings.reset();
     this.#reasons.reset();
+    this.records.forgetFormer();
     this.advisor.reset();
   }
 
@@ -379,6 +393,10 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
       case 'closed':
       case 'disconnection':
         this.uses.update(notice);
+        return;
+      case 'clientRecord':
+      case 'clientsReset':
+        this.records.update(notice);
         return;
       case 'finding':
         this.#findings.add(notice.finding.rule, notice.finding.clientId, () => notice.finding.message);

@@ -65,6 +65,10 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     return this.ids.flatMap((id) => this.hosts.get(id)?.address ?? []);
   }
 
+  get hasAdvice(): boolean {
+    return this.#options.options.brokers.settings.advice === true;
+  }
+
   /** Undefined unless a certificate was made for the brokers. */
   get caCertificate(): string | undefined {
     return this.#options.options.brokers.plans.madeCa;
@@ -262,7 +266,9 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
       others: () => this.hosts.values(),
       disturbances: this.disturbances,
       cleared: () => this.cleared.offsets,
-      lost: () => this.uses.loseBroker(id, REAL_CLOCK.unixMs()),
+      lost: () => {
+        for (const part of [this.uses, this.records]) part.loseBroker(id, REAL_CLOCK.unixMs());
+      },
       onNotice: (notice, reply) => this.onNotice(notice, reply),
       connectRegistry: this.#options.connectRegistry,
       reservedPorts: this.#options.reservedPorts,

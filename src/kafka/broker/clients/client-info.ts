@@ -82,9 +82,12 @@ export function toPublicClient(client: ClientInfo): ClientInfo {
 
 /** The latest errors of a client, with repetitions counted. */
 export class RecentErrors {
+  /** How often `add` was called. */
+  additions = 0;
   readonly #known = new Map<string, ClientError>();
 
   add(added: ClientError): void {
+    this.additions += 1;
     const { kind, api, error, topic, partition, group, message } = added;
     // The key omits the error message, which may contain an offset or epoch that changes each time.
     const key = JSON.stringify([kind, api, error, topic, partition, group, kind === 'refused' || message]);

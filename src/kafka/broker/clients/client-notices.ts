@@ -1,5 +1,6 @@
 /** Connection events that a broker sends to the host immediately, since they must outlive the broker. Types only. */
 import type { Membership } from './activity.js';
+import type { ClientInfo } from './client-info.js';
 
 /**
  * What a client can use. Requests that only describe or administer a resource do not count as using it. `output` also
@@ -24,5 +25,14 @@ export interface Disconnection {
   readonly membership: Membership;
 }
 
+/**
+ * `clientRecord`: a connection's record has changed. Once it is closed, the record covers all closed connections of its
+ * client. `clientsReset`: the broker has forgotten its records.
+ */
+export type RecordNotice = { readonly broker: number } & (
+  | { readonly kind: 'clientRecord'; readonly connection: string; readonly client: ClientInfo }
+  | { readonly kind: 'clientsReset' }
+);
+
 /** `firstClient`: this incarnation of the broker has seen its first client. */
-export type ClientNotice = UseNotice | Disconnection | { readonly kind: 'firstClient' };
+export type ClientNotice = UseNotice | Disconnection | RecordNotice | { readonly kind: 'firstClient' };

@@ -31,6 +31,8 @@ export class Connections implements ConnectionObserver {
   /** Includes closed connections, since their requests may still be pending. */
   readonly #states = new WeakMap<Origin, ConnectionState>();
   readonly #open = new Set<ConnectionState>();
+  /** The version of each open connection's record that the host has. */
+  readonly #reported = new Map<ConnectionState, number>();
   /**
    * Records of the closed connections that were used, by id, in closing order. Keeping their states would retain their
    * buffers.
@@ -63,7 +65,24 @@ export class Connections implements ConnectionObserver {
   responded(request: ReceivedRequest, response: object, origin: Origin): void {
     if (request.api.key === listOffsets.key)
       this.#recorder.starts.listed(request, response as ResponseOf<typeof listOffsets>);
-    this.#states.get(origin)?.responded(request, response);
+    const state = this.#states.get(origin);
+    if (state === undefined) return;
+    state.responded(request, response);
+    if (state.closedAt === null) this.#reportChange(state);
+  }
+
+  /** Sends the record to the host only after a new error, topic, group or login, so most requests send nothing. */
+  #reportChange(state: ConnectionState): void {
+    const { errors, names, origin } = state;
+    const logins = Number((origin.session?.user ?? null) !== null);
+    const version = (errors?.additions ?? 0) + names.writes.size + names.reads.size + names.groups.size + logins;
+    if (this.#reported.get(state) === version) return;
+    this.#reported.set(state, version);
+    this.#report(state, this.#clientOf(state));
+  }
+
+  #report({ origin }: ConnectionState, client: ClientInfo): void {
+    this.#recorder.notify({ kind: 'clientRecord', broker: this.#broker.options.id, connection: origin.id, client });
   }
 
   refused(origin: Origin, reason: string, cause?: RefusalCause): void {
@@ -81,7 +100,10 @@ export class Connections implements ConnectionObserver {
     const leftAt = (state.closedAt = this.#broker.shell.unixMs());
     const part = { ...this.#clientOf(state), connections: [], roles: [], leftAt };
     const known = this.#left.get(keyOfClient(part));
-    setNewest(this.#left, keyOfClient(part), known === undefined ? part : mergeClient(known, part), MAX_LEFT_CLIENTS);
+    const left = known === undefined ? part : mergeClient(known, part);
+    setNewest(this.#left, keyOfClient(part), left, MAX_LEFT_CLIENTS);
+    this.#reported.delete(state);
+    this.#report(state, left);
     if (state.uses !== null) this.#keepClosed(state, leftAt);
   }
 
@@ -112,7 +134,8 @@ export class Connections implements ConnectionObserver {
 
   /** Forgets the closed connections, and the recorded traffic of the open ones. */
   reset(): void {
-    for (const part of [this.#closed, this.#left]) part.clear();
+    for (const part of [this.#closed, this.#left, this.#reported]) part.clear();
+    this.#recorder.notify({ kind: 'clientsReset', broker: this.#broker.options.id });
     for (const part of [...this.#open, this.#recorder.starts]) part.reset();
   }
 
