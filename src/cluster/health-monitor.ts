@@ -80,7 +80,7 @@ export class HealthMonitor {
 
   #publish({ healthy, reasons, metadata }: Checked): void {
     const all = [...reasons, ...(metadata?.problems ?? [])];
-    const kinds = all.map(({ reason }) => reason);
-    this.#events.emitState('health', kinds.join(), { healthy, reasons: all });
+    const state = JSON.stringify(all.map(({ reason, count, names }) => [reason, count, names]));
+    this.#events.emitState('health', state, { healthy, reasons: all });
   }
 }

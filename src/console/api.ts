@@ -8,10 +8,20 @@ import { authorization } from './token.js';
 export class ApiFailure extends Error {
   override readonly name = 'ApiFailure';
   readonly code: string;
+  /** The HTTP status. 0 if the service has not responded, or was not asked. */
+  readonly status: number;
 
-  constructor(code: string, message: string) {
+  constructor(code: string, message: string, status = 0) {
     super(message);
     this.code = code;
+    this.status = status;
+  }
+
+  /** Whether a change may have taken effect in spite of this failure. */
+  get isOutcomeUnknown(): boolean {
+    return (
+      this.code === 'Unreachable' || this.code === 'OutcomeUnknown' || (this.status >= 500 && this.code !== 'NoLeader')
+    );
   }
 }
 
@@ -76,5 +86,9 @@ export async function ask(path: string, init: RequestInit): Promise<Response> {
   const reported = (await response.json().catch(() => null)) as { error?: Partial<ErrorBody['error']> } | null;
   const { code = `HTTP ${response.status}`, message = response.statusText, details } = reported?.error ?? {};
   const at = details?.['at'];
-  throw new ApiFailure(code, typeof at === 'string' ? `${asSentence(message)} Thrown at ${at}` : message);
+  throw new ApiFailure(
+    code,
+    typeof at === 'string' ? `${asSentence(message)} Thrown at ${at}` : message,
+    response.status,
+  );
 }

@@ -2,11 +2,12 @@
  * Reads the stream of dashboard states and events with `fetch`, since an EventSource cannot send a token. Reconnects
  * automatically, and pauses while the page is hidden.
  */
+import { createParser } from 'eventsource-parser';
 import type { ClusterEvent } from '../index.js';
 import type { DashboardState } from '../service/live/dashboard-state.js';
 import { ApiFailure, ask, read } from './api.js';
 import type { PageEvent } from './state/page-state.js';
-import { createEventReader } from './state/sse.js';
+import { findTokenProblem } from './state/token-text.js';
 import { authorization, readToken } from './token.js';
 
 const PATH = '/v1/events?include=picture,cluster';
@@ -49,11 +50,10 @@ export class Feed {
       if (!signal.aborted) this.#again('the service ended the stream');
     } catch (error) {
       if (signal.aborted) return;
-      if (error instanceof ApiFailure && error.code === 'Unauthorized') {
-        this.#onEvent({ kind: 'connection', connection: { kind: 'tokenNeeded', refused: readToken() !== null } });
-      } else {
-        this.#again(error instanceof ApiFailure ? `${error.code}: ${error.message}` : 'the service does not answer');
-      }
+      const failure = error instanceof ApiFailure ? error : null;
+      const problem = findTokenProblem(readToken(), failure?.code);
+      if (problem !== null) this.#onEvent({ kind: 'connection', connection: { kind: 'tokenNeeded', problem } });
+      else this.#again(failure === null ? 'the service does not answer' : `${failure.code}: ${failure.message}`);
     }
   }
 
@@ -67,12 +67,12 @@ export class Feed {
       const response = await ask(PATH, { headers: authorization(), signal });
       void this.#readHistory(signal);
       const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
-      const take = createEventReader();
+      const parser = createParser({ onEvent: ({ event, data }) => this.#take(event, data) });
       for (;;) {
         const value = (await reader?.read())?.value;
         if (value === undefined) return;
         silence.broken();
-        for (const { event, data } of take(value)) this.#take(event, data);
+        parser.feed(value);
       }
     } finally {
       silence.end();
@@ -85,7 +85,7 @@ export class Feed {
     this.#onEvent({ kind: 'history', events });
   }
 
-  #take(event: string, data: string): void {
+  #take(event: string | undefined, data: string): void {
     if (event === 'picture') {
       this.#waitMs = FIRST_WAIT_MS;
       this.#onEvent({ kind: 'connection', connection: { kind: 'live' } });

@@ -21,6 +21,15 @@ export function go(route: Route): void {
   location.hash = hashOf(route);
 }
 
+/** Call it before a request. The returned function opens a view, unless the user has moved on meanwhile. */
+export function prepareToGo(): (route: Route) => void {
+  const placeOf = (): string => location.hash.split('?')[0] ?? '';
+  const place = placeOf();
+  return (route) => {
+    if (placeOf() === place) go(route);
+  };
+}
+
 /** Opens a view, unless the address names one. It adds no history entry, so going back leaves the page. */
 export function openByDefault(route: Route): void {
   if (location.hash === '') location.replace(hashOf(route));

@@ -1,6 +1,7 @@
 /** Entry point of the live page: shows it, and begins to listen. */
 import { render } from 'preact';
 import { Feed } from './feed.js';
+import { ignoreRepeatedPresses } from './single-press.js';
 import { publish } from './store.js';
 import { keepToken } from './token.js';
 import { App } from './views/app.js';
@@ -15,6 +16,7 @@ function takeToken(token: string | null): void {
 }
 
 makeAllTextVisible();
+ignoreRepeatedPresses();
 const place = document.getElementById('page');
 if (place !== null) render(<App onToken={takeToken} />, place);
 feed.start();

@@ -1,6 +1,6 @@
 /** A picture of a cluster of three as the service sends it, with any changes that a test makes. */
 import type { DirectionReport } from '../../src/index.js';
-import type { DashboardNode, DashboardState } from '../../src/service/live/dashboard-state.js';
+import type { DashboardLink, DashboardNode, DashboardState } from '../../src/service/live/dashboard-state.js';
 import { createDirection } from '../../src/consensus/transport/direction.js';
 
 export function node(id: number, changes: Partial<DashboardNode> = {}): DashboardNode {
@@ -11,6 +11,11 @@ export function node(id: number, changes: Partial<DashboardNode> = {}): Dashboar
 export function direction(from: number, to: number, changes: Partial<DirectionReport> = {}): DirectionReport {
   const { kinds, cut, faults } = createDirection();
   return { from, to, delivered: 0, dropped: 0, queued: 0, kinds, cut, faults, ...changes };
+}
+
+/** `changes` apply to the direction from `a`. */
+export function link(a: number, b: number, changes: Partial<DirectionReport> = {}): DashboardLink {
+  return { ends: [a, b], state: 'connected', reconnects: 0, directions: [direction(a, b, changes), direction(b, a)] };
 }
 
 export function dashboard(changes: Partial<DashboardState> = {}): DashboardState {
@@ -30,13 +35,11 @@ export function dashboard(changes: Partial<DashboardState> = {}): DashboardState
     bootstrapServers: [],
     schemaRegistryUrl: null,
     nodes: [node(1, { role: 'leader' }), node(2), node(3)],
-    links: [
-      { ends: [1, 2], state: 'connected', reconnects: 0, directions: [direction(1, 2), direction(2, 1)] },
-      { ends: [1, 3], state: 'connected', reconnects: 0, directions: [direction(1, 3), direction(3, 1)] },
-      { ends: [2, 3], state: 'connected', reconnects: 0, directions: [direction(2, 3), direction(3, 2)] },
-    ],
+    links: [link(1, 2), link(1, 3), link(2, 3)],
     brokers: [],
-    faults: { total: 0, texts: [] },
+    startedAt: 0,
+    hasAdvice: false,
+    preferredLeaders: [],
     groupedFaults: { total: 0, texts: [] },
     client: {
       writesPending: 0,

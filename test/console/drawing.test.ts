@@ -10,12 +10,11 @@ import { brokerState } from '../../src/console/state/broker-text.js';
 import { assign, cutsOf, groupLists, isSplit, nextGroup, oneGroup } from '../../src/console/state/groups.js';
 import { shortFaultText } from '../../src/console/state/link-text.js';
 import { logWindow, shareOf } from '../../src/console/state/log-window.js';
-import { leavesNoMajority, roleText } from '../../src/console/state/node-text.js';
+import { leavesNoMajority, nodeToRead, roleText } from '../../src/console/state/node-text.js';
 import { compact, duration, niceCeiling } from '../../src/console/state/numbers.js';
 import { reasonText } from '../../src/console/state/reason-text.js';
 import { directionLine, isInside, placeNodes, RING } from '../../src/console/state/ring.js';
-import { createEventReader } from '../../src/console/state/sse.js';
-import { node } from './canned-dashboard.js';
+import { dashboard, link, node } from './canned-dashboard.js';
 
 const test = suite('drawing of the live page');
 
@@ -103,10 +102,13 @@ test('a running broker, a stopped one, and one that is only a record', () => {
 
 test('finds a node whose end would leave no majority', () => {
   const three = [node(1), node(2), node(3)];
-  assert.not.ok(leavesNoMajority(three, 1));
-  assert.ok(leavesNoMajority([node(1), node(2), node(3, { role: 'stopped' })], 1));
-  assert.ok(leavesNoMajority([node(1), node(2, { paused: true }), node(3)], 1));
-  assert.not.ok(leavesNoMajority([...three, node(4, { voter: false })], 4), 'a learner is no voter');
+  assert.not.ok(leavesNoMajority({ nodes: three, links: [] }, 1));
+  assert.ok(leavesNoMajority({ nodes: [node(1), node(2), node(3, { role: 'stopped' })], links: [] }, 1));
+  assert.ok(leavesNoMajority({ nodes: [node(1), node(2, { paused: true }), node(3)], links: [] }, 1));
+  assert.not.ok(
+    leavesNoMajority({ nodes: [...three, node(4, { voter: false })], links: [] }, 4),
+    'a learner is no voter',
+  );
 });
 
 test('numbers are short', () => {
@@ -123,18 +125,20 @@ test('numbers are short', () => {
   assert.equal([0, 0.3, 7, 20, 21, 800].map(niceCeiling), [1, 0.5, 10, 20, 50, 1_000]);
 });
 
-test('events of a stream, in pieces of any size', () => {
-  const text = ': still here\n\nevent: picture\ndata: {"a":1}\n\nid: 5\n\nevent: cluster\ndata: {}\n\nevent: half';
-  const whole = [
-    { event: 'picture', data: '{"a":1}' },
-    { event: 'cluster', data: '{}' },
-  ];
-  assert.equal(createEventReader()(text), whole);
-  const bytewise = createEventReader();
+test('a kill within a partition can lose the majority', () => {
+  const nodes = [1, 2, 3, 4, 5].map((id) => node(id));
+  const links = [1, 2].flatMap((a) => [3, 4, 5].map((b) => link(a, b, { cut: true })));
   assert.equal(
-    Array.from(text).flatMap((letter) => bytewise(letter)),
-    whole,
+    [1, 5].map((id) => leavesNoMajority({ nodes, links }, id)),
+    [false, true],
   );
+});
+
+test('"any node" is never a follower that gets no messages', () => {
+  const deaf = { faults: { dropRate: 1 } };
+  assert.is(nodeToRead(dashboard()), 2);
+  assert.is(nodeToRead(dashboard({ links: [link(1, 2, deaf), link(1, 3)] })), 3);
+  assert.is(nodeToRead(dashboard({ links: [link(1, 2, deaf), link(1, 3, deaf)] })), 1);
 });
 
 test.run();

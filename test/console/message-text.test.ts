@@ -68,7 +68,10 @@ test('the usual form depends on the value', () => {
 });
 
 test('headers are read from lines', () => {
-  assert.equal(readHeaders('trace: 1\n\n trace:2:3 \nflag'), { trace: ['1', '2:3'], flag: [''] });
+  assert.equal(readHeaders('trace: 1\n\n trace:2:3 \nflag\nurl=a:b'), {
+    headers: { trace: ['1', '2:3'], flag: [''], url: ['a:b'] },
+    headerNames: ['trace', 'trace', 'flag', 'url'],
+  });
 });
 
 test('a load has its rate and size, and no batch is larger than a request', () => {

@@ -134,7 +134,7 @@ if (isInFull)
         await send(`number ${count}`);
         await page
           .locator('.facts div')
-          .filter({ hasText: `Messages${count}` })
+          .filter({ hasText: `Offsets${count}` })
           .waitFor();
       }
       await listed(page, 1, 'first');

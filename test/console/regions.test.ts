@@ -40,6 +40,10 @@ inBrowser('the ring marks the regions and labels each link once, and earlier eve
         );
       assert.equal(covered, []);
     }
+    await page.setViewportSize({ width: 360, height: 740 });
+    const overflowing = `[...document.querySelectorAll('.matrix .cell')]
+      .filter((cell) => cell.offsetWidth > cell.parentElement.offsetWidth).length`;
+    assert.is(await page.evaluate(overflowing), 0, 'cells of links that overlap');
   }),
 );
 

@@ -30,13 +30,16 @@ test('a URL that somebody has edited still leads to a view', () => {
 });
 
 test('only the terms of the chosen start reach the service, and no more messages than it allows', () => {
-  assert.is(messageQuery({ offset: '5', count: 'x' }).search, '?last=50&as=schema&partial=true');
+  assert.is(messageQuery({ offset: '5', count: 'x' }).search, '?last=50&as=schema&asShown=true&partial=true');
   assert.is(
     messageQuery({ from: 'offset', offset: '5', count: '5000' }).search,
-    '?offset=5&limit=1000&as=schema&partial=true',
+    '?offset=5&limit=1000&as=schema&asShown=true&partial=true',
   );
-  assert.is(messageQuery({ from: 'time', time: '1960-01-01T00:00' }).search, '?time=0&limit=50&as=schema&partial=true');
-  assert.is(messageQuery({ from: 'time', offset: '5' }).search, '?limit=50&as=schema&partial=true');
+  assert.is(
+    messageQuery({ from: 'time', time: '1960-01-01T00:00' }).search,
+    '?time=0&limit=50&as=schema&asShown=true&partial=true',
+  );
+  assert.is(messageQuery({ from: 'time', offset: '5' }).search, '?limit=50&as=schema&asShown=true&partial=true');
 });
 
 test('a search that may read the whole topic gets more time', () => {
@@ -45,12 +48,12 @@ test('a search that may read the whole topic gets more time', () => {
 });
 
 test('a reset of offsets is requested only once its target is filled in', () => {
-  assert.equal(resetOf({ ...FIRST_RESET, partition: '1' }), { to: 'earliest' });
-  assert.equal(resetOf({ ...FIRST_RESET, target: 'shift', topic: 'a' }), { shiftBy: -1, topics: ['a'] });
+  assert.equal(resetOf({ ...FIRST_RESET, partition: '1' }, true), { to: 'earliest' });
+  assert.equal(resetOf({ ...FIRST_RESET, target: 'shift', topic: 'a' }, true), { shiftBy: -1, topics: ['a'] });
   const time = new Date(2020, 0, 2, 3, 4).getTime();
-  assert.equal(resetOf({ ...FIRST_RESET, target: 'time', time: '2020-01-02T03:04' }), { time });
+  assert.equal(resetOf({ ...FIRST_RESET, target: 'time', time: '2020-01-02T03:04' }, true), { time });
   for (const target of ['offset', 'time', 'shift']) {
-    assert.is(resetOf({ ...FIRST_RESET, target, offset: '', shift: '' }), null, target);
+    assert.is(resetOf({ ...FIRST_RESET, target, offset: '', shift: '' }, true), null, target);
   }
 });
 

@@ -75,7 +75,12 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     this.#host = host;
     this.#kafka = host.extension;
     const { registry, isolation } = host.extension;
-    kafkaInternals.set(this, { registry, baseline: () => isolation.baseline?.handle ?? null });
+    kafkaInternals.set(this, {
+      registry,
+      baseline: () => isolation.baseline?.handle ?? null,
+      endOffsets: (partitions) => this.#kafka.brokers.endOffsets(partitions),
+      hasAdvice: () => this.#kafka.brokers.hasAdvice,
+    });
     this.#reached = {
       describeFailedDisks: () => this.#kafka.brokers.describeFailedDisks(),
       ...connectOwnCluster(host, () => this.#sharedStore().groups),
@@ -310,7 +315,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
 
   async clients(options?: unknown): Promise<ClientInfo[]> {
     readOptions(options);
-    return (await this.#kafka.brokers.clients()).map(toPublicClient);
+    return (await this.#kafka.brokers.clientHistory()).map(toPublicClient);
   }
 
   hasHadClients(): boolean {

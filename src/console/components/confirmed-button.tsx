@@ -1,8 +1,9 @@
 /** A button that asks for confirmation, since its action cannot easily be undone. */
 import type { JSX } from 'preact';
 import { Dialog, DialogButton } from './dialog.js';
+import type { Explanation } from './action.js';
 
-interface ConfirmedButtonProps {
+interface ConfirmedButtonProps extends Explanation {
   readonly verb: string;
   /** What the action applies to, such as `topic orders`. */
   readonly object: string;
@@ -11,14 +12,21 @@ interface ConfirmedButtonProps {
   readonly onConfirm: () => Promise<void>;
 }
 
-export function ConfirmedButton({ verb, object, risk, onConfirm }: ConfirmedButtonProps): JSX.Element {
+export function ConfirmedButton({ verb, object, risk, onConfirm, ...explanation }: ConfirmedButtonProps): JSX.Element {
   return (
     <DialogButton
       text={verb}
       label={`${verb} ${object}`}
       look="danger"
       dialog={(onClose) => (
-        <Dialog title={`${verb} ${object}?`} verb={verb} isRisky onSubmit={onConfirm} onClose={onClose}>
+        <Dialog
+          {...explanation}
+          title={`${verb} ${object}?`}
+          verb={verb}
+          isRisky
+          onSubmit={onConfirm}
+          onClose={onClose}
+        >
           <p>{risk}</p>
         </Dialog>
       )}

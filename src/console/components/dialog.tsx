@@ -1,10 +1,10 @@
 /** A form in a modal dialog. It closes once its request has succeeded, and shows the refusal otherwise. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { useAction } from './action.js';
-import { FailureNote } from './panel.js';
+import { useAction, type Explanation } from './action.js';
+import { ActionNotes } from './action-notes.js';
 
-interface DialogProps {
+interface DialogProps extends Explanation {
   readonly title: string;
   /** The text of the button that submits. */
   readonly verb: string;
@@ -16,7 +16,16 @@ interface DialogProps {
   readonly children: ComponentChildren;
 }
 
-export function Dialog({ title, verb, isRisky = false, onSubmit, onClose, ...more }: DialogProps): JSX.Element {
+export function Dialog({
+  title,
+  verb,
+  isRisky = false,
+  isDisabled,
+  onSubmit,
+  onClose,
+  children,
+  ...explanation
+}: DialogProps): JSX.Element {
   const id = useId();
   const action = useAction();
   const dialog = useRef<HTMLDialogElement>(null);
@@ -24,7 +33,7 @@ export function Dialog({ title, verb, isRisky = false, onSubmit, onClose, ...mor
   // The browser returns the focus to the button only if the dialog is closed, not if it is just removed.
   const close = (): void => dialog.current?.close();
   const submit = async (): Promise<void> => {
-    if (await action.run(verb, onSubmit)) close();
+    if (await action.run(title.replace(/\?$/, ''), onSubmit, explanation)) close();
   };
   return (
     <dialog ref={dialog} role={isRisky ? 'alertdialog' : undefined} aria-labelledby={id} onClose={onClose}>
@@ -36,17 +45,22 @@ export function Dialog({ title, verb, isRisky = false, onSubmit, onClose, ...mor
         }}
       >
         <h2 id={id}>{title}</h2>
-        {more.children}
-        <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+        {children}
+        <ActionNotes attempts={action.attempts} />
+        {action.attempts.some(({ state }) => state === 'slow') && (
+          <p class="note">Closing this dialog does not cancel the request.</p>
+        )}
         <div class="actions">
           <button type="button" autofocus={isRisky} onClick={close}>
-            Cancel
+            {action.attempts.some(({ state }) => typeof state === 'string' || state.isOutcomeUnknown)
+              ? 'Close'
+              : 'Cancel'}
           </button>
           <button
             type="submit"
             class={isRisky ? 'primary risky' : 'primary'}
-            disabled={more.isDisabled}
-            aria-busy={action.busy !== null}
+            disabled={isDisabled}
+            aria-busy={action.isBusy()}
           >
             {verb}
           </button>

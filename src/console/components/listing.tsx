@@ -21,7 +21,9 @@ export function Listing<Row>({ noun, list, none, ...shape }: ListingProps<Row>):
       <FailureNote failure={failure} />
       {page === null && failure === null && <p class="none loading">Loading…</p>}
       {page?.total === 0 && <p class="none">{none}</p>}
-      {page !== null && page.rows.length > 0 && <Table label={noun} rows={page.rows} {...shape} />}
+      {page !== null && page.rows.length > 0 && (
+        <Table label={noun} isOutdated={list.isOutdated === true} rows={page.rows} {...shape} />
+      )}
       {page !== null && page.total > page.rows.length && <Pages noun={noun} list={list} total={page.total} />}
     </>
   );

@@ -20,14 +20,16 @@ export interface Paged<Row> extends Paging {
   /** Null before the first response. */
   readonly page: BrowsePage<Row> | null;
   readonly failure: ApiFailure | null;
+  /** The page is still that of an earlier request. */
+  readonly isOutdated?: boolean;
 }
 
 /** Fetches one page of a list that the service filters and pages. */
 export function useServedPage<Row>(path: string, wanted: Query, paging = WHOLE_VIEW): Paged<Row> {
   const number = readCount(useQuery()[paging.term], 1);
   const part = { offset: String((number - 1) * paging.size), limit: String(paging.size) };
-  const { value: page, failure } = usePolled<BrowsePage<Row>>(`${path}${searchOf({ ...wanted, ...part })}`);
-  return { ...paging, number, page, failure };
+  const { value: page, failure, isCurrent } = usePolled<BrowsePage<Row>>(`${path}${searchOf({ ...wanted, ...part })}`);
+  return { ...paging, number, page, failure, isOutdated: !isCurrent };
 }
 
 /** For lists that the service sends completely. */

@@ -24,12 +24,14 @@ export interface TableShape<Row> {
 interface TableProps<Row> extends TableShape<Row> {
   readonly label: string;
   readonly rows: readonly Row[];
+  /** Dims the rows. */
+  readonly isOutdated?: boolean;
 }
 
 export function Table<Row>({ label, rows, keyOf, toneOf, detailOf, ...shape }: TableProps<Row>): JSX.Element {
   const columns = shape.columns.filter((column) => column !== false);
   return (
-    <div class="scroll">
+    <div class="scroll" aria-busy={shape.isOutdated}>
       <table class="records" aria-label={label}>
         <thead>
           <tr>

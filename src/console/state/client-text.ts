@@ -2,7 +2,7 @@
 import type { ClientError, ClientInfo } from '../../index.js';
 
 export function isFound(clientId: string | null, find: string): boolean {
-  return (clientId ?? '').includes(find);
+  return (clientId ?? '').toLowerCase().includes(find.toLowerCase());
 }
 
 /** A key that identifies a client. The client id alone is not enough, since several clients may share it. */

@@ -21,6 +21,17 @@ export function eventLine(number: number, event: ClusterEvent): EventLine {
   return { number, at, kind, text, tone };
 }
 
+/** Separates the events of two runs of the process. */
+export function restartLine(number: number, at: number): EventLine {
+  return {
+    number,
+    at,
+    kind: 'restart',
+    text: 'the process started again; the events below are from an earlier run',
+    tone: 'bad',
+  };
+}
+
 function describe(event: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
   switch (event.kind) {
     case 'leader':

@@ -21,6 +21,8 @@ export interface MessageQuery {
   readonly timeoutMs: number;
   readonly count: number;
   readonly isNewestFirst: boolean;
+  /** Whether a new message belongs at the top of this page. */
+  readonly isNewestPage: boolean;
   /** Whether messages may be left out for another reason than their number. */
   readonly isFiltered: boolean;
 }
@@ -36,11 +38,13 @@ export function messageQuery(query: Query): MessageQuery {
       [start === null ? 'last' : 'limit']: String(count),
       cursor,
       as: 'schema',
+      asShown: 'true',
       partial: 'true',
     }),
     timeoutMs: contains + key === '' ? LIST_MS : SEARCH_MS,
     count,
     isNewestFirst: start === null,
+    isNewestPage: start === null && cursor === '',
     isFiltered: searchOf({ ...filters, cursor }) !== '',
   };
 }

@@ -38,7 +38,7 @@ export interface Field {
 }
 
 /** The bytes in Base64 if they are better read as hex. The service sends `base64` only for those that are not UTF-8. */
-export function binaryOf(text: string | null, base64: string | undefined): string | undefined {
+function binaryOf(text: string | null, base64: string | undefined): string | undefined {
   if (base64 !== undefined || text === null || !isBinary(text)) return base64;
   return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''));
 }
@@ -91,7 +91,7 @@ export function showValue(message: Value, form: Form, most: number): Shown | nul
   return isJson(json) ? indentJson(json, most, visible) : null;
 }
 
-function isJson(text: string): boolean {
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text);
     return true;
@@ -138,13 +138,33 @@ function hexDump(bytes: Uint8Array, most: number): Shown {
   return { text: lines.join('\n'), hasMore: end < bytes.length };
 }
 
-/** Reads `name: value` from each line. A name that occurs more than once has a list of values. */
-export function readHeaders(text: string): Record<string, string[]> {
+/** Reads `name: value` or `name=value` from each line. A name that occurs more than once has a list of values. */
+export function readHeaders(text: string): { headers: Record<string, string[]>; headerNames: string[] } {
   const headers = new Map<string, string[]>();
+  const headerNames: string[] = [];
   for (const line of text.split('\n').filter((each) => each.trim() !== '')) {
-    const colon = line.includes(':') ? line.indexOf(':') : line.length;
-    const name = line.slice(0, colon).trim();
-    headers.set(name, [...(headers.get(name) ?? []), line.slice(colon + 1).trim()]);
+    const end = /[:=]/.exec(line)?.index ?? line.length;
+    const name = line.slice(0, end).trim();
+    headerNames.push(name);
+    headers.set(name, [...(headers.get(name) ?? []), line.slice(end + 1).trim()]);
   }
-  return Object.fromEntries(headers);
+  return { headers: Object.fromEntries(headers), headerNames };
+}
+
+/** The headers of a message in the order in which they were written. */
+export function headersOf({
+  headers,
+  headerNames,
+  headersBase64 = {},
+}: ServedMessage): { name: string; text: string; base64: string | undefined }[] {
+  const bytes = new Map(Object.entries(headersBase64));
+  const byName = new Map(
+    Object.entries(headers).map(([name, values]) => [
+      name,
+      [values]
+        .flat()
+        .map((text, at) => ({ name, text, base64: binaryOf(text, [bytes.get(name)].flat()[at] ?? undefined) })),
+    ]),
+  );
+  return headerNames?.flatMap((name) => byName.get(name)?.shift() ?? []) ?? [...byName.values()].flat();
 }

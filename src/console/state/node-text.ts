@@ -1,5 +1,7 @@
 /** The texts for a node, and what its loss would mean for the others. */
+import type { DirectionReport } from '../../index.js';
 import type { DashboardNode, DashboardState } from '../../service/live/dashboard-state.js';
+import { isFaulty } from './link-text.js';
 
 export function roleText({ role, paused, stopReason, answers }: DashboardNode): string {
   if (role === 'stopped')
@@ -14,22 +16,35 @@ export function termTone(term: number): number {
   return term % 6;
 }
 
-/** Whether the remaining voters would have no majority without this node. */
-export function leavesNoMajority(nodes: readonly DashboardNode[], id: number): boolean {
-  const voters = nodes.filter(({ voter }) => voter);
-  const left = voters.filter((node) => node.id !== id && node.role !== 'stopped' && !node.paused);
-  return voters.some((node) => node.id === id) && left.length <= voters.length / 2;
+function isRunning({ role, paused }: DashboardNode): boolean {
+  return role !== 'stopped' && !paused;
 }
 
-/** Prefers a follower that hears from the leader, since a read there delays no command. Null on etcd. */
-export function nodeToRead({ nodes, links, leader }: DashboardState): number | null {
-  const running = nodes.filter(({ role, paused }) => role !== 'stopped' && !paused);
-  const hearsLeader = (id: number): boolean =>
-    links.some(
-      ({ ends, state, directions }) =>
-        ends.includes(id) && ends.includes(leader ?? 0) && state === 'connected' && !directions.some(({ cut }) => cut),
-    );
-  return (
-    running.find(({ id, voter }) => id !== leader && voter && hearsLeader(id))?.id ?? leader ?? running[0]?.id ?? null
-  );
+function directionsBetween({ links }: Pick<DashboardState, 'links'>, a: number, b: number): readonly DirectionReport[] {
+  return links.find(({ ends }) => ends.includes(a) && ends.includes(b))?.directions ?? [];
+}
+
+/** Whether no remaining voter would reach a majority without this node. */
+export function leavesNoMajority(dashboard: Pick<DashboardState, 'nodes' | 'links'>, id: number): boolean {
+  const voters = dashboard.nodes.filter(({ voter }) => voter);
+  const left = voters.filter((node) => node.id !== id && isRunning(node)).map((node) => node.id);
+  const reaches = (a: number, b: number): boolean =>
+    a === b || !directionsBetween(dashboard, a, b).some(({ cut, faults }) => cut || faults.dropRate === 1);
+  const canLead = (a: number): boolean => left.filter((b) => reaches(a, b)).length > voters.length / 2;
+  return voters.some((node) => node.id === id) && !left.some(canLead);
+}
+
+/** Prefers a follower that keeps up with the leader, since a read there delays no command. Null on etcd. */
+export function nodeToRead(dashboard: DashboardState): number | null {
+  const { nodes, links, leader, reasons } = dashboard;
+  const running = nodes.filter(isRunning);
+  const behind = reasons
+    .filter(({ reason }) => ['laggingNodes', 'unreachableNodes'].includes(reason))
+    .flatMap(({ names }) => names);
+  const keepsUp = ({ id, voter, answers }: DashboardNode): boolean => {
+    const link = links.find(({ ends }) => id !== leader && ends.includes(id) && ends.includes(leader ?? 0));
+    const isClear = link?.state === 'connected' && !link.directions.some((each) => each.cut || isFaulty(each));
+    return voter && answers && isClear && !behind.includes(String(id));
+  };
+  return running.find(keepsUp)?.id ?? leader ?? running[0]?.id ?? null;
 }

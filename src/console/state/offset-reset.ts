@@ -21,9 +21,10 @@ export const FIRST_RESET: ResetForm = {
   partition: '',
 };
 
-/** Null if a field is not filled in yet. */
-export function resetOf(form: ResetForm): OffsetReset | null {
+/** Null if a field is not filled in yet. A group without offsets needs a topic. */
+export function resetOf(form: ResetForm, hasOffsets: boolean): OffsetReset | null {
   const { topic, partition } = form;
+  if (topic === '' && !hasOffsets) return null;
   const target = targetOf(form);
   if (target === null || topic === '') return target;
   return { ...target, topics: [topic], ...(partition === '' ? {} : { partition: Number(partition) }) };

@@ -2,7 +2,7 @@
 import { isHandshake } from '../../base/text/handshakes.js';
 import type { ClusterEvent } from '../../index.js';
 import type { DashboardState } from '../../service/live/dashboard-state.js';
-import { eventLine, MAX_LINES, type EventLine } from './event-line.js';
+import { eventLine, MAX_LINES, restartLine, type EventLine } from './event-line.js';
 import { addToHistory, emptyHistory, type History } from './history.js';
 import { sampleMessages, trafficBetween, type DirectionTraffic, type DrawnMessage } from './traffic.js';
 
@@ -11,8 +11,8 @@ export type Connection =
   | { readonly kind: 'live' }
   /** The page reconnects automatically. */
   | { readonly kind: 'lost'; readonly why: string }
-  /** `refused`: the user entered a token, and it was wrong. */
-  | { readonly kind: 'tokenNeeded'; readonly refused: boolean };
+  /** `problem`: what was wrong with the token, or '' if the user has entered none. */
+  | { readonly kind: 'tokenNeeded'; readonly problem: string };
 
 export interface PageState {
   readonly connection: Connection;
@@ -70,12 +70,13 @@ export function withNews(state: PageState, pageEvent: PageEvent): PageState {
 /** A repeated or late dashboard state changes nothing. */
 function withDashboard(state: PageState, dashboard: DashboardState): PageState {
   const earlier = state.dashboard;
-  if (earlier !== null && dashboard.at <= earlier.at && dashboard.upMs >= earlier.upMs) return state;
+  const isNewRun = earlier !== null && dashboard.startedAt !== earlier.startedAt;
   // After a restart of the service, its counters start again.
-  const base = earlier !== null && dashboard.upMs < earlier.upMs ? null : earlier;
+  const base = earlier === null || isNewRun || dashboard.upMs < earlier.upMs ? null : earlier;
+  if (base !== null && dashboard.at <= base.at) return state;
   const traffic = trafficBetween(base, dashboard);
   return {
-    ...state,
+    ...(isNewRun ? withLine(state, restartLine(nextNumber(state), dashboard.startedAt)) : state),
     dashboard,
     traffic,
     drawn: sampleMessages(traffic.values(), DRAWN_EACH),
@@ -87,9 +88,16 @@ function withDashboard(state: PageState, dashboard: DashboardState): PageState {
 /** The history overlaps with the stream, and with what an earlier connection has delivered. */
 function withEvent(state: PageState, event: ClusterEvent): PageState {
   if (isHandshake(event)) return state;
-  const line = eventLine(Math.max(0, ...state.events.map(({ number }) => number)) + 1, event);
+  const line = eventLine(nextNumber(state), event);
   const isShown = state.events.some(({ at, text }) => at === line.at && text === line.text);
-  if (isShown && line.at <= state.rememberedUntil) return state;
+  return isShown && line.at <= state.rememberedUntil ? state : withLine(state, line);
+}
+
+function nextNumber({ events }: PageState): number {
+  return Math.max(0, ...events.map(({ number }) => number)) + 1;
+}
+
+function withLine(state: PageState, line: EventLine): PageState {
   const events = [line, ...state.events].sort((one, other) => other.at - one.at);
   return { ...state, events: events.slice(0, MAX_LINES) };
 }

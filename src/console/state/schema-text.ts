@@ -1,6 +1,6 @@
 /** Shows what the schema registry has. */
 import type { SchemaVersion } from '../../service/routes/schema-routes.js';
-import { showValue } from './message-text.js';
+import { isJson, showValue } from './message-text.js';
 
 export const FORMATS: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 
@@ -16,4 +16,28 @@ export function schemaText({ schema }: Pick<SchemaVersion, 'schema'>): string {
 /** Resolves a reference. One that names no context, such as `:.team:`, is in the context of the referring subject. */
 export function inContextOf(subject: string, referred: string): string {
   return referred.startsWith(':.') ? referred : (/^:\.[^:]*:/.exec(subject)?.[0] ?? '') + referred;
+}
+
+/**
+ * The JSON to send for what a user has typed. For a schema of strings, `42` is a string too. Throws a `SyntaxError` for
+ * a broken object or array, which the service would take for a string.
+ */
+export function jsonForSchema(typed: string, schema: string): string {
+  if (isOfStrings(schema)) return /^".*"$/s.test(typed) && isJson(typed) ? typed : JSON.stringify(typed);
+  if (/^\s*[[{]/.test(typed)) JSON.parse(typed);
+  return typed;
+}
+
+/** Avro and JSON Schema both write `"string"` or a union with `"null"`, alone or as the field `type`. */
+function isOfStrings(schema: string): boolean {
+  const typesOf = (part: unknown): unknown[] => {
+    if (Array.isArray(part)) return part.flatMap(typesOf);
+    return typeof part === 'object' && part !== null && 'type' in part ? typesOf(part.type) : [part];
+  };
+  return (
+    isJson(schema) &&
+    typesOf(JSON.parse(schema))
+      .filter((type) => type !== 'null')
+      .join() === 'string'
+  );
 }

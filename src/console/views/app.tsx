@@ -12,7 +12,7 @@ import { ClientsView } from './clients/clients.js';
 import { ClusterView } from './cluster/cluster.js';
 import { GroupView } from './groups/group.js';
 import { GroupsView } from './groups/groups.js';
-import { Banner, Header } from './header.js';
+import { Banner, Header, LostConnection } from './header.js';
 import { MachineView } from './machine/machine.js';
 import { Overview } from './overview.js';
 import { SubjectView } from './schemas/subject.js';
@@ -28,9 +28,10 @@ export function App({ onToken }: { readonly onToken: (token: string | null) => v
     <>
       <Header state={state} />
       {connection.kind === 'tokenNeeded' ? (
-        <TokenForm refused={connection.refused} onToken={onToken} />
+        <TokenForm problem={connection.problem} onToken={onToken} />
       ) : (
         <main>
+          <LostConnection connection={connection} />
           <div class={connection.kind === 'lost' ? 'view stale' : 'view'}>
             {dashboard === null ? (
               <p class="none loading">Waiting for the cluster…</p>

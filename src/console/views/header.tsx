@@ -11,6 +11,8 @@ import { reasonText } from '../state/reason-text.js';
 import { hashOf, type View } from '../state/route.js';
 import { shownViews, viewFor } from '../state/shown-views.js';
 import { printable } from '../../base/text/printable.js';
+import { isRunning, useBackgroundAttempts } from '../components/action.js';
+import { ActionNotes } from '../components/action-notes.js';
 
 const VIEWS: Readonly<Record<View, string>> = {
   overview: 'Overview',
@@ -41,6 +43,7 @@ export function Header({ state: { dashboard, connection } }: { readonly state: P
         {dashboard?.readOnly === true && <span class="badge">read-only</span>}
         {dashboard !== null && connection.kind === 'live' && <Health {...dashboard} />}
         {dashboard !== null && connection.kind === 'live' && <FaultCount {...dashboard} />}
+        <BackgroundCount />
         <span class={`light ${connection.kind}`}>{connectionText(connection)}</span>
       </p>
     </header>
@@ -56,19 +59,34 @@ function ViewTabs({ dashboard }: { readonly dashboard: DashboardState }): JSX.El
   return <Tabs label="Views" tabs={views.map((view) => [VIEWS[view], { view }])} current={VIEWS[current]} />;
 }
 
+function toBanners(): { href: string; onClick: (event: Event) => void } {
+  return {
+    href: location.hash || '#',
+    onClick(event) {
+      event.preventDefault();
+      document.querySelector('.banners')?.scrollIntoView();
+    },
+  };
+}
+
+/** Leads to the requests whose dialog or view is gone. */
+function BackgroundCount(): JSX.Element | null {
+  const attempts = useBackgroundAttempts();
+  const running = attempts.filter(isRunning).length;
+  if (attempts.length === 0) return null;
+  return (
+    <a class="badge warn" {...toBanners()}>
+      {running > 0 ? `${plural(running, 'action')} waiting` : `${plural(attempts.length, 'action')} ended`} ↓
+    </a>
+  );
+}
+
 /** The banners are below the view, where they neither cover nor move a control. This line leads to them. */
 function FirstProblem({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element | null {
   const [first, ...others] = [...dashboard.groupedFaults.texts, ...problemsOf(dashboard).map(reasonText)];
   if (first === undefined) return null;
   return (
-    <a
-      class="first-problem"
-      href={location.hash || '#'}
-      onClick={(event) => {
-        event.preventDefault();
-        document.querySelector('.banners')?.scrollIntoView();
-      }}
-    >
+    <a class="first-problem" {...toBanners()}>
       {first}
       {others.length > 0 && ', and more'} ↓
     </a>
@@ -76,11 +94,11 @@ function FirstProblem({ dashboard }: { readonly dashboard: DashboardState }): JS
 }
 
 /** The health indicator. Missing brokers count too: they matter more to a Kafka client than the nodes do. */
-function Health({ healthy, metadata, faults, stateWarnings }: DashboardState): JSX.Element | null {
+function Health({ healthy, metadata, groupedFaults, stateWarnings }: DashboardState): JSX.Element | null {
   if (!healthy) return <span class="bad">! not healthy</span>;
   if (stateWarnings !== undefined) return <span class="warn">! healthy, with warnings</span>;
   if (metadata?.problems.length) return <span class="warn">! degraded</span>;
-  return faults.total === 0 ? <span class="good">✓ healthy</span> : null;
+  return groupedFaults.total === 0 ? <span class="good">✓ healthy</span> : null;
 }
 
 function FaultCount({ groupedFaults: { total } }: DashboardState): JSX.Element | null {
@@ -112,18 +130,25 @@ function problemsOf({ healthy, reasons, metadata }: DashboardState): HealthProbl
   return [...ofNodes, ...(metadata?.problems ?? [])];
 }
 
+/** Stands above the view, which is out of date while it shows. */
+export function LostConnection({ connection }: { readonly connection: Connection }): JSX.Element {
+  return (
+    <div role="alert">
+      {connection.kind === 'lost' && (
+        <p class="banner bad lost-connection">
+          <strong>Not connected</strong> {connection.why}. This page shows old data, and will reconnect on its own.
+        </p>
+      )}
+    </div>
+  );
+}
+
 /** Shows one line for each problem, and nothing if there is none. */
 export function Banner({ state: { dashboard, connection } }: { readonly state: PageState }): JSX.Element {
   const problems = dashboard === null ? [] : problemsOf(dashboard);
   return (
     <div class="banners">
-      <div role="alert">
-        {connection.kind === 'lost' && (
-          <p class="banner bad">
-            <strong>Not connected</strong> {connection.why}. This page shows old data, and will reconnect on its own.
-          </p>
-        )}
-      </div>
+      <ActionNotes attempts={useBackgroundAttempts()} />
       {connection.kind !== 'lost' && dashboard !== null && <FaultBanner {...dashboard.groupedFaults} />}
       {connection.kind !== 'lost' && problems.length > 0 && (
         <div class="banner titled">
@@ -151,7 +176,7 @@ export function Banner({ state: { dashboard, connection } }: { readonly state: P
   );
 }
 
-function FaultBanner({ total, texts }: DashboardState['faults']): JSX.Element | null {
+function FaultBanner({ total, texts }: DashboardState['groupedFaults']): JSX.Element | null {
   if (total === 0) return null;
   return (
     <div class="banner titled">

@@ -1,22 +1,29 @@
 /** Asks for the token that the service was started with. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 interface TokenFormProps {
-  /** Whether a token was given and was wrong. */
-  readonly refused: boolean;
+  /** What was wrong with the last token. '' if none was given. */
+  readonly problem: string;
   readonly onToken: (token: string) => void;
 }
 
-export function TokenForm({ refused, onToken }: TokenFormProps): JSX.Element {
+export function TokenForm({ problem, onToken }: TokenFormProps): JSX.Element {
   const [token, setToken] = useState('');
+  const input = useRef<HTMLInputElement>(null);
+  const focus = (): void => {
+    input.current?.focus();
+    input.current?.select();
+  };
+  useLayoutEffect(focus, []);
   return (
     <main class="token">
       <form
         class="panel"
         onSubmit={(event) => {
           event.preventDefault();
-          onToken(token);
+          focus();
+          onToken(token.trim());
         }}
       >
         <h2>This service requires a token</h2>
@@ -27,19 +34,22 @@ export function TokenForm({ refused, onToken }: TokenFormProps): JSX.Element {
         <label class="field">
           <span>Token</span>
           <input
+            ref={input}
             type="password"
             name="token"
             autocomplete="off"
             required
-            aria-invalid={refused}
+            aria-invalid={problem !== ''}
             value={token}
             onInput={(event) => setToken(event.currentTarget.value)}
           />
         </label>
         <div role="alert">
-          {refused && (
+          {problem !== '' && (
             <p class="failure">
-              <strong>Unauthorized</strong> this token is wrong
+              <span>
+                <strong>Unauthorized</strong> {problem}
+              </span>
             </p>
           )}
         </div>

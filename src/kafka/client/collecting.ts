@@ -27,6 +27,8 @@ export interface Selection {
   /** Reads one message more than `limit` or `last`, to find out whether there are more. */
   readonly looksAhead?: boolean;
   readonly cursor?: Cursor | null;
+  /** Only the partitions of this cursor, from its offsets on. */
+  readonly after?: Cursor | null;
 }
 
 /** Where earlier reads have stopped. It does not apply to another topic of the same name. */
@@ -123,14 +125,15 @@ class TopicReader {
 
   /** Reads what has been added since the last call, also in new partitions. */
   async readOn({ leaders: { length: count } }: FoundTopic): Promise<Collected> {
-    const { partition, last } = this.#selection;
+    const { partition, last, after } = this.#selection;
     if (partition !== null && partition >= count) {
       throw new KafkaError(
         'UNKNOWN_TOPIC_OR_PARTITION',
         `Partition ${partition} of topic "${this.#topic}" does not exist. The partition count is ${count}.`,
       );
     }
-    const numbers = partition === null ? Array.from({ length: count }, (_, number) => number) : [partition];
+    const selected = partition === null ? Array.from({ length: count }, (_, number) => number) : [partition];
+    const numbers = selected.filter((number) => after?.offsets.has(number) ?? true);
     const readers = numbers.map((number) => (this.#readers[number] ??= this.#createReader(number)));
     const outcomes = await Promise.all(readers.map((reader) => reader.readOn().catch(nullWithoutLeader)));
     // A reader that has lost its leader halfway may have a gap.
@@ -146,13 +149,14 @@ class TopicReader {
   }
 
   #createReader(partition: number): Reader {
-    const { limit, last, offset, looksAhead } = this.#selection;
+    const { limit, last, looksAhead, after } = this.#selection;
+    const offset = Math.max(this.#selection.offset ?? 0, after?.offsets.get(partition) ?? 0);
     const bound = this.#bounds.get(partition);
     const ahead = looksAhead === true ? 1 : 0;
     const range =
       last === null
-        ? { offset: Math.max(offset ?? 0, bound ?? 0), limit: limit === null ? null : limit + ahead, before: Infinity }
-        : { last: last + ahead, before: bound ?? Infinity };
+        ? { offset: Math.max(offset, bound ?? 0), limit: limit === null ? null : limit + ahead, before: Infinity }
+        : { offset, last: last + ahead, before: bound ?? Infinity };
     const topicPartition = { topic: this.#topic, partition, topicId: this.topicId };
     return new Reader(this.#client, topicPartition, { ...this.#selection, ...range }, this.#room);
   }

@@ -615,6 +615,8 @@ type SendOptions struct {
 	MessageType string `json:"messageType,omitempty"`
 	// Encodes the keys with the latest schema of this subject.
 	KeySubject string `json:"keySubject,omitempty"`
+	// Refuses a missing topic instead of creating it.
+	MustExist bool `json:"mustExist,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }
@@ -631,6 +633,8 @@ type TraceOptions struct {
 	MessageType string `json:"messageType,omitempty"`
 	// Encodes the keys with the latest schema of this subject.
 	KeySubject string `json:"keySubject,omitempty"`
+	// Refuses a missing topic instead of creating it.
+	MustExist bool `json:"mustExist,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }

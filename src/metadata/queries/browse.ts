@@ -86,7 +86,7 @@ function* findTopics(image: Image, { topic, find }: Wanted): LongWork<TopicRecor
   }
   const found: TopicRecord[] = [];
   for (const record of yield* sorted(image.topics, nameOfTopic)) {
-    if (record.info.name.includes(find)) found.push(record);
+    if (record.info.name.toLowerCase().includes(find)) found.push(record);
     yield null;
   }
   return found;
@@ -99,7 +99,7 @@ function hasProblems({ problems }: PartitionCounts): boolean {
 function readWanted(input: InputReader): Wanted {
   const text = (name: string): string => (input.has(name) ? input.text(name, 'a string', () => true) : '');
   return {
-    find: text('find'),
+    find: text('find').toLowerCase(),
     defaultMinIsr: readDefaultMinIsr(input),
     topic: input.has('topic') ? text('topic') : null,
     onlyProblems: input.flag('onlyProblems'),
@@ -111,7 +111,8 @@ function readWanted(input: InputReader): Wanted {
 function browseBrokers(image: Image, { find, onlyProblems, offset, limit }: Wanted): BrowsePage<BrowsedBroker> {
   const found = listBrokers(image).filter(
     (broker) =>
-      (broker.addr.includes(find) || String(broker.id) === find) && !(onlyProblems && broker.status === 'alive'),
+      (broker.addr.toLowerCase().includes(find) || String(broker.id) === find) &&
+      !(onlyProblems && broker.status === 'alive'),
   );
   const rows = found.slice(offset, offset + limit).map(({ id, addr, rack, status }) => ({ id, addr, rack, status }));
   return { total: found.length, rows };

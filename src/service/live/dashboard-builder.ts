@@ -24,6 +24,8 @@ import type {
 } from './dashboard-state.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
 import type { Served, ServedStatus } from '../served.js';
+import { clusterInternals } from '../../cluster/internals.js';
+import { kafkaInternals } from '../../cluster/kafka/internals.js';
 
 interface Sources {
   readonly served: Served;
@@ -52,17 +54,15 @@ export class DashboardBuilder {
     const status = await this.#judgement(metrics);
     const { healthy, reasons, metadata } = status;
     const stateWarnings = isEtcd(status) ? undefined : status.stateWarnings;
-    const faults = faultsInForce(served, status, metrics);
-    const summarize = (all: readonly { readonly text: string }[]): DashboardState['faults'] => ({
-      total: all.length,
-      texts: all.slice(0, limits.pictureFaults).map(({ text }) => text),
-    });
+    const faults = withPartitionAsOne(faultsInForce(served, status, metrics), metrics);
     return {
       at: Date.now(),
       version: options.version,
       readOnly: options.readOnly,
       bootstrapServers: served.cluster?.bootstrapServers ?? [],
       schemaRegistryUrl: served.cluster?.schemaRegistryUrl ?? null,
+      startedAt: Math.round(performance.timeOrigin),
+      ...optionsOf(served),
       upMs: Math.round(performance.now() - startedAtMs),
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
       ...(stateWarnings && { stateWarnings }),
@@ -72,8 +72,7 @@ export class DashboardBuilder {
       reasons,
       metadata,
       brokers: metrics.brokers.map(describeBroker),
-      faults: summarize(faults),
-      groupedFaults: summarize(withPartitionAsOne(faults, metrics)),
+      groupedFaults: { total: faults.length, texts: faults.slice(0, limits.pictureFaults).map(({ text }) => text) },
       client: this.#describeClient(metrics),
     };
   }
@@ -117,6 +116,13 @@ export class DashboardBuilder {
     this.#readSeconds = copyOf(readSeconds);
     return { writesPending, readsPending, writesAnswered, readsAnswered, writeLatency, readLatency };
   }
+}
+
+function optionsOf({ cluster }: Served): Pick<DashboardState, 'hasAdvice' | 'preferredLeaders'> {
+  return {
+    hasAdvice: (cluster && kafkaInternals.get(cluster)?.hasAdvice()) ?? false,
+    preferredLeaders: (cluster && clusterInternals.get(cluster)?.preferredLeaders) ?? [],
+  };
 }
 
 type Members = Pick<DashboardState, 'engine' | 'leader' | 'term' | 'nodes' | 'links'>;

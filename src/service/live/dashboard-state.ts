@@ -30,6 +30,12 @@ export interface DashboardState {
   readonly bootstrapServers: readonly string[];
   /** Null: no schema registry runs here. */
   readonly schemaRegistryUrl: string | null;
+  /** When the process started, in Unix ms. */
+  readonly startedAt: number;
+  /** Whether the findings include advice. */
+  readonly hasAdvice: boolean;
+  /** The option of that name. */
+  readonly preferredLeaders: readonly number[];
   /** How long the service has been running. */
   readonly upMs: number;
   /** Null: the cluster's own nodes order the entries. */
@@ -49,9 +55,7 @@ export interface DashboardState {
   readonly partition: readonly (readonly number[])[] | null;
   /** The brokers that run in this process or can be restarted. */
   readonly brokers: readonly DashboardBroker[];
-  /** The number of active faults, and the descriptions of the first few. */
-  readonly faults: FaultSummary;
-  /** The same, with the cuts of a network partition as one fault. */
+  /** The number of active faults, and the descriptions of the first few. A network partition counts as one. */
   readonly groupedFaults: FaultSummary;
   readonly client: DashboardClient;
 }

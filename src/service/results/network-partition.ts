@@ -1,5 +1,5 @@
 /** Recognizes a network partition in the cuts of the links, however they were made. */
-import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
+import { hasFaultsBesideCuts, type FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
 import type { ClusterMetrics } from '../../index.js';
 
 /** The groups of nodes between which every link is cut in both directions. Null if there is only one. */
@@ -26,11 +26,12 @@ export function linksBetween(groups: readonly (readonly number[])[]): (readonly 
   });
 }
 
-/** Replaces the cuts that make up a partition with one fault. */
+/** Replaces the cuts that make up a partition with one fault. A link that has other faults too stays listed. */
 export function withPartitionAsOne(faults: readonly FaultInForce[], metrics: ClusterMetrics): readonly FaultInForce[] {
   const groups = partitionIn(metrics);
   if (groups === null) return faults;
   const cuts = new Set(linksBetween(groups).map(([a, b]) => `/v1/links/${a}/${b}`));
+  for (const { ends } of metrics.links.filter(hasFaultsBesideCuts)) cuts.delete(`/v1/links/${ends.join('/')}`);
   const text = `the network is partitioned: ${groups.map((group) => group.join(', ')).join(' | ')}`;
   return [{ text, path: '/v1/partition', remedy: 'heal' }, ...faults.filter(({ path }) => !cuts.has(path))];
 }

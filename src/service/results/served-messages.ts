@@ -10,7 +10,16 @@ export interface ServedDecoded {
   readonly json: string;
 }
 
-type Kept = 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers' | 'undecodable' | 'undecodableKey';
+type Kept =
+  | 'partition'
+  | 'offset'
+  | 'timestamp'
+  | 'key'
+  | 'value'
+  | 'headers'
+  | 'headerNames'
+  | 'undecodable'
+  | 'undecodableKey';
 
 export interface ServedMessage extends Pick<TopicMessage, Kept> {
   readonly decoded?: ServedDecoded;
@@ -78,7 +87,7 @@ function sizeOf({ key, rawKey, value, headers, rawHeaders, decodings }: Found): 
  * and its value.
  */
 function serveMessage(message: Found, mostBytes: number): ServedMessage {
-  const { partition, offset, timestamp } = message;
+  const { partition, offset, timestamp, headerNames } = message;
   const room = new Room(mostBytes);
   const served = {
     partition,
@@ -89,7 +98,8 @@ function serveMessage(message: Found, mostBytes: number): ServedMessage {
     ...decodingsOf(message.decodings ?? {}, room),
     ...valueOf(message.value, room),
   };
-  return room.wasTooSmall ? { ...served, cut: true } : served;
+  if (room.wasTooSmall) return { ...served, cut: true };
+  return headerNames === undefined ? served : { ...served, headerNames };
 }
 
 function decodingsOf({ decoded, decodedKey, undecodable, undecodableKey }: Decodings, room: Room): Decodings {

@@ -4,6 +4,7 @@ import { readFlag, readInteger } from '../requests/body.js';
 import { invalid } from '../requests/error-response.js';
 import type { Parts } from '../parts.js';
 import type { Context, RouteTable } from '../requests/route-table.js';
+import { withDeletedLag, type DeletedLag } from '../results/deleted-lag.js';
 
 /** `index`: the page shows the metadata up to this entry of the log. */
 export type ServedPage<Row> = BrowsePage<Row> & { index: number };
@@ -15,7 +16,7 @@ export interface TopicRow extends BrowsedTopic {
   id?: string;
 }
 
-export type GroupRow = Omit<ConsumerGroup, 'offsets' | 'partitions'>;
+export type GroupRow = Omit<ConsumerGroup, 'offsets' | 'partitions'> & DeletedLag;
 
 interface Wanted {
   find?: string;
@@ -60,10 +61,12 @@ async function browseGroups({ served, store }: Parts, wanted: Wanted): Promise<S
   if (limit < 1 || limit > MAX_ROWS) throw invalid(`limit must be from 1 to ${MAX_ROWS}.`);
   const { index, value } = await store.query({ type: 'list_groups', ...(topic === undefined ? {} : { topic }) }, LOCAL);
   const found = (value as GroupListing[]).filter(
-    ({ groupId, state }) => groupId.includes(find) && !(onlyProblems && (state === 'Stable' || state === 'Empty')),
+    ({ groupId, state }) =>
+      groupId.toLowerCase().includes(find.toLowerCase()) &&
+      !(onlyProblems && (state === 'Stable' || state === 'Empty')),
   );
   const groupIds = found.slice(offset, offset + limit).map(({ groupId }) => groupId);
-  const groups = await served.consumerGroups({ ...LOCAL, groupIds });
+  const groups = await withDeletedLag(served, await served.consumerGroups({ ...LOCAL, groupIds }));
   return { index, total: found.length, rows: groups.map(summaryOf) };
 }
 

@@ -5,6 +5,7 @@ import { summaryOf } from './browse-routes.js';
 import { noneFrom } from '../requests/error-response.js';
 import type { Parts } from '../parts.js';
 import type { RouteTable } from '../requests/route-table.js';
+import { withDeletedLag } from '../results/deleted-lag.js';
 
 /** The number of rebalances in a group's description. A separate route lists them all. */
 const SHOWN_REBALANCES = 5;
@@ -16,17 +17,18 @@ export function addGroupRoutes(app: RouteTable, { served, store: { groups } }: P
     const wait = waitOf(context);
     const [group, [found], rebalances] = await Promise.all([
       groups.describe(id, wait),
-      served.consumerGroups({ ...wait, groupIds: [id] }),
+      served.consumerGroups({ ...wait, groupIds: [id] }).then((all) => withDeletedLag(served, all)),
       served.cluster?.rebalances(id, wait).catch(noneFrom),
     ]);
     if (group === undefined) throw new ClusterError('GroupNotFound', `Group ${JSON.stringify(id)} does not exist.`);
-    const { offsets = [], partitions = [], lag = null, waiting = null } = found ?? {};
+    const { offsets = [], partitions = [], lag = null, waiting = null, deletedLag } = found ?? {};
     const all = rebalances ?? [];
     return context.json({
       group: { ...group, members: decodeMembers(group) },
       offsets,
       partitions,
       lag,
+      deletedLag,
       waiting,
       rebalances: all.slice(0, SHOWN_REBALANCES),
       earlierRebalances: Math.max(0, all.length - SHOWN_REBALANCES),

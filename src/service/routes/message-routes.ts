@@ -54,8 +54,8 @@ export function addMessageRoutes(app: RouteTable, { served: { cluster }, limits 
     return context.json(await sent, 201);
   });
   app.post('/v1/topics/:name/trace', async (context) => {
-    const { partitioner, subject, version, messageType, keySubject, ...message } = context.var.body;
-    const options = { partitioner, subject, version, messageType, keySubject };
+    const { partitioner, mustExist, subject, version, messageType, keySubject, ...message } = context.var.body;
+    const options = { partitioner, mustExist, subject, version, messageType, keySubject };
     const traced = topicOf(context).trace(readPosted(message, options), { ...(options as object), ...waitOf(context) });
     return context.json(await traced, 201);
   });
@@ -81,7 +81,9 @@ function readSelection(context: Context): PageOptions {
     const text = context.req.query(name);
     if (text !== undefined) selection[name] = readInteger(text, name);
   }
-  const { key, keyBase64, contains, cursor } = context.req.query();
+  const { key, keyBase64, contains, cursor, after } = context.req.query();
+  if (readFlag(context, 'asShown') === true) selection.asShown = true;
+  if (after !== undefined) selection.after = after;
   if (cursor !== undefined) selection.cursor = cursor;
   if (contains !== undefined) selection.contains = contains;
   if (key !== undefined && keyBase64 !== undefined) throw invalid('Specify either key or keyBase64, not both.');

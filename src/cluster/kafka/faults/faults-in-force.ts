@@ -68,9 +68,13 @@ function ofBrokerLink({ ends: [a, b], isCut, delayMs }: BrokerLinkStatus): Fault
   return [{ text, path: `/v1/broker-links/${a}/${b}`, remedy: 'heal' }];
 }
 
+export function hasFaultsBesideCuts({ directions }: LinkMetrics): boolean {
+  return directions.some(({ faults, regionDelayMs }) => faultPhrase(faults, regionDelayMs) !== '');
+}
+
 function ofLink({ ends: [a, b], directions }: LinkMetrics): FaultInForce[] {
   const faulty = directions.flatMap(({ from, to, cut, faults, regionDelayMs }) => {
-    const state = cut ? 'cut' : faultPhrase(faults, regionDelayMs);
+    const state = [cut && 'cut', faultPhrase(faults, regionDelayMs)].filter(Boolean).join(' and ');
     return state === '' ? [] : [{ from, to, state }];
   });
   const [one, other] = faulty;

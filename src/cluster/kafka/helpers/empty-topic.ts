@@ -7,13 +7,16 @@ import { withClient } from './helper-client.js';
 import { topicNotFound, type TopicCall } from './topic-calls.js';
 
 const PARTITIONS_AT_ONCE = 100;
+const NAMED_PARTITIONS = 10;
 
-export function emptyTopic(
+export async function emptyTopic(
   { cluster, topic, deadline }: TopicCall,
   only: number | undefined,
   before: number | undefined,
 ): Promise<void> {
-  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
+  const emptied = new Set<number>();
+  let partitions: number[] = [];
+  const emptying = withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
     const count = await client.countPartitions(topic);
     if (count === null) throw topicNotFound(topic);
     if (only !== undefined) {
@@ -25,9 +28,19 @@ export function emptyTopic(
         );
       return emptyPartition(client, topicPartition, before);
     }
-    for (let from = 0; from < count; from += PARTITIONS_AT_ONCE) {
-      const length = Math.min(PARTITIONS_AT_ONCE, count - from);
-      await Promise.all(Array.from({ length }, (_, at) => emptyPartition(client, { topic, partition: from + at })));
-    }
+    partitions = Array.from({ length: count }, (_, partition) => partition);
+    const empty = (partition: number): Promise<unknown> =>
+      emptyPartition(client, { topic, partition }).then(() => emptied.add(partition));
+    for (let from = 0; from < count; from += PARTITIONS_AT_ONCE)
+      await Promise.all(partitions.slice(from, from + PARTITIONS_AT_ONCE).map(empty));
   });
+  try {
+    await emptying;
+  } catch (error) {
+    if (!(error instanceof ClusterError) || emptied.size === 0) throw error;
+    const left = partitions.filter((partition) => !emptied.has(partition));
+    const named = `${left.slice(0, NAMED_PARTITIONS).join(', ')}${left.length > NAMED_PARTITIONS ? ' and others' : ''}`;
+    const progress = `Emptied ${emptied.size} of ${partitions.length} partitions, all but ${named}.`;
+    throw new ClusterError(error.code, `${error.message} ${progress}`, error.details);
+  }
 }

@@ -16,7 +16,7 @@ type Raw = Pick<TopicMessage, 'rawKey' | 'rawValue' | 'rawHeaders'>;
 const MESSAGE: readonly (keyof NewMessage)[] = ['key', 'value', 'headers', 'partition', 'timestamp'];
 /** Additional fields of a message that was read. They are accepted so that it can be sent again. */
 const DECODED = ['schema', 'undecodable', 'decodedKey', 'keySchema', 'undecodableKey'];
-const FIELDS = [...MESSAGE, 'offset', 'rawKey', 'rawValue', 'rawHeaders', ...DECODED];
+const FIELDS = [...MESSAGE, 'headerNames', 'offset', 'rawKey', 'rawValue', 'rawHeaders', ...DECODED];
 
 /** Which of key and value are encoded with a schema. */
 type Encoded = Readonly<Record<'key' | 'value', object | null>>;
@@ -78,7 +78,7 @@ function readNewMessage(given: NewMessage & Raw): SentMessage {
   return {
     key: bytesOf(unlessChanged(rawKey, key, 'rawKey'), 'the key'),
     value: bytesOf(unlessChanged(rawValue, readValue(value), 'rawValue'), 'the value'),
-    headers: readHeaders(headers, rawHeaders),
+    headers: inOrder(readHeaders(headers, rawHeaders), given.headerNames),
     partition: partition === undefined ? undefined : integer(partition, 'partition', 0, PARTITIONS),
     ...(timestamp === undefined ? {} : { timestamp: readTime(timestamp, 'timestamp') }),
   };
@@ -109,6 +109,16 @@ function readHeaders(headers: unknown, rawHeaders: unknown = {}): [string, Uint8
       return [name, bytesOf(unlessChanged(bytes[at], value, 'rawHeaders'), what)];
     });
   });
+}
+
+/** Headers that `names` does not list come last. */
+function inOrder<Header extends readonly [string, unknown]>(headers: Header[], names: unknown = []): Header[] {
+  if (!Array.isArray(names)) throw invalid('headerNames must be an array of strings.');
+  const listed = names.flatMap((name: unknown) => {
+    const at = headers.findIndex(([each]) => each === name);
+    return at === -1 ? [] : headers.splice(at, 1);
+  });
+  return [...listed, ...headers];
 }
 
 /** The raw bytes that were read, unless the caller has since replaced the string that was decoded from them. */

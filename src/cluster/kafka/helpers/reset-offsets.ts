@@ -33,9 +33,12 @@ export async function resetOffsets(
   const wanted = readTopics(given['topics']);
   const only = given['partition'] === undefined ? null : integer(given['partition'], 'partition', 0, PARTITIONS);
   const validateOnly = readFlag(given, 'validateOnly');
-  const deadline = callerDeadline(options, cluster.timeoutMs, `the offsets of group "${groupId}" to be reset`, OPTIONS);
+  const what = validateOnly
+    ? `a preview of the new offsets of group "${groupId}"`
+    : `the offsets of group "${groupId}" to be reset`;
+  const deadline = callerDeadline(options, cluster.timeoutMs, what, OPTIONS);
   const wait = (): { timeoutMs: number } => ({ timeoutMs: Math.max(1, remainingMs(deadline)) });
-  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
+  return withClient(cluster, deadline, validateOnly ? 'Timeout' : 'OutcomeUnknown', async (client) => {
     const [group, committed] = await Promise.all([
       groups.describe(groupId, wait()),
       groups.fetchOffsets(groupId, wait()),

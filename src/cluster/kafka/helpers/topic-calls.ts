@@ -2,12 +2,13 @@
 import { must } from '../../../base/errors/assert.js';
 import { ClusterError } from '../../../base/errors/errors.js';
 import type { KafkaClient } from '../../../kafka/client/client.js';
-import { collectMessages, nullWithoutLeader, unlessGone, type Selection } from '../../../kafka/client/collecting.js';
+import { collectMessages, nullWithoutLeader, unlessGone } from '../../../kafka/client/collecting.js';
 import { findEnd, findStart } from '../../../kafka/client/reading.js';
 import { choosePartitions, sendMessages, type Sending, type SentMessage } from '../../../kafka/client/sending.js';
 import type { Encoding } from '../../../kafka/registry/codec.js';
 import type { Deadline } from '../../../consensus/client/waiting.js';
 import { withClient, type HelperContext } from './helper-client.js';
+import { withFilters } from './message-filters.js';
 import type { PlainMessage } from './new-messages.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { SchemaMessages } from './schema-messages.js';
@@ -15,7 +16,6 @@ import {
   cursorText,
   filtersOf,
   shownMessage,
-  textOf,
   type MessagePage,
   type PartitionOffsets,
   type readSelection,
@@ -32,13 +32,14 @@ export interface TopicCall {
 export interface PlainSending extends Sending {
   readonly messages: readonly PlainMessage[];
   readonly encodings: Readonly<Record<'key' | 'value', Encoding | null>>;
+  readonly createsTopic: boolean;
 }
 
 export async function send(call: TopicCall, plain: PlainSending): Promise<{ partition: number; offset: number }[]> {
   const { cluster, topic, deadline } = call;
   const sending = await encode(call, plain);
   return withClient(cluster, deadline, 'OutcomeUnknown', async (client) =>
-    sendMessages(client, topic, await place(client, topic, sending)),
+    sendMessages(client, topic, await place(client, topic, sending, plain.createsTopic)),
   );
 }
 
@@ -51,7 +52,7 @@ export async function trace(
   const { cluster, topic, deadline } = call;
   const sending = await encode(call, plain);
   return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
-    const placed = await place(client, topic, sending);
+    const placed = await place(client, topic, sending, plain.createsTopic);
     const { partition } = must(placed[0], 'a message');
     await brokers.recordCopies({ topic, partition });
     const { offset } = must((await sendMessages(client, topic, placed))[0], 'a place');
@@ -72,19 +73,21 @@ async function place(
   client: KafkaClient,
   topic: string,
   sending: Sending,
+  creates: boolean,
 ): Promise<(SentMessage & { readonly partition: number })[]> {
-  const count = await client.countPartitions(topic, true);
-  if (count === null) throw topicNotFound(topic, ', and auto.create.topics.enable is false. Create it first');
+  const count = await client.countPartitions(topic, creates);
+  if (count === null)
+    throw topicNotFound(topic, creates ? ', and auto.create.topics.enable is false. Create it first' : '');
   return choosePartitions(topic, count, sending);
 }
 
 export async function read(
   call: TopicCall,
-  { selection, as, contains, partial }: ReturnType<typeof readSelection>,
+  { selection, as, contains, partial, asShown }: ReturnType<typeof readSelection>,
 ): Promise<MessagePage<unknown>> {
   const { cluster, topic, deadline } = call;
   const schemas = as === 'schema' ? await loadSchemas(call) : null;
-  const wanted = contains === '' ? selection : { ...selection, isWanted: containing(contains.toLowerCase(), schemas) };
+  const wanted = withFilters(selection, { contains, asShown }, schemas);
   const waiting = withClient(cluster, deadline, 'Timeout', (client) => {
     client.waitsForLeaders = !partial;
     return collectMessages(client, topic, wanted);
@@ -99,16 +102,10 @@ export async function read(
     as === 'schema'
       ? await must(schemas, 'schemas').decodeAll(found.messages)
       : found.messages.map((message) => shownMessage(message, as));
+  if (asShown)
+    for (const [at, { headers }] of found.messages.entries())
+      must(messages[at], 'a message').headerNames = headers.map(([name]) => name);
   return { ...found, messages, next: found.next && cursorText(found.next) };
-}
-
-function containing(text: string, schemas: SchemaMessages | null): NonNullable<Selection['isWanted']> {
-  const has = (field: string | Uint8Array | null): boolean =>
-    field !== null && (typeof field === 'string' ? field : textOf(field)).toLowerCase().includes(text);
-  return async (message) => {
-    if (has(message.key) || has(message.value) || message.headers.flat().some(has)) return true;
-    return schemas !== null && (await schemas.decodeToJson(message)).some(has);
-  };
 }
 
 export function offsets({ cluster, topic, deadline }: TopicCall, partial = false): Promise<TopicOffsets> {

@@ -27,7 +27,14 @@ import {
 } from './topic-messages.js';
 import { plantings } from '../report/call-log.js';
 
-const SENDING: readonly (keyof SendOptions)[] = ['partitioner', 'subject', 'version', 'messageType', 'keySubject'];
+const SENDING: readonly (keyof SendOptions)[] = [
+  'partitioner',
+  'subject',
+  'version',
+  'messageType',
+  'keySubject',
+  'mustExist',
+];
 
 /** `more`: what the caller has passed after the name. */
 export function createTopic(cluster: HelperContext, name: string, more: readonly unknown[]): TopicHelpers {
@@ -135,7 +142,8 @@ function readSending(sent: unknown, options: unknown): PlainSending {
   const { partitioner = 'java' } = given;
   const encodings = readEncodings(given);
   const messages = readMessages(sent, encodings);
-  if (partitioner === 'java' || partitioner === 'librdkafka') return { messages, partitioner, encodings };
+  const createsTopic = !readFlag(given, 'mustExist');
+  if (partitioner === 'java' || partitioner === 'librdkafka') return { messages, partitioner, encodings, createsTopic };
   throw invalid("partitioner must be 'java' (murmur2, as in kafkajs too) or 'librdkafka' (CRC-32).");
 }
 

@@ -18,6 +18,8 @@ export interface NewMessage<Key = string | Uint8Array> {
   /** Strings and bytes are written as they are, everything else as JSON. Null deletes the key in a compacted topic. */
   value: unknown;
   headers?: Readonly<Record<string, string | Uint8Array | null | readonly (string | Uint8Array | null)[]>>;
+  /** The order of the headers, with a name for each value. An object alone puts names such as `2` first. */
+  headerNames?: readonly string[];
   partition?: number;
   /** Milliseconds since 1970, or a date. Default: now. */
   timestamp?: number | Date;
@@ -37,6 +39,8 @@ export interface SendOptions extends Wait {
   messageType?: string;
   /** Encodes the keys with the latest schema of this subject. */
   keySubject?: string;
+  /** Rejects with `TopicNotFound` instead of creating a missing topic. Default: false. */
+  mustExist?: boolean;
 }
 
 export interface PartitionOffsets {
@@ -56,6 +60,8 @@ export interface TopicMessage<Value = string | null> {
   value: Value;
   /** A header that occurs more than once has an array of values. */
   headers: Record<string, string | string[]>;
+  /** With `asShown`: the name of each header, in the order in which they were written. */
+  headerNames?: string[];
   /** The bytes of the key, if they are not text in UTF-8. */
   rawKey?: Uint8Array;
   /** The bytes of the value, if it was read as text and is not text in UTF-8, or with `as: 'schema'`. */
@@ -111,6 +117,13 @@ export interface PageOptions extends MessageOptions {
   cursor?: string;
   /** Leaves out the partitions without a running leader, instead of waiting for one. Default: false. */
   partial?: boolean;
+  /** A cursor. Reads only its partitions, from its offsets on. */
+  after?: string;
+  /**
+   * `key` and `contains` also match what the console shows: decoded keys, bytes as hex, and indented JSON. Messages get
+   * `headerNames`. Default: false.
+   */
+  asShown?: boolean;
 }
 
 export interface MessagePage<Value = string | null> {
@@ -144,7 +157,7 @@ export const SELECTION: readonly (keyof MessageOptions)[] = [
   'atLeast',
   'as',
 ];
-export const PAGING: readonly (keyof PageOptions)[] = [...SELECTION, 'cursor', 'partial'];
+export const PAGING: readonly (keyof PageOptions)[] = [...SELECTION, 'cursor', 'partial', 'after', 'asShown'];
 const MAX_FILTER_LENGTH = 100;
 const ANY_NUMBER = [0, Number.MAX_SAFE_INTEGER] as const;
 export const PARTITIONS = [0, 2 ** 31 - 1] as const;
@@ -157,6 +170,7 @@ export function readSelection(
   readonly as: NonNullable<MessageOptions['as']>;
   readonly contains: string;
   readonly partial: boolean;
+  readonly asShown: boolean;
 } {
   const given: PageOptions = readOptions(options, names);
   const { key, time } = given;
@@ -173,11 +187,12 @@ export function readSelection(
     last: number('last'),
     atLeast: integer(given.atLeast, 'atLeast', 0, ANY_NUMBER),
     cursor: readCursor(given.cursor),
+    after: readCursor(given.after),
   };
   const most = selection.limit ?? selection.last ?? Infinity;
   if (selection.atLeast > most)
     throw invalid(`atLeast is ${selection.atLeast}, but limit or last allows only ${most}.`);
-  return { selection, ...readForm(given), partial: readFlag(given, 'partial') };
+  return { selection, ...readForm(given), partial: readFlag(given, 'partial'), asShown: readFlag(given, 'asShown') };
 }
 
 /** The names of the given options that leave out messages by their place or content. */

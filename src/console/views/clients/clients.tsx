@@ -55,7 +55,7 @@ function Clients(): JSX.Element {
           ]}
         />
       </div>
-      {clients !== undefined && <Errors errors={errorsOf(clients)} />}
+      {clients !== undefined && <Errors errors={errorsOf(clients)} isFiltered={find !== ''} />}
       <Findings />
     </>
   );
@@ -117,13 +117,19 @@ function lastRequestOf({ lastRequest }: ClientInfo): JSX.Element | string {
   );
 }
 
-function Errors({ errors }: { readonly errors: readonly ListedError[] }): JSX.Element {
+function Errors({
+  errors,
+  isFiltered,
+}: {
+  readonly errors: readonly ListedError[];
+  readonly isFiltered: boolean;
+}): JSX.Element {
   return (
     <Panel title="Recent errors" aside={<span class="note">also those that a client has retried silently</span>}>
       <Listing
         noun="errors"
         list={usePageOf(errors, null, { term: 'errors', size: 10 })}
-        none="The brokers have refused nothing."
+        none={isFiltered ? 'No matching client has had an error.' : 'The brokers have refused nothing.'}
         keyOf={({ key }) => key}
         columns={[
           { name: 'time', isWideOnly: true, cell: ({ at }) => <span class="soft">{moment(at, Date.now())}</span> },

@@ -9,6 +9,7 @@ import { useQuery } from '../../location.js';
 import { isFound } from '../../state/client-text.js';
 import { plural } from '../../state/numbers.js';
 import { hashOf } from '../../state/route.js';
+import { usePageState } from '../../store.js';
 
 /** `isBrief`: only a few, and nothing at all if there are none. */
 export function Findings({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element | null {
@@ -28,11 +29,7 @@ export function Findings({ isBrief = false }: { readonly isBrief?: boolean }): J
       <Listing
         noun="findings"
         list={list}
-        none={
-          <>
-            There are none. With <code>conclave up --advice</code>, habits that harm in production are listed too.
-          </>
-        }
+        none={<NoFindings isFiltered={find !== ''} />}
         keyOf={({ rule, message }) => `${rule} ${message}`}
         columns={[
           { name: 'rule', isWideOnly: true, cell: ({ rule }) => <span class="badge warn">{rule}</span> },
@@ -40,5 +37,19 @@ export function Findings({ isBrief = false }: { readonly isBrief?: boolean }): J
         ]}
       />
     </Panel>
+  );
+}
+
+function NoFindings({ isFiltered }: { readonly isFiltered: boolean }): JSX.Element {
+  return (
+    <>
+      {isFiltered ? 'No matching client has one.' : 'There are none.'}
+      {usePageState().dashboard?.hasAdvice !== true && (
+        <>
+          {' '}
+          With <code>conclave up --advice</code>, habits that harm in production are listed too.
+        </>
+      )}
+    </>
   );
 }

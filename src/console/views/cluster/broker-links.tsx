@@ -10,9 +10,10 @@ import { Dialog, DialogButton } from '../../components/dialog.js';
 import { NumberField } from '../../components/fields.js';
 import { Listing } from '../../components/listing.js';
 import { usePageOf } from '../../components/paging.js';
-import { FailureNote, Panel } from '../../components/panel.js';
+import { Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { whole } from '../../state/numbers.js';
+import { ActionNotes } from '../../components/action-notes.js';
 
 export function BrokerLinks(): JSX.Element {
   const action = useAction();
@@ -35,7 +36,7 @@ export function BrokerLinks(): JSX.Element {
           },
         ]}
       />
-      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+      <ActionNotes attempts={action.attempts} />
     </Panel>
   );
 }
@@ -49,13 +50,17 @@ function LinkActions({ link, action }: { readonly link: BrokerLinkStatus; readon
   const { ends, isCut, delayMs } = link;
   const path = `/v1/broker-links/${ends.join('/')}`;
   const name = `the link between brokers ${ends.join(' and ')}`;
-  const [ms, setMs] = useState(String(delayMs || 500));
+  const [typed, setMs] = useState<string | null>(null);
+  const ms = typed ?? String(delayMs || 500);
   const slow = (onClose: () => void): JSX.Element => (
     <Dialog
       title={`Slow ${name}`}
       verb="Slow"
       onSubmit={() => post(`${path}/delay`, { ms: Number(ms) })}
-      onClose={onClose}
+      onClose={() => {
+        setMs(null);
+        onClose();
+      }}
     >
       <p>Everything between the two arrives late, so writes with acks=all take longer.</p>
       <NumberField name="Delay, ms" least={0} most={60_000} value={ms} onValue={setMs} />

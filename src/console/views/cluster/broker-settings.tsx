@@ -24,8 +24,8 @@ export function BrokerSettings({ dashboard }: { readonly dashboard: DashboardSta
   const { find = '', broker } = useQuery();
   const ids = dashboard.brokers.map(({ id }) => String(id));
   const id = ids.find((each) => each === broker) ?? ids[0] ?? '';
-  const { value: all, failure } = usePolled<BrokerSetting[]>(`/v1/brokers/${id}/configs`);
-  const found = all?.filter(({ key }) => key.includes(find.toLowerCase()));
+  const { value: all, failure, isCurrent } = usePolled<BrokerSetting[]>(`/v1/brokers/${id}/configs`);
+  const found = (isCurrent ? all : null)?.filter(({ key }) => key.includes(find.toLowerCase()));
   found?.sort((one, other) => Number(isDefault(one)) - Number(isDefault(other)));
   return (
     <div class="panel">

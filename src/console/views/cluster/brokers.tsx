@@ -9,13 +9,14 @@ import { ActionButton } from '../../components/action-button.js';
 import { Listing } from '../../components/listing.js';
 import { Name } from '../../components/name.js';
 import { useServedPage } from '../../components/paging.js';
-import { FailureNote, Panel } from '../../components/panel.js';
+import { Panel } from '../../components/panel.js';
 import type { Column } from '../../components/table.js';
 import { brokerState } from '../../state/broker-text.js';
 import { compact, known } from '../../state/numbers.js';
 import { hashOf } from '../../state/route.js';
 import { usePageState } from '../../store.js';
 import { RegisterBroker } from './register-broker.js';
+import { ActionNotes } from '../../components/action-notes.js';
 
 /** `isBrief`: without the buttons, and with a link to the view that has them. */
 export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element {
@@ -68,7 +69,7 @@ export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JS
           ]}
         />
       </div>
-      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+      <ActionNotes attempts={action.attempts} />
     </Panel>
   );
 }

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useState } from 'preact/hooks';
 import type { DashboardState } from '../../../service/live/dashboard-state.js';
+import { useAction } from '../../components/action.js';
 import { Panel } from '../../components/panel.js';
 import { OnlyProblems } from '../../components/search.js';
 import { Facts, Tabs, ViewHead } from '../../components/view.js';
@@ -20,7 +21,7 @@ import { Charts, Traffic } from './charts.js';
 import { Engine } from './engine.js';
 import { EventFeed } from './event-feed.js';
 import { Faults } from './faults.js';
-import { GroupEditor } from './group-editor.js';
+import { GroupEditor, PartitionButton } from './group-editor.js';
 import { Links } from './links.js';
 import { Nodes } from './nodes.js';
 import { Ring } from './ring.js';
@@ -85,6 +86,7 @@ function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.E
   const [planned, setGroups] = useState<Groups | null>(null);
   const { engine, readOnly, stateMachine, partition } = dashboard;
   const groups = planned ?? groupsFrom(partition);
+  const editing = { dashboard, groups, onGroups: setGroups, action: useAction() };
   return (
     <>
       <div class="view-head part-head">
@@ -111,9 +113,11 @@ function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.E
                 groups={groups}
                 onSelect={setSelection}
                 onGroups={readOnly ? null : setGroups}
-              />
+              >
+                <PartitionButton {...editing} suffix=" as drawn" />
+              </Ring>
               <Links dashboard={dashboard} traffic={traffic} selection={selection} onSelect={setSelection} />
-              {!readOnly && <GroupEditor dashboard={dashboard} groups={groups} onGroups={setGroups} />}
+              {!readOnly && <GroupEditor {...editing} />}
             </>
           ) : (
             <Engine engine={engine} />

@@ -8,11 +8,12 @@ import { useAction } from '../../components/action.js';
 import { DialogButton } from '../../components/dialog.js';
 import { Listing } from '../../components/listing.js';
 import { usePageOf } from '../../components/paging.js';
-import { FailureNote, Panel } from '../../components/panel.js';
+import { Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { visibleName } from '../../state/message-text.js';
 import { known } from '../../state/numbers.js';
 import { Disturb } from './disturb.js';
+import { ActionNotes } from '../../components/action-notes.js';
 
 const VERBS = { end: 'End', heal: 'Heal', restart: 'Restart', resume: 'Resume' } as const;
 
@@ -47,7 +48,7 @@ export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboar
           },
         ]}
       />
-      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+      <ActionNotes attempts={action.attempts} />
     </Panel>
   );
 }

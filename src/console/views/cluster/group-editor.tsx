@@ -12,8 +12,10 @@ import {
   oneGroup,
   type Groups,
 } from '../../state/groups.js';
-import { useAction } from '../../components/action.js';
-import { FailureNote, Panel } from '../../components/panel.js';
+import { ActionButton } from '../../components/action-button.js';
+import type { Action } from '../../components/action.js';
+import { Panel } from '../../components/panel.js';
+import { ActionNotes } from '../../components/action-notes.js';
 
 interface GroupEditorProps {
   readonly dashboard: DashboardState;
@@ -21,22 +23,41 @@ interface GroupEditorProps {
   readonly groups: Groups;
   /** Null: discards the plan. */
   readonly onGroups: (groups: Groups | null) => void;
+  readonly action: Action;
 }
 
-export function GroupEditor({ dashboard, groups, onGroups }: GroupEditorProps): JSX.Element {
-  const action = useAction();
+type Plan = Readonly<Record<'wanted' | 'inForce' | 'cuts' | 'heals', string[]>> & { ids: number[]; isChanged: boolean };
+
+function planOf({ dashboard, groups }: GroupEditorProps): Plan {
   const ids = dashboard.nodes.map(({ id }) => id);
   const wanted = cutsOf(groups, ids).map((ends) => ends.join('–'));
   const inForce = cutsOf(groupsFrom(dashboard.partition), ids).map((ends) => ends.join('–'));
   const cuts = wanted.filter((link) => !inForce.includes(link));
   const heals = inForce.filter((link) => !wanted.includes(link));
-  const isChanged = cuts.length + heals.length > 0;
-  // The new cuts come first, so that the groups are never all connected in between.
+  return { ids, wanted, inForce, cuts, heals, isChanged: cuts.length + heals.length > 0 };
+}
+
+/** Puts the planned groups into force. `suffix` sets the label apart from that of another such button. */
+export function PartitionButton({
+  suffix = '',
+  ...props
+}: GroupEditorProps & { readonly suffix?: string }): JSX.Element {
+  const { groups, onGroups, action } = props;
+  const { ids, wanted, heals, isChanged } = planOf(props);
+  const text = isChanged && wanted.length === 0 ? 'Heal' : 'Partition';
   const apply = async (): Promise<void> => {
-    if (cuts.length > 0) await post('/v1/partition', { groups: groupLists(groups, ids) });
-    await Promise.all(heals.map((link) => post(`/v1/links/${link.replace('–', '/')}/heal`)));
+    const body = wanted.length === 0 ? {} : { groups: groupLists(groups, ids) };
+    await post(heals.length > 0 ? '/v1/partition/heal' : '/v1/partition', body);
     onGroups(null);
   };
+  return (
+    <ActionButton text={text} label={text + suffix} isDanger isDisabled={!isChanged} action={action} request={apply} />
+  );
+}
+
+export function GroupEditor(props: GroupEditorProps): JSX.Element {
+  const { groups, onGroups, action } = props;
+  const { ids, wanted, inForce, cuts, heals, isChanged } = planOf(props);
   return (
     <Panel title="Network partition" aside={<span class="note">one group for each node</span>}>
       <div class="groups">
@@ -65,15 +86,7 @@ export function GroupEditor({ dashboard, groups, onGroups }: GroupEditorProps): 
           (inForce.length > 0 ? 'These groups are in force.' : 'All nodes are in one group, so no link will be cut.')}
       </p>
       <div class="actions">
-        <button
-          type="button"
-          class="danger"
-          disabled={!isChanged}
-          aria-busy={action.busy !== null}
-          onClick={() => void action.run('partition', apply)}
-        >
-          {isChanged && wanted.length === 0 ? 'Heal' : 'Partition'}
-        </button>
+        <PartitionButton {...props} />
         <button
           type="button"
           disabled={wanted.length === 0}
@@ -82,7 +95,7 @@ export function GroupEditor({ dashboard, groups, onGroups }: GroupEditorProps): 
           Clear groups
         </button>
       </div>
-      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+      <ActionNotes attempts={action.attempts} />
     </Panel>
   );
 }

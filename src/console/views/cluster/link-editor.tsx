@@ -8,7 +8,10 @@ import type { DirectionTraffic } from '../../state/traffic.js';
 import { useAction } from '../../components/action.js';
 import { NumberField } from '../../components/fields.js';
 import type { Selection } from '../../state/link-text.js';
-import { FailureNote } from '../../components/panel.js';
+import type { DirectionReport } from '../../../index.js';
+import { ActionButton } from '../../components/action-button.js';
+import { faultsWith, formOf, type LinkForm } from '../../state/link-form.js';
+import { ActionNotes } from '../../components/action-notes.js';
 
 interface LinkEditorProps {
   readonly selection: Selection;
@@ -31,7 +34,7 @@ export function LinkEditor({ selection, dashboard, traffic, onClose }: LinkEdito
       </div>
       <p class="note">{trafficText(traffic, link?.reconnects ?? 0)}</p>
       {link?.lastError !== undefined && link.state !== 'connected' && <p class="note">{link.lastError}</p>}
-      {!dashboard.readOnly && <FaultForm selection={selection} traffic={traffic} />}
+      {!dashboard.readOnly && <FaultForm selection={selection} directions={link?.directions ?? []} />}
     </div>
   );
 }
@@ -44,62 +47,73 @@ function trafficText(traffic: DirectionTraffic | undefined, reconnects: number):
   return `${compact(deliveredPerSecond)} messages/s, ${counts}, connected again ${again}`;
 }
 
-/** The fields start with the direction's current faults. */
-function FaultForm({ selection: { from, to }, traffic }: Pick<LinkEditorProps, 'selection' | 'traffic'>): JSX.Element {
+interface FaultFormProps {
+  readonly selection: Selection;
+  readonly directions: readonly DirectionReport[];
+}
+
+function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX.Element {
   const action = useAction();
-  const regionDelayMs = traffic?.report.regionDelayMs ?? 0;
-  const { delayMs = regionDelayMs, dropRate = 0 } = traffic?.report.faults ?? {};
-  const [delay, setDelay] = useState(String(typeof delayMs === 'number' ? delayMs : delayMs[1]));
-  const [drop, setDrop] = useState(String(dropRate * 100));
-  const ask = (verb: 'cut' | 'faults' | 'heal', body: object): void => {
-    void action.run(verb, () => post(`/v1/links/${from}/${to}/${verb}`, body));
+  const [typed, setTyped] = useState<LinkForm>({});
+  const own = directions.find((each) => each.from === from);
+  const { delay, drop, range } = { ...formOf(own), ...typed };
+  const path = `/v1/links/${from}/${to}`;
+  const apply = async (isBoth: boolean): Promise<void> => {
+    const changed = directions.filter((each) => isBoth || each === own);
+    await Promise.all(changed.map((each) => post(`${path}/faults`, { ...faultsWith(each, typed), from: each.from })));
+    setTyped((now) => (now === typed ? {} : now));
   };
-  // The delay between the regions is no fault.
-  const isRegionDelay = regionDelayMs > 0 && Number(delay) === regionDelayMs;
-  const faults = { ...(!isRegionDelay && { delayMs: Number(delay) }), dropRate: Number(drop) / 100 };
+  const button = (text: string, request: () => Promise<void>, isDisabled = false): JSX.Element => (
+    <ActionButton
+      text={text}
+      label={text}
+      isDanger={text.startsWith('Cut')}
+      isDisabled={isDisabled}
+      action={action}
+      request={request}
+    />
+  );
+  const isUntouched = Object.keys(typed).length === 0 || own === undefined;
   return (
     <form
       onSubmit={(event) => {
         event.preventDefault();
-        ask('faults', { ...faults, from });
+        void action.run('Apply the faults', () => apply(event.submitter?.getAttribute('name') === 'both'));
       }}
     >
       <div class="fields">
-        <NumberField step="any" least={0} name="Delay, ms" value={delay} most={60_000} onValue={setDelay} />
-        <NumberField step="any" least={0} name="Drop, %" value={drop} most={100} onValue={setDrop} />
+        <NumberField
+          step="any"
+          least={0}
+          name="Delay, ms"
+          value={delay}
+          most={Math.max(60_000, Number(formOf(own).delay))}
+          {...(range !== '' && { ifEmpty: range })}
+          onValue={(text) => setTyped({ ...typed, delay: text })}
+        />
+        <NumberField
+          step="any"
+          least={0}
+          name="Drop, %"
+          value={drop}
+          most={100}
+          onValue={(text) => setTyped({ ...typed, drop: text })}
+        />
       </div>
       <div class="actions">
-        <button type="submit" aria-busy={action.busy === 'faults'}>
+        <button type="submit" disabled={isUntouched} aria-busy={action.isBusy('Apply the faults')}>
           Apply to {from}→{to}
         </button>
-        <button type="button" onClick={() => ask('faults', faults)}>
+        <button type="submit" name="both" disabled={isUntouched}>
           Apply to both
         </button>
       </div>
       <div class="actions">
-        <button
-          type="button"
-          class="danger"
-          disabled={traffic?.report.cut === true}
-          onClick={() => ask('cut', { from })}
-        >
-          Cut {from}→{to}
-        </button>
-        <button type="button" class="danger" onClick={() => ask('cut', {})}>
-          Cut both
-        </button>
-        <button
-          type="button"
-          onClick={() => {
-            setDelay(String(regionDelayMs));
-            setDrop('0');
-            ask('heal', {});
-          }}
-        >
-          Heal link
-        </button>
+        {button(`Cut ${from}→${to}`, () => post(`${path}/cut`, { from }), own?.cut)}
+        {button('Cut both', () => post(`${path}/cut`))}
+        {button('Heal link', () => post(`${path}/heal`).then(() => setTyped({})))}
       </div>
-      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+      <ActionNotes attempts={action.attempts} />
     </form>
   );
 }

@@ -10,7 +10,9 @@ import { compact } from '../../state/numbers.js';
 import { directionKey, type DirectionTraffic } from '../../state/traffic.js';
 import { useAction } from '../../components/action.js';
 import { LinkEditor } from './link-editor.js';
-import { FailureNote, Panel } from '../../components/panel.js';
+import { Panel } from '../../components/panel.js';
+import { ActionButton } from '../../components/action-button.js';
+import { ActionNotes } from '../../components/action-notes.js';
 
 interface LinksProps {
   readonly dashboard: DashboardState;
@@ -22,18 +24,13 @@ interface LinksProps {
 export function Links({ dashboard, traffic, selection, onSelect }: LinksProps): JSX.Element {
   const action = useAction();
   const ids = dashboard.nodes.map(({ id }) => id);
-  const healAll = (): void => {
-    void action.run('heal', () => post('/v1/heal'));
-  };
   const heal = !dashboard.readOnly && (
-    <button type="button" onClick={healAll} aria-busy={action.busy === 'heal'}>
-      Heal all links
-    </button>
+    <ActionButton text="Heal all links" label="Heal all links" action={action} request={() => post('/v1/heal')} />
   );
   return (
     <Panel title="Links" aside={heal}>
       <div class="scroll">
-        <table class="matrix">
+        <table class={ids.length > 6 ? 'matrix dense' : 'matrix'}>
           <caption class="hidden">Messages per second from the node of the row to the node of the column</caption>
           <thead>
             <tr>
@@ -67,7 +64,7 @@ export function Links({ dashboard, traffic, selection, onSelect }: LinksProps): 
           </tbody>
         </table>
       </div>
-      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+      <ActionNotes attempts={action.attempts} />
       {selection === null ? (
         <p class="note">Select a direction for details{dashboard.readOnly ? '' : ', or to cut it or add faults'}.</p>
       ) : (
@@ -100,6 +97,7 @@ function Cell({ direction, dashboard, traffic, selected, onSelect }: CellProps):
     <button
       type="button"
       class={`cell ${state.kind}`}
+      title={condition}
       aria-pressed={selected}
       aria-label={`From node ${from} to node ${to}: ${condition}, ${rate} messages per second`}
       onClick={() => onSelect(selected ? null : direction)}
@@ -116,7 +114,8 @@ function stateOf(
   { links }: DashboardState,
   traffic: DirectionTraffic | undefined,
 ): { kind: '' | 'cut' | 'down' | 'faulty'; text: string } {
-  if (traffic?.report.cut === true) return { kind: 'cut', text: '✕ cut' };
+  if (traffic?.report.cut === true)
+    return { kind: 'cut', text: ['✕ cut', faultText(traffic.report.faults)].filter(Boolean).join(', ') };
   const link = links.find(({ ends }) => ends.includes(from) && ends.includes(to));
   if (link?.state === 'connecting') return { kind: 'down', text: 'down' };
   if (traffic === undefined) return { kind: '', text: '' };

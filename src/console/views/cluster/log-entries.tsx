@@ -40,20 +40,19 @@ export function LogEntries(): JSX.Element {
 /** `isBrief`: only the calls, without a column for each node. */
 export function EntryTable({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element {
   const [before, setBefore] = useState<number | null>(null);
-  const { value, failure } = usePolled<readonly NodeLog[]>(
+  const { value, failure, isCurrent } = usePolled<readonly NodeLog[]>(
     `/v1/log${searchOf({ limit: String(ROWS), before: String(before ?? '') })}`,
   );
   const logs = value ?? [];
   const indexes = new Set(logs.flatMap(({ entries }) => (entries ?? []).map(({ index }) => index)));
   const sorted = [...indexes].sort((one, other) => other - one);
-  const oldest = sorted.at(-1) ?? 1;
   const rowOf = (index: number): (LogEntry | undefined)[] =>
     logs.map(({ entries }) => entries?.find((entry) => entry.index === index));
-  const hasCalls = (usePageState().dashboard?.stateMachine?.version ?? null) !== null;
+  const hasCalls = typeof usePageState().dashboard?.stateMachine?.version === 'number';
   return (
     <>
       <FailureNote failure={failure} />
-      <div class="scroll">
+      <div class="scroll" aria-busy={!isCurrent}>
         <table class="records">
           <thead>
             <tr>
@@ -93,15 +92,44 @@ export function EntryTable({ isBrief = false }: { readonly isBrief?: boolean }):
           ? 'Calls that changed nothing are listed too: a retry with the same request id, a call that the log refused, and one that threw.'
           : '● committed, ○ not committed as far as the node knows. t1 is an entry of term 1.'}
       </p>
-      <div class="pages">
-        <button type="button" disabled={oldest === 1 || sorted.length < ROWS} onClick={() => setBefore(oldest)}>
-          Earlier entries
-        </button>
-        <button type="button" disabled={before === null} onClick={() => setBefore(null)}>
-          Newest entries
-        </button>
-      </div>
+      <LogPager before={before} shown={sorted} isCurrent={isCurrent} onMove={setBefore} />
     </>
+  );
+}
+
+interface LogPagerProps {
+  /** The index below which entries are shown. Null: the newest are. */
+  readonly before: number | null;
+  /** The indexes in the table, the newest first. */
+  readonly shown: readonly number[];
+  readonly isCurrent: boolean;
+  readonly onMove: (before: number | null) => void;
+}
+
+function LogPager({ before, shown, isCurrent, onMove }: LogPagerProps): JSX.Element {
+  const oldest = shown.at(-1) ?? 1;
+  return (
+    <div class="pages">
+      {isCurrent && before !== null && !shown.includes(before - 1) && (
+        <span class="note">No node has this entry in its log.</span>
+      )}
+      <input
+        type="number"
+        min={1}
+        placeholder="go to entry"
+        aria-label="Go to entry"
+        value={before === null ? '' : before - 1}
+        onInput={({ currentTarget: { valueAsNumber: index } }) =>
+          onMove(Number.isSafeInteger(index) && index > 0 ? index + 1 : null)
+        }
+      />
+      <button type="button" disabled={oldest === 1 || shown.length < ROWS} onClick={() => onMove(oldest)}>
+        Earlier entries
+      </button>
+      <button type="button" disabled={before === null} onClick={() => onMove(null)}>
+        Newest entries
+      </button>
+    </div>
   );
 }
 

@@ -24,9 +24,11 @@ interface RingProps {
   readonly onSelect: (selection: Selection) => void;
   /** Null: groups may not be drawn. */
   readonly onGroups: ((groups: Groups) => void) | null;
+  /** The button that applies the drawn groups. */
+  readonly children: JSX.Element;
 }
 
-export function Ring({ dashboard, selection, groups, onSelect, onGroups }: RingProps): JSX.Element {
+export function Ring({ dashboard, selection, groups, onSelect, onGroups, children }: RingProps): JSX.Element {
   const canvas = useRef<HTMLCanvasElement>(null);
   const ids = dashboard.nodes.map(({ id }) => id);
   const places = placeNodes(ids);
@@ -35,7 +37,17 @@ export function Ring({ dashboard, selection, groups, onSelect, onGroups }: RingP
   const split = isSplit(groups, ids);
   const regions = regionsOf(dashboard);
   return (
-    <Panel title="Ring" aside={<span class="note">{onGroups !== null && 'draw around nodes to group them'}</span>}>
+    <Panel
+      title="Ring"
+      aside={
+        onGroups !== null && (
+          <div class="actions">
+            <span class="note">draw around nodes to group them</span>
+            {children}
+          </div>
+        )
+      }
+    >
       <div class="ring">
         <svg
           viewBox={`0 0 ${RING.width} ${RING.height}`}
@@ -73,18 +85,25 @@ export function Ring({ dashboard, selection, groups, onSelect, onGroups }: RingP
         </svg>
         <canvas ref={canvas} aria-hidden="true" />
       </div>
-      {regions.length > 0 && (
-        <ul class="legend regions" aria-label="Regions">
-          {regions.map((members, position) => (
-            <li key={members.join()} class={`term-${termTone(position)}`}>
-              Region {dashboard.nodes.find(({ id }) => id === members[0])?.region ?? position + 1}:{' '}
-              {members.length === 1 ? 'node' : 'nodes'} {members.join(', ')}
-            </li>
-          ))}
-        </ul>
-      )}
+      {regions.length > 0 && <RegionLegend dashboard={dashboard} regions={regions} />}
       <Legend />
     </Panel>
+  );
+}
+
+function RegionLegend({
+  dashboard,
+  regions,
+}: Pick<RingProps, 'dashboard'> & { readonly regions: number[][] }): JSX.Element {
+  return (
+    <ul class="legend regions" aria-label="Regions">
+      {regions.map((members, position) => (
+        <li key={members.join()} class={`term-${termTone(position)}`}>
+          Region {dashboard.nodes.find(({ id }) => id === members[0])?.region ?? position + 1}:{' '}
+          {members.length === 1 ? 'node' : 'nodes'} {members.join(', ')}
+        </li>
+      ))}
+    </ul>
   );
 }
 

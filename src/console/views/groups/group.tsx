@@ -11,15 +11,16 @@ import { usePageOf } from '../../components/paging.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { ViewHead } from '../../components/view.js';
-import { go } from '../../location.js';
+import { prepareToGo } from '../../location.js';
 import { known, whole } from '../../state/numbers.js';
 import { GroupState, Lag } from './groups.js';
 import { Rebalances } from './rebalances.js';
 import { ResetOffsets } from './reset-offsets.js';
+import type { DeletedLag } from '../../../service/results/deleted-lag.js';
 
-interface ServedGroup {
+interface ServedGroup extends DeletedLag {
   readonly group: Omit<GroupDescription, 'members'> & { readonly members: readonly DecodedMember[] };
-  readonly partitions: readonly GroupPartition[];
+  readonly partitions: readonly (GroupPartition & DeletedLag)[];
   readonly lag: number | null;
   readonly waiting: number | null;
 }
@@ -49,11 +50,11 @@ export function GroupView({ groupId }: { readonly groupId: string }): JSX.Elemen
   );
 }
 
-function factsOf({ group, lag, waiting }: ServedGroup): ([string, JSX.Element | string] | false)[] {
+function factsOf({ group, lag, deletedLag, waiting }: ServedGroup): ([string, JSX.Element | string] | false)[] {
   return [
     ['State', <GroupState state={group.state} />],
     (group.type === 'share' || group.type === 'streams') && ['Type', `${group.type} group`],
-    ['Lag', known(lag)],
+    ['Lag', deletedLag === undefined ? known(lag) : `${known(lag)}, of which ${whole(deletedLag)} deleted`],
     ['Waiting', known(waiting)],
     ['Members', whole(group.members.length)],
     ['Generation', whole(group.generation)],
@@ -69,7 +70,13 @@ function GroupActions({ group: { groupId, members }, partitions }: ServedGroup):
         <DialogButton
           text="Reset offsets"
           dialog={(onClose) => (
-            <ResetOffsets groupId={groupId} topics={topics} members={members.length} onClose={onClose} />
+            <ResetOffsets
+              groupId={groupId}
+              topics={topics}
+              hasOffsets={partitions.some(({ offset }) => offset !== null)}
+              members={members.length}
+              onClose={onClose}
+            />
           )}
         />
       )}
@@ -78,6 +85,7 @@ function GroupActions({ group: { groupId, members }, partitions }: ServedGroup):
         object={`group ${groupId}`}
         risk="Its committed offsets are deleted for good."
         onConfirm={async () => {
+          const go = prepareToGo();
           await remove(pathOf('groups', groupId));
           go({ view: 'groups' });
         }}
@@ -133,8 +141,12 @@ function readerOf(
  * Shows a partition's unread messages. Without a commit they are not lag, since the consumer's settings decide whether
  * it will read them.
  */
-function unreadOf({ offset, unread }: GroupPartition): JSX.Element {
-  return offset === null && unread !== null ? <span class="soft">{whole(unread)} waiting</span> : <Lag lag={unread} />;
+function unreadOf({ offset, unread, deletedLag }: GroupPartition & DeletedLag): JSX.Element {
+  return offset === null && unread !== null ? (
+    <span class="soft">{whole(unread)} waiting</span>
+  ) : (
+    <Lag lag={unread} deletedLag={deletedLag} />
+  );
 }
 
 /** Its subscription, and the partitions that it has of each topic. */

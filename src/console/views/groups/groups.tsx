@@ -40,7 +40,7 @@ export function GroupList({ list, none = NO_GROUPS }: { list: Paged<GroupRow>; n
         { name: 'group', share: 60, cell: ({ groupId: name }) => <Name text={name} to={{ view: 'groups', name }} /> },
         { name: 'state', cell: ({ state }) => <GroupState state={state} /> },
         { name: 'members', kind: 'number', isWideOnly: true, cell: ({ members }) => whole(members) },
-        { name: 'lag', kind: 'number', cell: ({ lag }) => <Lag lag={lag} /> },
+        { name: 'lag', kind: 'number', cell: ({ lag, deletedLag }) => <Lag lag={lag} deletedLag={deletedLag} /> },
         {
           name: 'waiting',
           kind: 'number',
@@ -69,6 +69,22 @@ export function GroupState({ state }: Pick<GroupRow, 'state'>): JSX.Element {
   );
 }
 
-export function Lag({ lag }: { readonly lag: number | null }): JSX.Element {
-  return lag === null || lag === 0 ? <span class="soft">{known(lag)}</span> : <strong>{whole(lag)}</strong>;
+export function Lag({
+  lag,
+  deletedLag,
+}: {
+  readonly lag: number | null;
+  readonly deletedLag?: number | undefined;
+}): JSX.Element {
+  if (lag === null || lag === 0) return <span class="soft">{known(lag)}</span>;
+  return (
+    <>
+      <strong>{whole(lag)}</strong>
+      {deletedLag !== undefined && (
+        <div class="note" title="These offsets lie before the log start offset, so the group will skip them">
+          {whole(deletedLag)} deleted
+        </div>
+      )}
+    </>
+  );
 }

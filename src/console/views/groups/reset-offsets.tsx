@@ -1,7 +1,7 @@
 /** The dialog that moves the offsets of a group. It shows where they would go before anything is changed. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { MovedOffset } from '../../../index.js';
+import type { BrowsePage, MovedOffset } from '../../../index.js';
 import { pathOf, post } from '../../api.js';
 import { Dialog } from '../../components/dialog.js';
 import { NumberField, SelectField, TextField } from '../../components/fields.js';
@@ -13,23 +13,27 @@ import { known, plural, whole } from '../../state/numbers.js';
 import { FIRST_RESET, resetOf, TARGETS, type ResetForm } from '../../state/offset-reset.js';
 
 const PREVIEW_ROWS = 200;
+/** The longest page that the service sends. */
+const OFFERED_TOPICS = 200;
 
 interface ResetOffsetsProps {
   readonly groupId: string;
   /** The topics that the group reads. */
   readonly topics: readonly string[];
+  readonly hasOffsets: boolean;
   readonly members: number;
   readonly onClose: () => void;
 }
 
-export function ResetOffsets({ groupId, topics, members, onClose }: ResetOffsetsProps): JSX.Element {
+export function ResetOffsets({ groupId, topics, hasOffsets, members, onClose }: ResetOffsetsProps): JSX.Element {
   const [form, setForm] = useState(FIRST_RESET);
   const field = (name: keyof ResetForm): { value: string; onValue: (value: string) => void } => ({
     value: form[name],
     onValue: (value) => setForm((was) => ({ ...was, [name]: value })),
   });
   const path = `${pathOf('groups', groupId)}/reset-offsets`;
-  const reset = members === 0 ? resetOf(form) : null;
+  const choices = useTopicChoices(topics, hasOffsets);
+  const reset = members === 0 ? resetOf(form, hasOffsets) : null;
   const body = { ...reset, validateOnly: true };
   const { value: moved, failure, isCurrent } = usePolled<MovedOffset[]>(reset === null ? null : path, { body });
   return (
@@ -47,11 +51,7 @@ export function ResetOffsets({ groupId, topics, members, onClose }: ResetOffsets
         {form.target === 'shift' && <NumberField name="Messages (negative: back)" {...field('shift')} />}
       </div>
       <div class="fields">
-        <SelectField
-          name="Topic"
-          choices={[['', 'all'], ...topics.map((name) => [name, name] as const)]}
-          {...field('topic')}
-        />
+        <SelectField name="Topic" choices={choices} {...field('topic')} />
         {form.topic !== '' && <NumberField name="Partition" least={0} ifEmpty="all" {...field('partition')} />}
       </div>
       {members > 0 && (
@@ -63,6 +63,15 @@ export function ResetOffsets({ groupId, topics, members, onClose }: ResetOffsets
       {moved !== null && failure === null && <Preview moved={moved} isCurrent={isCurrent} />}
     </Dialog>
   );
+}
+
+/** The group's own topics come first. */
+function useTopicChoices(own: readonly string[], hasOffsets: boolean): (readonly [string, string])[] {
+  const { value } = usePolled<BrowsePage<{ name: string }>>(`/v1/browse/topics?limit=${OFFERED_TOPICS}`, {
+    isPaused: true,
+  });
+  const names = new Set([...own, ...(value?.rows ?? []).map(({ name }) => name)]);
+  return [['', hasOffsets ? 'all with offsets' : 'choose one'], ...Array.from(names, (name) => [name, name] as const)];
 }
 
 function Preview({ moved, isCurrent }: { moved: readonly MovedOffset[]; isCurrent: boolean }): JSX.Element {

@@ -4,15 +4,78 @@ import { useState } from 'preact/hooks';
 import type { CallList } from '../../../service/routes/machine-calls.js';
 import { declaredFor } from '../../../base/text/call-arguments.js';
 import { useAbilities } from '../../abilities.js';
-import { pathOf, read } from '../../api.js';
+import { asFailure, pathOf, read } from '../../api.js';
 import { useAction } from '../../components/action.js';
 import { SelectField, TextField } from '../../components/fields.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { ArgumentFields, argumentsIn, type ArgumentTexts } from './argument-fields.js';
+import { preview } from '../../state/message-text.js';
+import { ActionNotes } from '../../components/action-notes.js';
 
 /** A longer text would freeze the page. */
 const MAX_RESULT_LENGTH = 100_000;
+
+const RETRY_ADVICE = 'Press Call again: the form keeps the request id, so the command takes effect only once.';
+const MAX_NAME_LENGTH = 200;
+/** The status of a call that has thrown, which is an outcome too. */
+const THROWN = 422;
+
+/** The request id of each command whose outcome is unknown, by its name and arguments. It outlives the view. */
+const openIds = new Map<string, string>();
+
+/** `crypto.randomUUID` is missing on a page that came from another machine without TLS. */
+function newRequestId(): string {
+  return `console-${Array.from(crypto.getRandomValues(new Uint32Array(3)), (part) => part.toString(36)).join('')}`;
+}
+
+/** Sends a command again under the same request id until its outcome is known. */
+async function sendCommand(call: string, send: (requestId: string) => Promise<void>): Promise<void> {
+  const isRetry = openIds.has(call);
+  const requestId = openIds.get(call) ?? newRequestId();
+  openIds.set(call, requestId);
+  try {
+    await send(requestId);
+    openIds.delete(call);
+  } catch (error) {
+    const { status, isOutcomeUnknown } = asFailure(error);
+    // The refusal of a retry says nothing about the first attempt.
+    if (status === THROWN || !(isRetry || isOutcomeUnknown)) openIds.delete(call);
+    throw error;
+  }
+}
+
+/** Such as `deposit("ann", 50)`. Only the name while the arguments cannot be read. */
+function callText(name: string, readArguments: () => object): string {
+  try {
+    return `${name}(${JSON.stringify(readArguments()).replace(/^\[(.*)\]$/s, '$1')})`;
+  } catch {
+    return name;
+  }
+}
+
+interface Result {
+  readonly call: string;
+  readonly json: string;
+}
+
+function ResultView({ result }: { readonly result: Result | null }): JSX.Element {
+  const text = result?.json ?? '';
+  return (
+    <>
+      {result !== null && (
+        <p class="note sentence">
+          Result of <code>{result.call}</code>
+        </p>
+      )}
+      <div role="status" aria-label="Result">
+        {result !== null && (
+          <pre class="result">{text.length > MAX_RESULT_LENGTH ? `${text.slice(0, MAX_RESULT_LENGTH)}…` : text}</pre>
+        )}
+      </div>
+    </>
+  );
+}
 
 export function CallForm(): JSX.Element {
   const action = useAction();
@@ -21,33 +84,46 @@ export function CallForm(): JSX.Element {
   const [chosen, setChosen] = useState('');
   const [texts, setTexts] = useState<ArgumentTexts>(new Map());
   const [requestId, setRequestId] = useState('');
-  const [result, setResult] = useState<string | null>(null);
+  const [result, setResult] = useState<Result | null>(null);
   const { commands = [], queries = [], args } = list ?? {};
   const choices = [
     ...(mayChange ? commands : []).map((each) => [each, `${each} (command)`] as const),
     ...queries.map((each) => [each, `${each} (query)`] as const),
   ];
-  const [name] = choices.find(([each]) => each === chosen) ?? choices[0] ?? [];
-  const declared = declaredFor(name ?? '', args);
-  const call = async (): Promise<void> => {
+  const [name = ''] = choices.find(([each]) => each === chosen) ?? choices[0] ?? [];
+  const declared = declaredFor(name, args);
+  const call = callText(name, () => argumentsIn(texts, declared));
+  const title = preview(call, MAX_NAME_LENGTH);
+  const isCommand = commands.includes(name);
+  const send = async (id: string): Promise<void> => {
     setResult(null);
-    const body = { args: argumentsIn(texts, declared), ...(requestId !== '' && { requestId }) };
-    const response = await read<{ result: unknown }>(pathOf('calls', name ?? ''), { body });
-    const json = JSON.stringify(response.result, null, 2);
-    setResult(json.length > MAX_RESULT_LENGTH ? `${json.slice(0, MAX_RESULT_LENGTH)}…` : json);
+    const body = { args: argumentsIn(texts, declared), ...(id !== '' && { requestId: id }) };
+    const json = JSON.stringify((await read<{ result: unknown }>(pathOf('calls', name), { body })).result, null, 2);
+    setResult({ call: title, json });
   };
+  const submit = (): Promise<void> => (isCommand && requestId === '' ? sendCommand(call, send) : send(requestId));
   return (
     <Panel title="Call" aside={<span class="note">each argument is JSON, or else a string</span>}>
       <form
         class="stack"
         onSubmit={(event) => {
           event.preventDefault();
-          void action.run('call', call);
+          void action.run(title, submit, {
+            waitsFor: 'a majority of the nodes',
+            ifUnknown: isCommand ? RETRY_ADVICE : '',
+          });
         }}
       >
         <div class="fields">
-          <SelectField name="Command or query" value={name ?? ''} choices={choices} onValue={setChosen} />
-          {mayChange && <TextField name="Request id" example="optional" value={requestId} onValue={setRequestId} />}
+          <SelectField name="Command or query" value={name} choices={choices} onValue={setChosen} />
+          {mayChange && (
+            <TextField
+              name="Request id"
+              example={openIds.get(call) ?? 'optional'}
+              value={requestId}
+              onValue={setRequestId}
+            />
+          )}
         </div>
         <ArgumentFields
           declared={declared}
@@ -55,16 +131,14 @@ export function CallForm(): JSX.Element {
           onText={(key, text) => setTexts((before) => new Map(before).set(key, text))}
         />
         <div class="actions">
-          <button type="submit" class="primary" disabled={name === undefined} aria-busy={action.busy !== null}>
+          <button type="submit" class="primary" disabled={name === ''} aria-busy={action.isBusy(title)}>
             Call
           </button>
         </div>
       </form>
       <FailureNote failure={failure} />
-      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
-      <div role="status" aria-label="Result">
-        {result !== null && <pre class="result">{result}</pre>}
-      </div>
+      <ActionNotes attempts={action.attempts} />
+      <ResultView result={result} />
     </Panel>
   );
 }

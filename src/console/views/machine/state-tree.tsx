@@ -1,12 +1,12 @@
 /** The state of a definition as a tree. Each open branch loads one page of its children. */
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import type { StatePage, StateRow, Step } from '../../../definitions/state-pages.js';
 import { SelectField } from '../../components/fields.js';
 import { FailureNote, Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
+import { usePolled, type Polled } from '../../components/polling.js';
 import { nodeToRead } from '../../state/node-text.js';
 import { whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
@@ -26,11 +26,27 @@ export function StatePanel({ dashboard }: { readonly dashboard: DashboardState }
   const ids = dashboard.nodes.map(({ id }) => String(id));
   const usual = String(nodeToRead(dashboard) ?? '');
   const node = ids.includes(chosen) ? chosen : usual;
+  const { paused = false, role } = dashboard.nodes.find(({ id }) => String(id) === node) ?? {};
+  const obstacle = role === 'stopped' ? 'stopped' : paused ? 'paused' : null;
   const choices = [['', `any node (now ${usual})`] as const, ...ids.map((id) => [id, `node ${id}`] as const)];
   return (
     <Panel title="State">
-      {ids.length > 1 && <SelectField name="Read from" value={chosen} choices={choices} onValue={setChosen} />}
-      <Branch path={ROOT} node={node} name="the state" />
+      {ids.length > 1 && (
+        <SelectField
+          name="Read from"
+          value={ids.includes(chosen) ? chosen : ''}
+          choices={choices}
+          onValue={setChosen}
+        />
+      )}
+      {obstacle !== null && (
+        <p class="banner">
+          Node {node} is {obstacle}, so its state cannot be read.
+        </p>
+      )}
+      <div hidden={obstacle !== null}>
+        <Branch path={ROOT} node={obstacle === null ? node : null} name="the state" />
+      </div>
     </Panel>
   );
 }
@@ -43,25 +59,51 @@ interface Position {
 
 interface BranchProps {
   readonly path: readonly Step[];
-  /** '' on etcd. */
-  readonly node: string;
+  /** '' on etcd. Null: the node cannot be read. */
+  readonly node: string | null;
   readonly name: string;
   readonly isObject?: boolean;
 }
 
-const Branch = memo(function Branch({ path, node, name, isObject = false }: BranchProps): JSX.Element {
+/**
+ * Keeps the last page when the node changes or fails, so that open branches and typed keys survive. `isOwn` tells
+ * whether it may be shown.
+ */
+function useStatePage(
+  { path, node, isObject = false }: BranchProps,
+  { offset, key }: Position,
+): StatePage & Omit<Polled<StatePage>, 'value'> & { isOwn: boolean; isPaused: boolean } {
+  const wanted = { path: JSON.stringify(path), node: node ?? '', key, offset: String(offset), limit: String(ROWS) };
+  const [isPaused, setPaused] = useState(false);
+  const { value, failure, isCurrent } = usePolled<StatePage>(node === null ? null : `/v1/state${searchOf(wanted)}`, {
+    isPaused,
+  });
+  const last = useRef<{ node: string | null; page: StatePage } | null>(null);
+  if (isCurrent && value !== null) last.current = { node, page: value };
+  const page = last.current?.page ?? NO_ROWS;
+  useEffect(() => setPaused(isObject && page.total > MAX_LIVE_FIELDS), [isObject, page.total]);
+  const own = isCurrent ? failure : null;
+  return { ...page, failure: own, isCurrent, isPaused, isOwn: last.current?.node === node && own === null };
+}
+
+function lastOffsetOf(total: number): number {
+  return Math.max(0, Math.ceil(total / ROWS) - 1) * ROWS;
+}
+
+const Branch = memo(function Branch(props: BranchProps): JSX.Element {
+  const { path, node, name } = props;
   const [position, setPosition] = useState<Position>({ offset: 0, key: '' });
   const { offset, key } = position;
-  const wanted = { path: JSON.stringify(path), node, key, offset: String(offset), limit: String(ROWS) };
-  const [isPaused, setPaused] = useState(false);
-  const { value: page, failure, isCurrent } = usePolled<StatePage>(`/v1/state${searchOf(wanted)}`, { isPaused });
-  const { total, rows } = page ?? NO_ROWS;
-  useEffect(() => setPaused(isObject && total > MAX_LIVE_FIELDS), [isObject, total]);
+  const { total, rows, failure, isCurrent, isOwn, isPaused } = useStatePage(props, position);
+  const isPastEnd = isCurrent && isOwn && offset > lastOffsetOf(total);
+  useEffect(() => {
+    if (isPastEnd) setPosition({ offset: lastOffsetOf(total), key });
+  }, [isPastEnd]);
   return (
     <div class="tree">
       <FailureNote failure={failure} />
-      {page === null && failure === null && <p class="note">Loading…</p>}
-      <ul aria-label={name}>
+      {!isOwn && failure === null && <p class="note">Loading…</p>}
+      <ul aria-label={name} hidden={!isOwn}>
         {rows.map((row, at) => (
           <Row
             key={JSON.stringify(row.step)}
@@ -72,9 +114,9 @@ const Branch = memo(function Branch({ path, node, name, isObject = false }: Bran
           />
         ))}
       </ul>
-      {page !== null && rows.length === 0 && <p class="note">{key === '' ? 'empty' : 'No row has this key.'}</p>}
+      {isOwn && total === 0 && <p class="note">{key === '' ? 'empty' : 'No row has this key.'}</p>}
       <Pager name={name} position={position} total={total} onMove={setPosition}>
-        {isCurrent ? rangeText(offset, rows.length, total, isPaused) : 'Loading…'}
+        {isCurrent && isOwn ? rangeText(offset, rows.length, total, isPaused) : 'Loading…'}
       </Pager>
     </div>
   );
@@ -96,7 +138,7 @@ interface PagerProps {
 /** The buttons and the search of a branch that has more than one page. */
 function Pager({ name, position: { offset, key }, total, onMove, children }: PagerProps): JSX.Element | null {
   if (total <= ROWS && offset === 0 && key === '') return null;
-  const lastOffset = Math.max(0, Math.ceil(total / ROWS) - 1) * ROWS;
+  const lastOffset = lastOffsetOf(total);
   const turn = (text: string, label: string, to: number): JSX.Element => (
     <button
       type="button"

@@ -5,7 +5,7 @@ import type { RegisteredSchema, SchemaVersion } from '../../../service/routes/sc
 import { pathOf, read } from '../../api.js';
 import { Dialog, DialogButton } from '../../components/dialog.js';
 import { SelectField, TextField } from '../../components/fields.js';
-import { go } from '../../location.js';
+import { prepareToGo } from '../../location.js';
 import { FORMATS, schemaText } from '../../state/schema-text.js';
 
 interface RegisterProps {
@@ -32,10 +32,15 @@ function NewSchema({
   const [schemaType, setType] = useState<string>(from?.schemaType ?? '');
   const [schema, setSchema] = useState(() => (from === undefined ? '' : schemaText(from)));
   const register = async (): Promise<void> => {
+    const go = prepareToGo();
     const body = { schema, ...(schemaType !== '' && { schemaType }) };
     const stored = await read<RegisteredSchema>(pathOf('schemas', subject.trim()), { body });
-    const compare = from?.subject === stored.subject ? String(from.version) : '';
-    go({ view: 'schemas', name: stored.subject, query: { version: String(stored.version), compare } });
+    const compare = stored.isNew && from?.subject === stored.subject ? String(from.version) : '';
+    go({
+      view: 'schemas',
+      name: stored.subject,
+      query: { version: String(stored.version), compare, existing: stored.isNew ? '' : String(stored.version) },
+    });
   };
   return (
     <Dialog {...dialog} verb="Register" isDisabled={subject.trim() === ''} onSubmit={register}>

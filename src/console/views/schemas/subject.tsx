@@ -20,7 +20,7 @@ import { RegisterSchema } from './register-schema.js';
 const PARENT = ['Schemas', { view: 'schemas' }] as const;
 
 export function SubjectView({ subject }: { readonly subject: string }): JSX.Element {
-  const { version = '' } = useQuery();
+  const { version = '', existing } = useQuery();
   const { value, failure } = usePolled<ServedSubject>(`${pathOf('schemas', subject)}${searchOf({ version })}`);
   const { mayChange } = useAbilities();
   const served = failure?.code === 'NotFound' ? null : value;
@@ -30,6 +30,11 @@ export function SubjectView({ subject }: { readonly subject: string }): JSX.Elem
         {mayChange && served !== null && <RegisterSchema from={served.shown} />}
       </ViewHead>
       <FailureNote failure={failure} />
+      {existing === version && (
+        <p class="banner" role="status">
+          No version was added, since version {version} already has this schema.
+        </p>
+      )}
       {served !== null && <Version {...served} />}
       {served !== null && <References {...served.shown} />}
     </>

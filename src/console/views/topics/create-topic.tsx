@@ -7,7 +7,7 @@ import { post, read } from '../../api.js';
 import { Dialog, DialogButton } from '../../components/dialog.js';
 import { Checkbox, NumberField, TextField } from '../../components/fields.js';
 import { usePolled } from '../../components/polling.js';
-import { go } from '../../location.js';
+import { prepareToGo } from '../../location.js';
 import { usePageState } from '../../store.js';
 
 /** The default unless the user has set another on the brokers. */
@@ -43,6 +43,7 @@ function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const choose = (change: Partial<Form>): void => setChosen((before) => ({ ...before, ...change }));
   const { partitions, replicas, isCompacted } = { ...usualForm(defaults, brokers), ...chosen };
   const create = async (): Promise<void> => {
+    const go = prepareToGo();
     const usual = usualForm(defaults ?? (await read<TopicDefaults>(DEFAULTS_PATH, {})), brokers);
     const form = { ...usual, ...chosen };
     const extra = { 'cleanup.policy': form.isCompacted ? 'compact' : 'delete' };

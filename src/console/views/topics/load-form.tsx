@@ -30,11 +30,11 @@ export function LoadForm({ topic }: { readonly topic: string }): JSX.Element {
     setFailure(null);
     try {
       for (let progress = { ...NOTHING_SENT, atMs: performance.now() }; !signal.aborted;) {
-        await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
         const { messages, next } = nextBatch(load, progress, performance.now());
-        if (messages.length > 0) await post(`${pathOf('topics', topic)}/messages`, { messages });
+        if (messages.length > 0) await post(`${pathOf('topics', topic)}/messages`, { messages, mustExist: true });
         progress = next;
         setSent(next.sent);
+        await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
       }
     } catch (error) {
       setFailure(asFailure(error));

@@ -12,6 +12,8 @@ import { moment, plural, whole } from '../../state/numbers.js';
 import { Hex } from './hex.js';
 import { MessageView } from './message-view.js';
 import { useTopicSubjects, type TopicSubjects } from './topic-subjects.js';
+import { inOrder, placeOf, withArrivals } from '../../state/message-order.js';
+import { useArrivals } from './arrivals.js';
 
 const PREVIEW_LENGTH = 300;
 /** The bytes shown in a preview. Hex wraps instead of being cut off at the edge of its cell. */
@@ -31,6 +33,7 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
     timeoutMs,
     withHeaders: true,
   });
+  const arrivals = useArrivals(pathOf('topics', topic), query, isCurrent ? value : null);
   const { subjects } = useTopicSubjects(topic);
   const expected = expectedOf(subjects, value?.body ?? []);
   const isOpen = (message: ServedMessage): boolean => placeOf(message) === open;
@@ -39,8 +42,8 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   );
   if (value === null)
     return failure === null ? <p class="none loading">Loading…</p> : <FailureNote failure={failure} />;
-  const rows = inOrder(value.body, query);
   const end = listEndOf(value.headers);
+  const rows = rowsOf(inOrder(value.body, query.isNewestFirst), arrivals, end);
   return (
     <div class="stack message-list" aria-busy={!isCurrent}>
       {!isCurrent && <p class="searching loading">Searching…</p>}
@@ -61,6 +64,15 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
       )}
       <Foot query={query} end={end} shown={rows.length} />
     </div>
+  );
+}
+
+/** A complete list tells which arrivals still exist. */
+function rowsOf(listed: ServedMessage[], arrivals: ServedMessage[], { hasMore }: ListEnd): ServedMessage[] {
+  const places = new Set(listed.map(placeOf));
+  return withArrivals(
+    arrivals.filter((message) => hasMore || places.has(placeOf(message))),
+    listed,
   );
 }
 
@@ -90,16 +102,6 @@ function WithoutLeader({ partitions }: { readonly partitions: readonly string[] 
         : `Partitions ${names} have no leader, so their messages are missing here.`}
     </p>
   );
-}
-
-function inOrder(messages: readonly ServedMessage[], { isNewestFirst }: MessageQuery): ServedMessage[] {
-  const direction = isNewestFirst ? -1 : 1;
-  return messages.toSorted((one, other) => direction * (one.timestamp - other.timestamp || one.offset - other.offset));
-}
-
-/** Identifies a message in the URL. */
-function placeOf({ partition, offset }: ServedMessage): string {
-  return `${partition}-${offset}`;
 }
 
 function columnsOf(

@@ -7,7 +7,7 @@ import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { changeQuery } from '../../location.js';
 import {
-  binaryOf,
+  headersOf,
   keyOf,
   showValue,
   defaultForm,
@@ -51,7 +51,7 @@ interface PartProps {
 
 export function MessageView({ path, place, listed, expected }: MessageViewProps): JSX.Element {
   const [partition = '', offset = ''] = place.split('-');
-  const alone = `${path}${searchOf({ partition, offset, limit: '1', as: 'schema' })}`;
+  const alone = `${path}${searchOf({ partition, offset, limit: '1', as: 'schema', asShown: 'true' })}`;
   const isWhole = listed !== undefined && listed.cut !== true;
   const { value: found, failure } = usePolled<ServedMessage[]>(isWhole ? null : alone, { isPaused: true });
   const message = found?.find((each) => each.offset === Number(offset)) ?? listed;
@@ -88,9 +88,8 @@ function Content({ message, expected }: PartProps): JSX.Element {
 }
 
 function Fields({ message, expected }: PartProps): JSX.Element {
-  const { decodedKey, headers } = message;
+  const { decodedKey } = message;
   const key = keyOf(message);
-  const headersBase64 = new Map(Object.entries(message.headersBase64 ?? {}));
   return (
     <dl class="message-fields">
       <dt>key</dt>
@@ -102,17 +101,14 @@ function Fields({ message, expected }: PartProps): JSX.Element {
           isPlain={lacksSchema(message, 'key', expected)}
         />
       </dd>
-      {Object.entries(headers).flatMap(([name, values]) => {
-        const base64 = [headersBase64.get(name)].flat();
-        return [values].flat().map((each, index) => (
-          <Fragment key={`${name} ${index}`}>
-            <dt>
-              header <bdi>{name}</bdi>
-            </dt>
-            <dd>{fieldOf(each, binaryOf(each, base64[index] ?? undefined))}</dd>
-          </Fragment>
-        ));
-      })}
+      {headersOf(message).map(({ name, text, base64 }, at) => (
+        <Fragment key={at}>
+          <dt>
+            header <bdi>{name}</bdi>
+          </dt>
+          <dd>{fieldOf(text, base64)}</dd>
+        </Fragment>
+      ))}
     </dl>
   );
 }

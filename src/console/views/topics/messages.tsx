@@ -7,7 +7,7 @@ import { MessageList } from './message-list.js';
 import { MessageSearch } from './message-search.js';
 import { SendForm } from './send-form.js';
 
-export function Messages({ topic }: { readonly topic: string }): JSX.Element {
+export function Messages({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
   const { mayChange } = useAbilities();
   const [isWriting, setWriting] = useState(false);
   return (
@@ -29,7 +29,7 @@ export function Messages({ topic }: { readonly topic: string }): JSX.Element {
       </div>
       {isWriting && (
         <div class="writing">
-          <SendForm topic={topic} />
+          <SendForm topic={topic} partitions={partitions} />
           <LoadForm topic={topic} />
         </div>
       )}

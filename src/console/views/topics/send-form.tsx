@@ -2,46 +2,84 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TracedMessage } from '../../../index.js';
-import type { SubjectPage } from '../../../service/routes/schema-routes.js';
+import type { ServedSubject, SubjectPage } from '../../../service/routes/schema-routes.js';
 import { useAbilities } from '../../abilities.js';
-import { pathOf, read } from '../../api.js';
+import { ApiFailure, pathOf, read } from '../../api.js';
 import { useAction } from '../../components/action.js';
-import { Checkbox, NumberField, TextField } from '../../components/fields.js';
-import { FailureNote } from '../../components/panel.js';
+import { Checkbox, NumberField, SelectField, TextField } from '../../components/fields.js';
 import { usePolled } from '../../components/polling.js';
 import { readHeaders } from '../../state/message-text.js';
 import { whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
 import { MessagePath } from './message-path.js';
 import { useTopicSubjects, type TopicSubjects } from './topic-subjects.js';
+import type { ServedMessage } from '../../../service/results/served-messages.js';
+import { messageQuery } from '../../state/message-query.js';
+import { jsonForSchema } from '../../state/schema-text.js';
+import { ActionNotes } from '../../components/action-notes.js';
 
+const EMPTY_DRAFT = { key: '', value: '', headers: '', partition: '', partitioner: 'java' };
 const PARTS = ['value', 'key'] as const;
 
-export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
+const PARTITIONERS = [
+  ['java', 'Java, kafkajs, franz-go'],
+  ['librdkafka', 'librdkafka, kcat'],
+] as const;
+
+/** The text to send for a key or a value. `subject` is '' if it gets no schema. */
+async function textFor(part: keyof TopicSubjects, typed: string, subject: string): Promise<string> {
+  if (subject === '') return typed;
+  const { shown } = await read<ServedSubject>(pathOf('schemas', subject), {});
+  try {
+    return jsonForSchema(typed, shown.schema);
+  } catch (error) {
+    throw new ApiFailure('InvalidArgument', `The ${part} is not valid JSON: ${(error as Error).message}`);
+  }
+}
+
+async function bodyOf(
+  { key, value, headers, partition, partitioner }: typeof EMPTY_DRAFT,
+  subjects: TopicSubjects,
+  isTombstone: boolean,
+): Promise<object> {
+  return {
+    value: isTombstone ? null : await textFor('value', value, subjects.value),
+    ...(subjects.value !== '' && !isTombstone && { subject: subjects.value }),
+    ...(key !== '' && { key: await textFor('key', key, subjects.key) }),
+    ...(key !== '' && subjects.key !== '' && { keySubject: subjects.key }),
+    ...(partition !== '' && { partition: Number(partition) }),
+    ...readHeaders(headers),
+    partitioner,
+    mustExist: true,
+  };
+}
+
+interface Written extends TracedMessage {
+  /** As it was typed. '' if the message has no key. */
+  readonly key: string;
+}
+
+export function SendForm({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
   const action = useAction();
   const form = useRef<HTMLFormElement>(null);
-  const [key, setKey] = useState('');
-  const [value, setValue] = useState('');
+  const [draft, setDraft] = useState(EMPTY_DRAFT);
+  const { key, partition } = draft;
+  const field = (name: keyof typeof draft): { value: string; onValue: (text: string) => void } => ({
+    value: draft[name],
+    onValue: (text) => setDraft((was) => ({ ...was, [name]: text })),
+  });
   const [isTombstone, setTombstone] = useState(false);
-  const { hasRegistry } = useAbilities();
   const usual = useTopicSubjects(topic);
   const [chosen, setChosen] = useState<Partial<TopicSubjects>>({});
-  const subjects = { ...usual.subjects, ...chosen };
-  const [headers, setHeaders] = useState('');
-  const [partition, setPartition] = useState('');
-  const [traced, setTraced] = useState<TracedMessage | null>(null);
+  const [traced, setTraced] = useState<Written | null>(null);
+  const turn = useRef(Math.floor(Math.random() * partitions));
   useEffect(() => form.current?.querySelector('input')?.focus(), []);
   const send = async (): Promise<void> => {
     setTraced(null);
-    const { value: subject, key: keySubject } = { ...(await usual.read()), ...chosen };
-    const message = {
-      value: isTombstone ? null : value,
-      headers: readHeaders(headers),
-      ...(key === '' ? {} : { key, ...(keySubject !== '' && { keySubject }) }),
-      ...(partition === '' ? {} : { partition: Number(partition) }),
-      ...(subject === '' || isTombstone ? {} : { subject }),
-    };
-    setTraced(await read<TracedMessage>(`${pathOf('topics', topic)}/trace`, { body: message }));
+    const body = await bodyOf(draft, { ...(await usual.read()), ...chosen }, isTombstone);
+    const inTurn = key === '' && { partition: turn.current++ % partitions };
+    const path = `${pathOf('topics', topic)}/trace`;
+    setTraced({ ...(await read<TracedMessage>(path, { body: { ...inTurn, ...body } })), key });
   };
   return (
     <form
@@ -50,41 +88,95 @@ export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
       aria-label="Write a message"
       onSubmit={(event) => {
         event.preventDefault();
-        void action.run('send', send);
+        void action.run('Write a message', send, { waitsFor: 'the in-sync replicas' });
       }}
     >
       <h2>Write a message</h2>
       <div class="fields">
-        <TextField name="Message key" example="none" value={key} onValue={setKey} />
-        <NumberField name="To partition" least={0} ifEmpty="by key" value={partition} onValue={setPartition} />
+        <TextField name="Message key" example="none" {...field('key')} />
+        <NumberField
+          name="To partition"
+          least={0}
+          ifEmpty={key === '' ? 'in turn' : 'by key'}
+          {...field('partition')}
+        />
       </div>
-      <TextField name="Value" kind="lines" value={value} isDisabled={isTombstone} onValue={setValue} />
-      <Checkbox name="No value (deletes the key)" isChecked={isTombstone} onChange={setTombstone} />
-      {hasRegistry && (
-        <div class="fields">
-          {PARTS.filter((part) => part === 'value' || usual.subjects.key !== '').map((part) => (
-            <SubjectField
-              key={part}
-              topic={topic}
-              part={part}
-              value={subjects[part]}
-              onValue={(subject) => setChosen({ ...chosen, [part]: subject })}
-            />
-          ))}
-        </div>
+      {key !== '' && partition === '' && (
+        <SelectField name="Partitioner" choices={PARTITIONERS} {...field('partitioner')} />
       )}
-      <TextField name="Headers" kind="lines" example="trace: 1" value={headers} onValue={setHeaders} />
+      <TextField name="Value" kind="lines" isDisabled={isTombstone} {...field('value')} />
+      <Checkbox name="No value (deletes the key)" isChecked={isTombstone} onChange={setTombstone} />
+      {useAbilities().hasRegistry && (
+        <SubjectFields
+          topic={topic}
+          subjects={{ ...usual.subjects, ...chosen }}
+          hasKey={usual.subjects.key !== ''}
+          onChange={(change) => setChosen({ ...chosen, ...change })}
+        />
+      )}
+      <TextField name="Headers" kind="lines" example="trace: 1" {...field('headers')} />
       <div class="actions">
-        <button type="submit" class="primary" aria-busy={action.busy !== null}>
+        <button type="submit" class="primary" aria-busy={action.isBusy()}>
           Write
         </button>
         <span class="note" role="status">
           {traced !== null && `Written to partition ${traced.partition} at offset ${whole(traced.offset)}.`}
         </span>
       </div>
-      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+      <ActionNotes attempts={action.attempts} />
+      {traced !== null && <KeyElsewhere topic={topic} written={traced} />}
       {traced !== null && <MessagePath copies={traced.copies} />}
     </form>
+  );
+}
+
+/** Warns if the key has a value in another partition, which this message neither replaces nor deletes. */
+function KeyElsewhere({
+  topic,
+  written: { key, partition },
+}: {
+  readonly topic: string;
+  readonly written: Written;
+}): JSX.Element | null {
+  const { search, timeoutMs } = messageQuery({ key });
+  const { value: messages } = usePolled<ServedMessage[]>(
+    key === '' ? null : `${pathOf('topics', topic)}/messages${search}`,
+    {
+      isPaused: true,
+      timeoutMs,
+    },
+  );
+  const latest = new Map(messages?.map((message) => [message.partition, message.value]));
+  const others = [...latest].filter(([each, value]) => each !== partition && value !== null).map(([each]) => each);
+  if (others.length === 0) return null;
+  return (
+    <p class="banner" role="status">
+      This key also has a value in partition {others.join(', ')}, which this message neither replaces nor deletes.
+      Choose the partitioner of the topic's producers, or that partition.
+    </p>
+  );
+}
+
+interface SubjectFieldsProps {
+  readonly topic: string;
+  readonly subjects: TopicSubjects;
+  readonly hasKey: boolean;
+  readonly onChange: (change: Partial<TopicSubjects>) => void;
+}
+
+function SubjectFields({ topic, subjects, hasKey, onChange }: SubjectFieldsProps): JSX.Element {
+  return (
+    <div class="fields">
+      {PARTS.filter((part) => part === 'value' || hasKey).map((part) => (
+        <SubjectField
+          key={part}
+          topic={topic}
+          part={part}
+          value={subjects[part]}
+          onValue={(subject) => onChange({ [part]: subject })}
+        />
+      ))}
+    </div>
   );
 }
 

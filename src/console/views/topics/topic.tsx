@@ -11,7 +11,7 @@ import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { OnlyProblems } from '../../components/search.js';
 import { Tabs, ViewHead } from '../../components/view.js';
-import { changeQuery, go } from '../../location.js';
+import { changeQuery, prepareToGo } from '../../location.js';
 import { known, whole } from '../../state/numbers.js';
 import { problemsText } from '../../state/reason-text.js';
 import { searchOf } from '../../state/route.js';
@@ -19,7 +19,7 @@ import { GroupList } from '../groups/groups.js';
 import { Messages } from './messages.js';
 import { Partitions } from './partitions.js';
 import { Settings } from './settings.js';
-import { REGISTRY_TOPIC } from './topics.js';
+import { OFFSETS_NOTE, REGISTRY_TOPIC } from './topics.js';
 
 interface TopicProps {
   readonly topic: string;
@@ -54,7 +54,7 @@ export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | 
             tabs={tabs.map((each) => [each.name, { view: 'topics', name: topic, tab: each.tab }])}
             current={current.name}
           />
-          <current.Content key={row.id} topic={topic} />
+          <current.Content key={row.id} topic={topic} partitions={row.partitions} />
         </>
       )}
     </>
@@ -85,7 +85,7 @@ function Replacement({ row }: { readonly row: TopicRow | undefined }): JSX.Eleme
 function factsOf(row: TopicRow, hasMessages: boolean): ([string, JSX.Element | string] | false)[] {
   const problems = problemsText(row.problems);
   return [
-    hasMessages && ['Messages', known(row.messages)],
+    hasMessages && ['Offsets', <span title={OFFSETS_NOTE}>{known(row.messages)}</span>],
     ['Partitions', whole(row.partitions)],
     ['Replicas', whole(row.replicationFactor)],
     problems !== '' && ['Problems', <span class="bad">{problems}</span>],
@@ -104,6 +104,7 @@ function TopicActions({ topic }: TopicProps): JSX.Element {
           verb="Empty"
           object={`topic ${topic}`}
           risk={`All its messages are deleted for good. The topic and its settings stay.${warning}`}
+          waitsFor="the leader of each partition"
           onConfirm={() => post(`${path}/empty`)}
         />
       )}
@@ -112,6 +113,7 @@ function TopicActions({ topic }: TopicProps): JSX.Element {
         object={`topic ${topic}`}
         risk={`The topic is deleted for good, with its messages and the offsets of groups in it.${warning}`}
         onConfirm={async () => {
+          const go = prepareToGo();
           await remove(path);
           go({ view: 'topics' });
         }}

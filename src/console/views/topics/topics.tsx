@@ -14,6 +14,8 @@ import { CreateTopic } from './create-topic.js';
 
 /** The schema registry keeps its state in this topic. */
 export const REGISTRY_TOPIC = '_schemas';
+export const OFFSETS_NOTE =
+  'End offsets minus start offsets: the messages, plus transaction markers, aborted messages and the gaps of compaction';
 
 export function TopicsView(): JSX.Element {
   const { find = '', onlyProblems = '' } = useQuery();
@@ -49,7 +51,11 @@ export function TopicList({ list, isSearch = false, isBrief = false }: TopicList
       keyOf={({ name }) => name}
       columns={[
         { name: 'topic', share: 70, cell: (row) => <TopicCell row={row} /> },
-        useAbilities().brokers > 0 && { name: 'messages', kind: 'number', cell: ({ messages }) => known(messages) },
+        useAbilities().brokers > 0 && {
+          name: 'offsets',
+          kind: 'number',
+          cell: ({ messages }) => <span title={OFFSETS_NOTE}>{known(messages)}</span>,
+        },
         { name: 'partitions', kind: 'number', cell: ({ partitions }) => whole(partitions) },
         !isBrief && { name: 'replicas', kind: 'number', isWideOnly: true, cell: (row) => row.replicationFactor },
       ]}

@@ -586,6 +586,8 @@ export interface SendOptions {
   messageType?: string;
   /** Encodes the keys with the latest schema of this subject. */
   keySubject?: string;
+  /** Refuses a missing topic instead of creating it. */
+  mustExist?: boolean;
   /** How long the call may wait. */
   timeoutMs?: number;
   /** Ends the call with the error Aborted. */
@@ -603,6 +605,8 @@ export interface TraceOptions {
   messageType?: string;
   /** Encodes the keys with the latest schema of this subject. */
   keySubject?: string;
+  /** Refuses a missing topic instead of creating it. */
+  mustExist?: boolean;
   /** How long the call may wait. */
   timeoutMs?: number;
   /** Ends the call with the error Aborted. */

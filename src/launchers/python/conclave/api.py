@@ -607,6 +607,8 @@ class SendOptions(TypedDict, total=False):
     """The message type in a Protobuf schema. Default: the first."""
     key_subject: str
     """Encodes the keys with the latest schema of this subject."""
+    must_exist: bool
+    """Refuses a missing topic instead of creating it."""
     timeout_ms: int
     """How long the call may wait."""
 
@@ -622,6 +624,8 @@ class TraceOptions(TypedDict, total=False):
     """The message type in a Protobuf schema. Default: the first."""
     key_subject: str
     """Encodes the keys with the latest schema of this subject."""
+    must_exist: bool
+    """Refuses a missing topic instead of creating it."""
     timeout_ms: int
     """How long the call may wait."""
 

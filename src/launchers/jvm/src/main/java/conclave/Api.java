@@ -416,6 +416,8 @@ public final class Api {
     public SendOptions messageType(String value) { set("messageType", value); return this; }
     /** Encodes the keys with the latest schema of this subject. */
     public SendOptions keySubject(String value) { set("keySubject", value); return this; }
+    /** Refuses a missing topic instead of creating it. */
+    public SendOptions mustExist(boolean value) { set("mustExist", value); return this; }
     /** How long the call may wait. */
     public SendOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
@@ -431,6 +433,8 @@ public final class Api {
     public TraceOptions messageType(String value) { set("messageType", value); return this; }
     /** Encodes the keys with the latest schema of this subject. */
     public TraceOptions keySubject(String value) { set("keySubject", value); return this; }
+    /** Refuses a missing topic instead of creating it. */
+    public TraceOptions mustExist(boolean value) { set("mustExist", value); return this; }
     /** How long the call may wait. */
     public TraceOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
