@@ -116,19 +116,21 @@ test('each listener first receives the current health, and then every change of 
     assert.equal([first.told, second.told], [['', 'fencedBrokers'], ['fencedBrokers']]);
     assert.is(first.events[1]?.['healthy'], true);
     await store.updateBroker(3, { status: 'unreachable' });
-    await cluster.status();
-    assert.is(first.told.length, 2, 'one more of the same is no other reason');
+    await eventually(() => first.told.length === 3, 'a second fenced broker');
 
     const { followers } = await leaderAndFollowers(cluster);
     await cluster.node(followers[0] ?? 0).pause();
-    await eventually(() => first.told.length === 3, 'a paused node');
+    await eventually(() => first.told.length >= 4, 'a paused node');
     await cluster.node(followers[0] ?? 0).resume();
     await cluster.waitForHealthy();
     await eventually(() => second.told.at(-1) === 'fencedBrokers', 'it is resumed');
     const paused = first.told.indexOf('pausedNodes fencedBrokers');
     assert.is(first.events[paused]?.['healthy'], false);
     assert.ok(second.told.includes('pausedNodes fencedBrokers'));
-    for (const { told } of [first, second]) assert.ok(told.every((state, at) => state !== told[at - 1]));
+    for (const { events } of [first, second]) {
+      const states = events.map(({ reasons }) => JSON.stringify(reasons));
+      assert.ok(states.every((state, at) => state !== states[at - 1]));
+    }
     await Promise.all([first.end(), second.end()]);
   }));
 
