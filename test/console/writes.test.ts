@@ -122,6 +122,7 @@ inBrowser('spreads messages without a key, follows a partitioner, and shows new 
     await write(page, {});
     await page.getByText(`Written to partition ${own?.partition}`).waitFor();
 
+    await topic.send({ value: 'newest', partition: own?.partition ?? 0 });
     await page.evaluate(`location.hash = '#/topics/keys?count=1'`);
     await page.waitForResponse(/offsets\?partial/);
     await page.getByText('The newest 1 message.').waitFor();
