@@ -40,7 +40,7 @@ export class ByteReader {
   }
 
   uint8(): number {
-    return this.#bytes.readUInt8(this.#take(1));
+    return this.#bytes[this.#take(1)] as number;
   }
 
   int16(): number {
@@ -73,7 +73,7 @@ export class ByteReader {
   unsignedVarint(): number {
     let value = 0;
     for (let shift = 0; shift < 35; shift += 7) {
-      const byte = this.#bytes.readUInt8(this.#take(1));
+      const byte = this.uint8();
       value += (byte & 0x7f) * 2 ** shift;
       if (byte < 0x80) return value;
     }

@@ -1,6 +1,6 @@
 /** Reads and writes frames of LZ4. */
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import { DecompressedBytes } from './decompressed-bytes.js';
+import { DecompressedBytes, viewOf } from './decompressed-bytes.js';
 import { xxhash32 } from './xxhash32.js';
 
 const MAGIC = 0x184d2204;
@@ -80,8 +80,8 @@ function readFrame(from: ByteReader, to: DecompressedBytes, likeKafka: boolean):
   for (let size = from.littleEndian(4); size % IS_STORED !== 0; size = from.littleEndian(4)) {
     const block = from.bytes(size % IS_STORED);
     const start = to.length;
-    if (size >= IS_STORED) to.append(block);
-    else readBlock(new ByteReader(block), to);
+    if (size >= IS_STORED) to.append(viewOf(block), 0, block.length);
+    else readBlock(viewOf(block), to);
     if (Math.max(block.length, to.length - start) > maxBlockBytes) {
       throw new MalformedMessage('an LZ4 block is larger than its frame allows');
     }
@@ -92,18 +92,21 @@ function readFrame(from: ByteReader, to: DecompressedBytes, likeKafka: boolean):
   if ((flags & HAS_CONTENT_CHECKSUM) !== 0) from.skip(4);
 }
 
-function readBlock(from: ByteReader, to: DecompressedBytes): void {
-  while (from.left > 0) {
-    const token = from.uint8();
-    to.append(from.bytes(readLength(from, token >> 4)));
+/** A read beyond the end of the block throws a `RangeError`, which `decompress` reports as damage. */
+function readBlock(block: DataView, to: DecompressedBytes): void {
+  const end = block.byteLength;
+  for (let at = 0; at < end;) {
+    const token = block.getUint8(at++);
+    let literal = token >> 4;
+    if (literal === CONTINUES) for (let next = 255; next === 255; literal += next) next = block.getUint8(at++);
+    to.append(block, at, literal);
+    at += literal;
     // The last sequence has no match.
-    if (from.left > 0) to.repeat(from.littleEndian(2), readLength(from, token & CONTINUES) + SHORTEST_MATCH);
+    if (at === end) return;
+    const distance = block.getUint16(at, true);
+    at += 2;
+    let match = token & CONTINUES;
+    if (match === CONTINUES) for (let next = 255; next === 255; match += next) next = block.getUint8(at++);
+    to.repeat(distance, match + SHORTEST_MATCH);
   }
-}
-
-function readLength(from: ByteReader, start: number): number {
-  let length = start;
-  if (start !== CONTINUES) return length;
-  for (let next = 255; next === 255; length += next) next = from.uint8();
-  return length;
 }

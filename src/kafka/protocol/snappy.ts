@@ -1,6 +1,6 @@
 /** Reads and writes Snappy, either as one block or in the frames of the Java library, which Kafka's clients use. */
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import { DecompressedBytes } from './decompressed-bytes.js';
+import { DecompressedBytes, viewOf } from './decompressed-bytes.js';
 
 const FRAMED = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);
 /** The magic bytes above and two version numbers. */
@@ -16,7 +16,7 @@ export function decompressSnappy(bytes: Uint8Array, likeKafka = false): Uint8Arr
   const read = (block: Uint8Array): void => {
     const from = new ByteReader(block);
     const end = to.length + from.unsignedVarint();
-    readBlock(from, to);
+    readBlock(viewOf(from.rest()), to);
     if (likeKafka && to.length !== end) throw new MalformedMessage('a Snappy block does not match its declared length');
   };
   if (!FRAMED.equals(bytes.subarray(0, FRAMED.length))) read(bytes);
@@ -46,24 +46,31 @@ export function frameSnappy(bytes: Uint8Array): Uint8Array {
   return Buffer.concat(to.finish());
 }
 
-function readBlock(from: ByteReader, to: DecompressedBytes): void {
-  while (from.left > 0) {
-    const tag = from.uint8();
-    const length = (tag >> 2) + 1;
+/** A read beyond the end of the block throws a `RangeError`, which `decompress` reports as damage. */
+function readBlock(block: DataView, to: DecompressedBytes): void {
+  for (let at = 0; at < block.byteLength;) {
+    const tag = block.getUint8(at++);
+    let length = (tag >> 2) + 1;
     switch (tag & 3) {
       case 0:
-        to.append(
-          from.bytes(length <= LONGEST_SHORT_LITERAL ? length : from.littleEndian(length - LONGEST_SHORT_LITERAL) + 1),
-        );
+        if (length > LONGEST_SHORT_LITERAL) {
+          const lengthBytes = length - LONGEST_SHORT_LITERAL;
+          length = 1;
+          for (let index = 0; index < lengthBytes; index += 1) length += block.getUint8(at++) * 256 ** index;
+        }
+        to.append(block, at, length);
+        at += length;
         break;
       case 1:
-        to.repeat(((tag >> 5) << 8) + from.uint8(), ((tag >> 2) & 7) + 4);
+        to.repeat(((tag >> 5) << 8) + block.getUint8(at++), ((tag >> 2) & 7) + 4);
         break;
       case 2:
-        to.repeat(from.littleEndian(2), length);
+        to.repeat(block.getUint16(at, true), length);
+        at += 2;
         break;
       default:
-        to.repeat(from.littleEndian(4), length);
+        to.repeat(block.getUint32(at, true), length);
+        at += 4;
     }
   }
 }

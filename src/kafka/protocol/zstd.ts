@@ -1,10 +1,6 @@
-/**
- * Reads and writes Zstandard frames. For each block, the decompression package moves as much memory as the frame's
- * window, up to 2 GiB. So the frame header is rewritten here, with a window no larger than the content.
- */
-import { Decompress } from 'fzstd';
+/** Reads and writes Zstandard frames. */
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import { DecompressedBytes, MAX_DECOMPRESSED_BYTES, ContentTooLarge } from './decompressed-bytes.js';
+import { decodeFrames } from './zstd-decoder.js';
 
 const MAGIC = 0xfd2fb528;
 const IS_SINGLE_SEGMENT = 0x20;
@@ -15,42 +11,36 @@ const MAX_BLOCK_BYTES = 128 * 1024;
 const RUN_LENGTH_BLOCK = 1;
 /** Frames whose first four bytes match this, except for the lowest four bits, have no content. */
 const SKIPPABLE = 0x184d2a50;
-/**
- * The memory that the largest allowed content moves when it uses full blocks. Many tiny blocks in a large window would
- * take hours.
- */
-const MAX_MOVED_BYTES = (MAX_DECOMPRESSED_BYTES / MAX_BLOCK_BYTES + 1) * MAX_DECOMPRESSED_BYTES;
 /** The descriptor of a window that holds one full block. */
 const WINDOW_OF_ONE_BLOCK = 7 << 3;
+/** The descriptor of a window of 64 MiB, which holds the largest content that is allowed. */
+const WINDOW_OF_ANY_CONTENT = 16 << 3;
 /** The library that Kafka uses refuses larger windows. */
 const KAFKA_MAX_WINDOW_BYTES = 2 ** 27;
-const RESERVED_FLAG = 0x08;
 
 interface Frame {
-  /** The frame with its rewritten header. */
-  readonly bytes: Uint8Array;
-  readonly movedBytes: number;
-  /** Null: the frame does not state it. */
-  readonly contentBytes: number | null;
-  readonly hasValidHeader: boolean;
+  readonly blocks: Uint8Array;
+  readonly blockCount: number;
 }
 
-/** `likeKafka`: also refuses headers that are wrong in fields which are not needed to read the data. */
+/**
+ * `likeKafka`: also refuses a frame that is wrong in fields which are not needed to read the data. A lenient broker may
+ * have stored such a frame, so other readers get its blocks under a plain header.
+ */
 export function decompressZstd(bytes: Uint8Array, likeKafka = false): Uint8Array {
   const from = new ByteReader(bytes);
-  const output = new DecompressedBytes();
-  let moved = 0;
+  const plain = new ByteWriter();
+  let blockCount = 0;
   while (from.left > 0) {
-    const frame = readFrame(from);
+    const frame = readFrame(from, likeKafka);
     if (frame === null) continue;
-    moved += frame.movedBytes;
-    if (moved > MAX_MOVED_BYTES) throw new ContentTooLarge('the compressed data has too many blocks');
-    const start = output.length;
-    new Decompress((part) => output.append(part)).push(frame.bytes, true);
-    const isRight = frame.hasValidHeader && (frame.contentBytes ?? output.length - start) === output.length - start;
-    if (likeKafka && !isRight) throw new MalformedMessage('a Zstandard frame has a wrong size, window or flag');
+    blockCount += frame.blockCount;
+    if (likeKafka) continue;
+    plain.littleEndian(MAGIC, 4);
+    plain.bytes(Uint8Array.of(0, WINDOW_OF_ANY_CONTENT));
+    plain.bytes(frame.blocks);
   }
-  return output.finish();
+  return decodeFrames(likeKafka ? bytes : Buffer.concat(plain.finish()), blockCount * MAX_BLOCK_BYTES);
 }
 
 /** Writes a frame whose blocks are not compressed. `bytes` must not be empty. */
@@ -74,8 +64,7 @@ export function readZstdMagic(from: ByteReader): boolean {
 }
 
 /** Returns the next frame, or null if it has no content. */
-function readFrame(from: ByteReader): Frame | null {
-  const start = from.rest().subarray(0, 4);
+function readFrame(from: ByteReader, likeKafka: boolean): Frame | null {
   if (!readZstdMagic(from)) {
     from.skip(from.littleEndian(4));
     return null;
@@ -83,25 +72,16 @@ function readFrame(from: ByteReader): Frame | null {
   const flags = from.uint8();
   if ((flags & DICTIONARY_ID) !== 0) throw new MalformedMessage('Zstandard with a dictionary is not supported');
   const isSingle = (flags & IS_SINGLE_SEGMENT) !== 0;
-  const askedBytes = isSingle ? Infinity : windowBytes(from.uint8());
-  const contentBytes = readContentSize(from.bytes(CONTENT_SIZE_BYTES[flags >> 6] || Number(isSingle)));
+  const askedBytes = isSingle ? 0 : windowBytes(from.uint8());
+  const sizeBytes = CONTENT_SIZE_BYTES[flags >> 6] || Number(isSingle);
+  if (likeKafka && sizeBytes === 0 && askedBytes > KAFKA_MAX_WINDOW_BYTES)
+    throw new MalformedMessage('the window of a Zstandard frame is too large');
+  from.skip(sizeBytes);
   const rest = from.rest();
-  const count = countBlocks(from);
-  if ((flags & HAS_CHECKSUM) !== 0) from.skip(4);
+  const blockCount = countBlocks(from);
   const blocks = rest.subarray(0, rest.length - from.left);
-  const neededBytes = Math.min(askedBytes, count * MAX_BLOCK_BYTES, MAX_DECOMPRESSED_BYTES);
-  let window = 0;
-  while (windowBytes(window) < neededBytes) window += 1;
-  const bytes = Buffer.concat([start, Uint8Array.of(flags & HAS_CHECKSUM, window), blocks]);
-  const hasValidHeader =
-    (flags & RESERVED_FLAG) === 0 && (contentBytes !== null || askedBytes <= KAFKA_MAX_WINDOW_BYTES);
-  return { bytes, movedBytes: count * windowBytes(window), contentBytes, hasValidHeader };
-}
-
-/** A field of two bytes counts from 256. */
-function readContentSize(field: Uint8Array): number | null {
-  if (field.length === 0) return null;
-  return field.reduceRight((size, byte) => 256 * size + byte, 0) + (field.length === 2 ? 256 : 0);
+  if ((flags & HAS_CHECKSUM) !== 0) from.skip(4);
+  return { blocks, blockCount };
 }
 
 /** The upper five bits are an exponent, and the others add eighths. */

@@ -10,9 +10,14 @@ import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.js';
 import { describeGroups, offsetFetch, syncGroup } from '../../../src/kafka/protocol/schemas/groups.js';
 import { produce } from '../../../src/kafka/protocol/schemas/records.js';
 import { findUnkeyed, repairMaxTimestamp } from '../../../src/kafka/protocol/stored-records.js';
+import { MalformedMessage } from '../../../src/kafka/protocol/bytes.js';
+import { decompress } from '../../../src/kafka/protocol/compression.js';
+import { ContentTooLarge, MAX_DECOMPRESSED_BYTES } from '../../../src/kafka/protocol/decompressed-bytes.js';
 import { decompressZstd } from '../../../src/kafka/protocol/zstd.js';
 
 const test = suite('limits of requests and batches');
+
+const LZ4 = 3;
 
 const read = (chunks: readonly Uint8Array[]): unknown => readRequest(Buffer.concat(chunks).subarray(4), APIS).message;
 const times = <T>(length: number, item: T): T[] => Array.from({ length }, () => item);
@@ -58,11 +63,44 @@ test('values that do not fit their field are written as the nearest that does', 
   assert.is(groups[0]?.length, 32_767);
 });
 
-test('Zstandard with many tiny blocks in a large window is refused, in any frame', () => {
+test('Zstandard with many tiny blocks in a large window is read, and too much content is refused', () => {
   const frame = (blocks: number): string => `28b52ffd0080${'08000061'.repeat(blocks - 1)}09000062`;
   const unpack = (hex: string): string => Buffer.from(decompressZstd(Buffer.from(hex, 'hex'))).toString();
   assert.is(unpack(`${frame(2)}502a4d1801000000ff${frame(3)}`), 'abaab');
-  assert.throws(() => unpack(frame(1) + frame(600)), /too many blocks/);
+  assert.is(unpack(frame(1) + frame(100_000)).length, 100_001);
+  const runs = (blocks: number): Buffer => Buffer.from(`28b52ffd0080${'02001061'.repeat(blocks - 1)}03001061`, 'hex');
+  assert.is(decompressZstd(runs(512)).length, MAX_DECOMPRESSED_BYTES);
+  assert.throws(
+    () => decompressZstd(runs(513)),
+    (error: unknown) => error instanceof ContentTooLarge,
+  );
+  assert.is(unpack(frame(2)), 'ab');
+});
+
+test('a Zstandard frame with a wrong checksum or size is refused like Kafka does, but stays readable', () => {
+  for (const hex of ['28b52ffd04380900006100000000', '28b52ffd200509000061']) {
+    const frame = Buffer.from(hex, 'hex');
+    assert.is(Buffer.from(decompressZstd(frame)).toString(), 'a');
+    assert.throws(() => decompressZstd(frame, true), /damaged/);
+  }
+});
+
+test('LZ4 repeats parts of any length and distance, and refuses a block that is cut off', () => {
+  const literal = Buffer.from(Array.from({ length: 200 }, (_, index) => index));
+  const frame = (block: number[]): Uint8Array =>
+    Uint8Array.of(0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82, block.length, 0, 0, 0, ...block, 0, 0, 0, 0);
+  for (let distance = 1; distance <= literal.length; distance += 1) {
+    for (const length of [19, 24, 25, 128, 129, 250]) {
+      const block = [0xff, literal.length - 15, ...literal, distance, 0, length - 19, 0x10, 7];
+      const repeated = Buffer.alloc(length, literal.subarray(-distance));
+      assert.ok(Buffer.concat([literal, repeated, Buffer.of(7)]).equals(decompress(LZ4, frame(block), true)));
+    }
+  }
+  for (const block of [[0x20, 1], [0x10, 1, 1], [0xf0], [0x1f, 1, 1, 0], [0x10, 1, 2, 0]])
+    assert.throws(
+      () => decompress(LZ4, frame(block)),
+      (error: unknown) => error instanceof MalformedMessage,
+    );
 });
 
 test('a missing or impossible maximum timestamp is computed from the records', () => {
