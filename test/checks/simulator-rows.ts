@@ -192,6 +192,8 @@ const FAILURES: Record<Check, Failure> = {
   liveness: knownBug,
   'equal query results': userMachine('state that only a query reads', 'simulation/user-checks'),
   upgrade: userMachine('a migrate that throws', 'definitions/simulated-upgrades'),
+  'unexpected error': userMachine('a TypeError in only some calls', 'definitions/simulate'),
+  'declared result': userMachine('a result whose JSON does not match', 'definitions/simulate'),
   assertion: knownBug,
   'invariant: a counter ends at 30': userMachine('an invariant that breaks is named'),
 };

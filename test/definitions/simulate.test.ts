@@ -116,16 +116,58 @@ test('a command that always throws gets a warning, and an operation that is no c
   assert.match(failure?.message ?? '', 'operations must return a call');
 });
 
-test('a TypeError in only some calls gets a warning with its line', async () => {
+test('a TypeError in only some calls fails with its line, its calls and the way to refuse a call', () => {
   const commands = { pad: (_: object, text: unknown) => (text as string).padEnd(2) };
   const stateMachine = defineStateMachine({ name: 'pad', state: () => ({}), commands });
-  const warnings = await warningsOf(() =>
-    simulate({ ...short, stateMachine, operations: (random, calls) => calls.pad(random.pick(['a', null])) }),
+  const { failure } = simulate({
+    ...short,
+    stateMachine,
+    operations: (random, calls) => calls.pad(random.pick(['a', null])),
+  });
+  assert.is(failure?.check, 'unexpected error');
+  assert.match(failure?.message ?? '', /pad\(null\) has thrown TypeError: .*\n.*simulate\.test[^]*ordinary Error/);
+  assert.equal(
+    failure?.calls?.map(({ args }) => args),
+    [[null]],
   );
-  assert.match(warnings.join(), /^A simulated call of pad\(\) has thrown TypeError: .*\n.*simulate\.test/);
 });
 
-test("the engine's own RangeError gets a warning, and one that is thrown on purpose does not", async () => {
+test('a bug in a query fails with the commands that lead to it, and these calls fail again', () => {
+  const stateMachine = defineStateMachine({
+    name: 'shelf',
+    state: () => ({ titles: ['a', 'b'] }),
+    args: { take: {}, look: {}, first: {} },
+    commands: { take: ({ titles }) => titles.pop(), look: ({ titles }) => titles.length },
+    queries: { first: ({ titles }) => (titles[0] as string).length },
+  });
+  const { failure } = simulate({ stateMachine, seeds: 3 });
+  const calls = failure?.calls ?? [];
+  assert.equal(
+    calls.map(({ command, query }) => command ?? query),
+    ['take', 'take', 'first'],
+  );
+  assert.is(simulate({ stateMachine, calls }).failure?.message.split('\n')[0], failure?.message.split('\n')[0]);
+  assert.is(simulate({ stateMachine, calls: calls.slice(1) }).failure, undefined);
+});
+
+test('a bug of the previous version, which cannot be changed, fails nothing', () => {
+  const common = { name: 'sum', state: () => ({ sum: 0 }), args: { add: { amount: z.int() } } };
+  const previous = defineStateMachine({ ...common, commands: { add: (_, amount: number) => amount.toFixed(101) } });
+  const stateMachine = defineStateMachine({
+    ...common,
+    version: 2,
+    previous,
+    commands: { add: (state, amount: number) => (state.sum += amount) },
+  });
+  assert.is(simulate({ stateMachine, fromPrevious: true, seeds: 1, nodes: 1 }).failure, undefined);
+});
+
+test('the errors of JavaScript, Node, Conclave and assertions fail, and those that the user constructs do not', async () => {
+  class WrongAmount extends TypeError {}
+  const constant = new RangeError('too much');
+  const raise = (error: Error): never => {
+    throw error;
+  };
   const recurse = (): number => recurse() + 1;
   const throwers = {
     date: () => new Date(Number.NaN).toISOString(),
@@ -136,21 +178,28 @@ test("the engine's own RangeError gets a warning, and one that is thrown on purp
     divide: () => 1n / 0n,
     power: () => 2n ** -1n,
     recurse,
-    refuse() {
-      throw new RangeError('Invalid amount');
-    },
+    url: () => new URL('nowhere').href,
+    unreplicable: () => () => 1,
+    misspelt: () => raise(new ReferenceError('liters is not defined')),
+    uvu: () => assert.is(1, 2),
+    jest: () => raise(Object.assign(new Error('expected 1'), { matcherResult: {} })),
   };
-  const stateMachine = defineStateMachine({ name: 'ranges', state: () => ({}), commands: throwers });
-  const calls = Object.keys(throwers).map((command) => ({ command }));
-  const warnings = await warningsOf(() => simulate({ stateMachine, calls }));
-  warnings.splice(0, 2); // Nothing checks these calls, and they throw.
-  assert.equal(
-    warnings.map((warning) => /^A simulated call of (\w+)\(\) has thrown RangeError/.exec(warning)?.[1]),
-    Object.keys(throwers).slice(0, -1),
-  );
+  const refusers = {
+    plain: () => raise(new Error('refused')),
+    type: () => raise(new TypeError("Cannot read properties of undefined (reading 'a')")),
+    range: () => raise(new RangeError('Invalid amount')),
+    withoutNew: () => raise(TypeError('refused')),
+    subclass: () => raise(new WrongAmount('refused')),
+    constant: () => raise(constant),
+  };
+  const commands = { ...throwers, ...refusers };
+  const stateMachine = defineStateMachine({ name: 'errors', state: () => ({}), commands });
+  const isFailed = (command: string): boolean =>
+    simulate({ stateMachine, calls: [{ command }] }).failure?.check === 'unexpected error';
+  await warningsOf(() => assert.equal(Object.keys(commands).filter(isFailed), Object.keys(throwers)));
 });
 
-test("a user's own RangeError gets no warning, even with the words of the engine", async () => {
+test("a user's own RangeError passes, even with the words of the engine", async () => {
   const refuse = (_: object, message: string): void => {
     if (message !== 'valid') throw new RangeError(message);
   };
@@ -168,30 +217,39 @@ test("a user's own RangeError gets no warning, even with the words of the engine
     queries: { read: refuse },
   });
   const warnings = await warningsOf(() => {
-    assert.ok((simulate({ stateMachine, seeds: 1, nodes: 1 }).commands?.['add']?.throws ?? 0) > 0);
+    const { commands, failure } = simulate({ stateMachine, seeds: 1, nodes: 1 });
+    assert.is(failure, undefined);
+    assert.ok((commands?.['add']?.throws ?? 0) > 0);
   });
   assert.equal(warnings, []);
 });
 
-test('a condition that returns a string or an array gets a warning', async () => {
-  const conditions = { reason: () => 'overdrawn', offenders: () => [], fine: () => 1 } as never;
+test('only true satisfies a condition', () => {
   const calls = [{ command: 'note', args: [1] }];
-  const warnings = await warningsOf(() => {
-    simulate({ stateMachine: bank, calls, invariants: conditions, postconditions: conditions });
-    simulate({ ...short, stateMachine: () => bank(), operations: () => Uint8Array.of(1, 2), invariants: conditions });
-  });
-  assert.equal(
-    warnings.flatMap(
-      (warning) => /^The (.*) has returned an? (\w+), which counts as true/.exec(warning)?.slice(1).join() ?? [],
-    ),
-    ['invariant', 'postcondition', 'invariant'].flatMap((kind) => [
-      `${kind} "reason",string`,
-      `${kind} "offenders",array`,
-    ]),
-  );
+  const bytes = { ...short, stateMachine: () => bank(), operations: () => Uint8Array.of(1, 2) };
+  for (const result of ['overdrawn', [], ['ann'], 1, {}, Promise.resolve(true)]) {
+    const conditions = { wrong: () => result } as never;
+    const reports = [
+      simulate({ stateMachine: bank, calls, invariants: conditions }),
+      simulate({ stateMachine: bank, calls, postconditions: conditions }),
+      simulate({ ...bytes, invariants: conditions }),
+    ];
+    for (const { failure } of reports)
+      assert.match(failure?.message ?? '', /wrong: does not hold: it returned .*return true/);
+  }
 });
 
-test("a result whose JSON does not match the definition's results gets one warning", async () => {
+test('conditions in which one could be overlooked are refused', () => {
+  for (const option of ['invariants', 'postconditions']) {
+    for (const given of [new Set([() => false]), true, { holds: true }])
+      assert.throws(
+        () => simulate({ stateMachine: bank, calls: [], [option]: given }),
+        /must be an object of functions/,
+      );
+  }
+});
+
+test("a result whose JSON does not match the definition's results fails", () => {
   const stateMachine = defineStateMachine({
     name: 'clock',
     state: () => ({}),
@@ -199,18 +257,20 @@ test("a result whose JSON does not match the definition's results gets one warni
     commands: { right: () => new Date(0), wrong: () => new Date(0) },
     queries: { missing: () => undefined },
   });
-  const warnings = await warningsOf(() =>
-    simulate({
-      ...short,
-      stateMachine,
-      operations: (random, calls) => calls[random.pick(['right', 'wrong'] as const)](),
-      queries: (_, calls) => calls.missing(),
-    }),
-  );
-  assert.match(
-    warnings.sort().join('\n'),
-    /^The call missing\(\) returns undefined, .*results\.missing: .*null.*\nThe call wrong\(\) returns 1970.*results\.wrong: .*$/,
-  );
+  const options = { ...short, stateMachine };
+  const ofCommand = simulate({
+    ...options,
+    operations: (random, calls) => calls[random.pick(['right', 'wrong'] as const)](),
+  }).failure;
+  const ofQuery = simulate({
+    ...options,
+    operations: (_, calls) => calls.right(),
+    queries: (_, calls) => calls.missing(),
+  }).failure;
+  assert.equal([ofCommand?.check, ofQuery?.check], ['declared result', 'declared result']);
+  assert.match(ofCommand?.message ?? '', /wrong\(\) returns 1970.*results\.wrong: /);
+  assert.match(ofQuery?.message ?? '', /missing\(\) returns undefined, .*results\.missing: .*null/);
+  assert.equal([ofCommand?.calls?.length, ofQuery?.calls?.length], [1, 1]);
 });
 
 const tickets = defineStateMachine({
@@ -284,11 +344,11 @@ test('leases expire with maxClockStepMs, and without it a warning says how much 
   assert.throws(() => simulate({ ...options, maxClockStepMs: -1 }), /maxClockStepMs must be an integer/);
 });
 
-test('a failed assertion in a command gets a warning with its line', async () => {
+test('a failed assertion in a command fails with its line', () => {
   const operations: typeof ofTickets.operations = (random, calls, state) =>
     random.chance(0.3) ? calls.check() : ofTickets.operations(random, calls, state);
-  const warnings = await warningsOf(() => simulate({ ...ofTickets, operations, maxClockStepMs: 0 }));
-  assert.match(warnings.join(), /call of check\(\) has thrown AssertionError: a ticket was closed\n.*simulate\.test/);
+  const { failure } = simulate({ ...ofTickets, operations, maxClockStepMs: 0 });
+  assert.match(failure?.message ?? '', /check\(\) has thrown AssertionError: a ticket was closed\n.*simulate\.test/);
 });
 
 test('a failed invariant shows only the calls that break it, also if it throws', () => {
@@ -400,12 +460,12 @@ test('a postcondition that throws, returns nothing or is no function does not pa
   assert.throws(() => simulate(ofBytes as never), /postconditions need a stateMachine from defineStateMachine/);
 });
 
-test('the warning of a failed assertion has its seed and the fewest calls', async () => {
+test('a failed assertion has its seed and the fewest calls', () => {
   const operations: typeof ofQueue.operations = (random, calls, state) =>
     random.chance(0.2) ? calls.checkAlone('dee') : ofQueue.operations(random, calls, state);
-  const [warning = ''] = await warningsOf(() => simulate({ ...ofQueue, operations, from: 3 }));
-  assert.match(warning, /\nIt happened with seed 3\. [^]*checkAlone\('dee'\) throws 'dee is one of 2'/);
-  assert.equal(callsIn(warning), ['join', 'join', 'checkAlone']);
+  const message = simulate({ ...ofQueue, operations, from: 3 }).failure?.message ?? '';
+  assert.match(message, /\nIt happened with seed 3\. [^]*checkAlone\('dee'\) throws 'dee is one of 2'/);
+  assert.equal(callsIn(message), ['join', 'join', 'checkAlone']);
 });
 
 test('a simulation gives the warnings that a cluster would give, once each', async () => {

@@ -173,11 +173,10 @@ test('given calls run alone with their index and time, and need no args', async 
   );
 });
 
-test('a given call that its args refuse does not run, and gets a warning', async () => {
+test('a given call that its args refuse throws', () => {
   const calls = [{ command: 'tip', args: [-1] }];
   const run = () => simulate({ stateMachine: till, invariants: { positive: ({ total }) => total >= 0 }, calls });
-  const warnings = await warningsOf(() => assert.is(run().failure, undefined));
-  assert.match(warnings.join(), /^calls\[0\] does not run.*amount is invalid/);
+  assert.throws(run, /calls\[0\]: .*amount is invalid.*callsSource/);
 });
 
 test('given calls that check nothing, or that throw before their last one, get a warning', async () => {

@@ -119,14 +119,13 @@ test('a name is refused if a version lacks it, or if no arguments suit both', ()
   refuses({}, /stableQueries needs a stateMachine from/, { stateMachine: () => bank(), fromPrevious: undefined });
 });
 
-test('wrong queries of a kept switch are refused, and one that its args refuse gets a warning', async () => {
+test('wrong queries of a kept switch are refused, also by their args', () => {
   const run = (queries: unknown) => simulate({ stateMachine: bank, calls: [{ ...SWITCH, queries }] } as never);
   assert.throws(() => run(['balance']), /calls\[0\]: queries must be an array of objects/);
-  assert.throws(() => run([{ query: 'balance', args: 'a' }]), /queries must be an array of objects/);
+  assert.throws(() => run([{ query: 'balance', args: 'a' }]), /A query needs a name and an array of args/);
   assert.throws(() => run([{ query: 'total' }]), /calls\[0\]: Unknown query "total"/);
   assert.throws(() => run([{ query: 'all', arguments: [] }]), /Unknown field "arguments"/);
-  const warnings = await warningsOf(() => run([{ query: 'balance', args: [1] }]));
-  assert.match(warnings.join(), /^calls\[0\]\.queries\[0\] does not run/);
+  assert.throws(() => run([{ query: 'balance', args: [1] }]), /calls\[0\]: .*Correct the call/);
 });
 
 test.run();

@@ -130,27 +130,28 @@ for (const [slip, options] of Object.entries(BROKEN))
 test('an invariant sees the state after each operation of a batch', () => {
   const seen = new Set<number>();
   assert.is(
-    failureWith({ seeds: 1, nodes: 1, invariants: { notes: ({ state }: Total) => seen.add(state.total) } }),
+    failureWith({ seeds: 1, nodes: 1, invariants: { notes: ({ state }: Total) => seen.add(state.total).size > 0 } }),
     undefined,
   );
   assert.is(seen.add(0).size, Math.max(...seen) + 1);
 });
 
-test('a correct machine passes without a warning, also with an async invariant that awaits nothing', async () => {
-  const invariants = { holds: () => Promise.resolve(true) };
+test('a correct machine passes without a warning', async () => {
+  const invariants = { holds: () => true };
   assert.equal(await warningsOf(() => assert.is(failureWith({ invariants }), undefined)), []);
 });
 
-test('a failure does not hide the warning that explains it', async () => {
-  const warnings = await warningsOf(() => assert.ok(failureWith({ operations: () => undefined })));
-  assert.match(warnings.join(), '"operations" has returned a value that is not bytes');
+test('an operation that is not bytes fails', () => {
+  for (const operation of [undefined, ['add', 1], Promise.resolve(Uint8Array.of(1))])
+    assert.match(
+      failureWith({ operations: () => operation })?.message ?? '',
+      '"operations" has returned a value that is not bytes',
+    );
 });
 
 const WITHOUT_EFFECT: [warning: string, options: object, changes?: object][] = [
   ['"queries" has no effect', { queries: () => Buffer.of(1) }, { query: undefined }],
   ['Every query has failed', {}, { query: (): unknown => JSON.parse('') }],
-  ['"operations" has returned a value that is not bytes', { operations: () => ['add', 1] }],
-  ['"invariants" contains no invariant', { invariants: new Set([isEmpty]) }],
   ['apply() calls setImmediate()', {}, { apply: () => clearImmediate(setImmediate(() => undefined)) }],
 ];
 for (const [warning, options, changes = {}] of WITHOUT_EFFECT)

@@ -95,7 +95,7 @@ export const INVARIANTS = [
 
 export type Invariant = (typeof INVARIANTS)[number];
 /**
- * `assertion`: an assertion in the tested code failed. `equal query results` and `upgrade` apply only to a user's state
+ * `assertion`: an assertion in the tested code failed. The next four apply only to a user's state
  * machine. `invariant: …` and `postcondition: …`: checks that a user added.
  */
 export type Check =
@@ -103,6 +103,8 @@ export type Check =
   | 'assertion'
   | 'equal query results'
   | 'upgrade'
+  | 'unexpected error'
+  | 'declared result'
   | `${'invariant' | 'postcondition'}: ${string}`;
 export type CheckCounts = Record<Invariant, number>;
 

@@ -62,7 +62,8 @@ export function explainCalls(
 ): ExplainedFailure {
   const calls = workload.callsOfRun();
   const { list, state } = describeBreakingCalls(calls, workload.createReplica);
-  const text = afterFirstLine(message, origin + list);
+  // The stack frames of an error stay beside its message.
+  const text = check === 'unexpected error' ? `${message}\n${origin}${list}` : afterFirstLine(message, origin + list);
   return { message: USER_CHECK.test(check) ? text : `${text}\n${state}`, calls, callsSource: toSource(calls) };
 }
 

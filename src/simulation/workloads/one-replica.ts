@@ -3,7 +3,7 @@ import { createRandom, type Random } from '../../base/random/random.js';
 import { describeFailure, type SimulationFailure } from '../checks/violation.js';
 import { digestValue } from '../digest.js';
 import { isRefused } from './refused-calls.js';
-import { decodeCall, describeCall, toEntry, type CommandCall, type SimulatedCall } from './user-calls.js';
+import { decodeCall, describeCall, toEntry, type HandlerCall, type SimulatedCall } from './user-calls.js';
 import type { DefinitionWorkload } from './user-definition.js';
 
 /** Each sequence starts from the initial state, with other values. A small state is also cheap to check. */
@@ -49,9 +49,10 @@ export function runCalls(
     for (const call of earlier) logCall(log, call);
     const machine = workload.createMachine({}, earlier);
     machine.restored();
-    for (const call of calls.slice(start) as CommandCall[]) {
+    for (const call of calls.slice(start) as HandlerCall[]) {
       logCall(log, call);
-      machine.hosted.apply(toEntry(call), { index: call.index, term: 1 });
+      if (call.query !== undefined) machine.hosted.query(toEntry(call));
+      else machine.hosted.apply(toEntry(call), { index: call.index, term: 1 });
     }
   });
 }

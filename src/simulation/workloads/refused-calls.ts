@@ -19,6 +19,6 @@ export function unlessRefused(call: Uint8Array, definition: ArgumentOptions, out
   if (refusal === null) return call;
   const failure = { name: 'InvalidArgument', message: refusal.message };
   outcomes.count(name, failure);
-  outcomes.note(name, failure, () => ({ frames: '', explain: () => '' }));
+  outcomes.note(name, failure);
   return new Uint8Array(NO_CALL);
 }

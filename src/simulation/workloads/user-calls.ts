@@ -1,13 +1,22 @@
 /** A definition's simulated calls as data, and as text. */
 import { inspect } from 'node:util';
 import { uneval } from 'devalue';
-import { decodeRecord, decodeValue, encodeCall, type Outcome } from '../../definitions/format.js';
+import { userFramesOf } from '../../base/errors/user-frames.js';
+import { decodeRecord, decodeValue, encodeCall, type Failure, type Outcome } from '../../definitions/format.js';
 
-/** A command with its `this.index` and `this.now`, or the switch to another version. */
+/** A command with its `this.index` and `this.now`, a query, or the switch to another version. */
 export type SimulatedCall = { readonly index: number; readonly now: number } & (
   | {
       readonly command: string;
       readonly args: readonly unknown[];
+      readonly query?: undefined;
+      readonly upgrade?: undefined;
+      readonly queries?: undefined;
+    }
+  | {
+      readonly query: string;
+      readonly args: readonly unknown[];
+      readonly command?: undefined;
       readonly upgrade?: undefined;
       readonly queries?: undefined;
     }
@@ -16,11 +25,13 @@ export type SimulatedCall = { readonly index: number; readonly now: number } & (
       /** They must have equal results just before and after the switch. */
       readonly queries?: readonly { readonly query: string; readonly args: readonly unknown[] }[];
       readonly command?: undefined;
+      readonly query?: undefined;
       readonly args?: undefined;
     }
 );
 
 export type CommandCall = Extract<SimulatedCall, { command: string }>;
+export type HandlerCall = Exclude<SimulatedCall, { upgrade: object }>;
 export type QueryCall = NonNullable<SimulatedCall['queries']>[number];
 
 const BRIEFLY = { depth: 4, maxArrayLength: 20, maxStringLength: 100 };
@@ -33,8 +44,8 @@ export function decodeCall(entry: Uint8Array, index: number): CommandCall {
   return { command: String(command), args, index, now };
 }
 
-export function toEntry({ command, args, now }: CommandCall): Uint8Array {
-  return encodeCall(command, args, now);
+export function toEntry({ command, query, args, now }: HandlerCall): Uint8Array {
+  return encodeCall(command ?? query, args, now);
 }
 
 /** A JavaScript expression with one call on each line. Unlike JSON, it keeps dates, Maps, bytes and bigints. */
@@ -46,14 +57,20 @@ export function toSource(calls: readonly SimulatedCall[]): string {
   return `[\n${lines.map((line) => `  ${line},\n`).join('')}]`;
 }
 
-export function describeCall({ command, args, upgrade }: SimulatedCall): string {
+export function describeCall({ command, query, args, upgrade }: SimulatedCall): string {
   if (upgrade !== undefined) return `the upgrade from version ${upgrade.from} to ${upgrade.to}`;
-  return `${command}(${args.map((each) => inspect(each, IN_ONE_LINE)).join(', ')})`;
+  return `${command ?? query}(${args.map((each) => inspect(each, IN_ONE_LINE)).join(', ')})`;
 }
 
 export function describeOutcome(outcome: Outcome): string {
   if (typeof outcome !== 'string') return `throws ${inspect(outcome.message, IN_ONE_LINE)}`;
   return `returns ${inspect(decodeValue(outcome), IN_ONE_LINE)}`;
+}
+
+/** With the user's stack frames, one on each line. */
+export function describeError({ name, message, frames = '' }: Failure): string {
+  const site = Object.assign(new Error(), { stack: `\n${frames}` });
+  return [`${name}: ${message}`, ...userFramesOf(site)].join('\n');
 }
 
 /** Query results are compared, and stacks may differ. */

@@ -42,20 +42,6 @@ export function withFixedInputs<Result>(work: () => Result): Result {
   );
 }
 
-/** Whether `work` calls `RangeError` with this message. V8's own errors do not go through that global. */
-export function constructsRangeError(message: string, work: () => void): boolean {
-  const messages: unknown[] = [];
-  const watched: RangeErrorConstructor = new Proxy(RangeError, {
-    apply: (target, _, given) => Reflect.construct(watched, given, target) as unknown,
-    construct(target, given, made) {
-      messages.push(given[0]);
-      return Reflect.construct(target, given, made) as RangeError;
-    },
-  });
-  withReplaced(globalThis, { RangeError: watched }, work);
-  return messages.includes(message);
-}
-
 /** Runs `work` while some properties of `target` are replaced. */
 export function withReplaced<Result>(target: object, replacements: object, work: () => Result): Result {
   const originals = Object.keys(replacements).map((name): [string, unknown] => [name, Reflect.get(target, name)]);

@@ -42,21 +42,16 @@ export interface UserOptions<Machine extends StateMachine> {
   readonly compareSnapshots?: boolean;
 }
 
-export type Warn = (message: string) => void;
-
-/** Calls `operations` or `queries`. A string is sent as UTF-8, and any other wrong value gets a warning. */
-export function readGenerator(
-  option: string,
-  generate: (random: Draw) => unknown,
-  warn: Warn,
-): (random: Random) => Uint8Array {
+/** Calls `operations` or `queries`. A string is sent as UTF-8, and any other wrong value throws. */
+export function readGenerator(option: string, generate: (random: Draw) => unknown): (random: Random) => Uint8Array {
   return (random) => {
     const value = generate(drawsOf(random));
     try {
       return typeof value === 'string' ? new TextEncoder().encode(value) : toBytes(value);
     } catch {
-      warn(`The function "${option}" has returned a value that is not bytes. Return a Uint8Array, and not a promise.`);
-      return value as Uint8Array;
+      throw invalid(
+        `The function "${option}" has returned a value that is not bytes. Return a Uint8Array, and not a promise.`,
+      );
     }
   };
 }
@@ -76,34 +71,36 @@ export function drawsOf(random: Random): Draw {
 type Invariant<Subject = StateMachine> = (subject: Subject) => unknown;
 
 /** Returns a function that throws a `Violation` for the first invariant that does not hold. */
-export function readInvariants(given: unknown, warn: Warn): (machine: StateMachine) => void {
-  const invariants = listInvariants(given);
-  if (invariants.length === 0 && inspect(given) !== '{}')
-    warn('The option "invariants" contains no invariant. Pass an object of functions, by name.');
+export function readInvariants(given: unknown): (machine: StateMachine) => void {
+  const invariants = listConditions('invariants', given);
   return (machine) => {
     for (const [name, invariant] of invariants) {
-      const problem = problemOf(`invariant "${name}"`, invariant(machine), warn);
+      const problem = problemOf(invariant(machine));
       if (problem !== null) throw new Violation(`invariant: ${name}`, problem);
     }
   };
 }
 
-export function listInvariants<Subject>(given: unknown): [name: string, invariant: Invariant<Subject>][] {
+/** Throws `InvalidArgument` for a value in which a condition could be overlooked, such as a Set. */
+export function listConditions<Subject>(
+  option: string,
+  given: unknown = {},
+): [name: string, holds: Invariant<Subject>][] {
   if (typeof given === 'function') return [[given.name, given as Invariant<Subject>]];
-  return (isMap(given) ? [...given] : Object.entries(given as object)) as [string, Invariant<Subject>][];
+  const entries = isMap(given) ? [...given] : Object.entries(given ?? {});
+  const isComplete = isMap(given) || Array.isArray(given) || inspect(given ?? {}) === '{}' || entries.length > 0;
+  if (!isComplete || entries.some(([, holds]) => typeof holds !== 'function'))
+    throw invalid(`${option} must be an object of functions, by name.`);
+  return entries as [string, Invariant<Subject>][];
 }
 
-/** Null if the result of a user's condition means that it holds. */
-export function problemOf(condition: string, result: unknown, warn: Warn): string | null {
-  if (Array.isArray(result) || (typeof result === 'string' && result !== ''))
-    warn(
-      `The ${condition} has returned ${Array.isArray(result) ? 'an array' : 'a string'}, which counts as true. ` +
-        'Return true if it holds, and false otherwise.',
-    );
-  if (result === undefined) return 'does not hold: it returned nothing, but must return true';
-  if (!isPromise(result)) return result ? null : 'does not hold';
-  result.catch(() => undefined);
-  // An async function that awaits nothing has settled when it returns. Only `inspect` shows that without waiting.
-  const isTrue = /^Promise \{\s+true\b/.test(inspect(result, { colors: false }));
-  return isTrue ? null : 'does not hold, or awaits something, which the simulator cannot wait for';
+/** Null if a user's condition holds. Only `true` counts, since a list of offenders is truthy too. */
+export function problemOf(result: unknown): string | null {
+  if (typeof result === 'boolean') return result ? null : 'does not hold';
+  if (isPromise(result)) {
+    result.catch(() => undefined);
+    return 'does not hold: it returned a promise, but must be synchronous and return true';
+  }
+  const shown = result === undefined ? 'nothing' : inspect(result, { breakLength: Infinity, maxArrayLength: 20 });
+  return `does not hold: it returned ${shown}, but must return true`;
 }

@@ -1,10 +1,9 @@
 /** A definition's postconditions: conditions on one committed call, with the states before and after it. */
-import { invalid } from '../../base/errors/errors.js';
 import type { ArgumentsOf, Replica } from '../../definitions/definition.js';
 import { decodeValue, type Failure, type Outcome } from '../../definitions/format.js';
 import { describeFailure, Violation } from '../checks/violation.js';
 import { decodeCall, describeCall, describeOutcome, describeState } from './user-calls.js';
-import { listInvariants, problemOf, type Warn } from './user-options.js';
+import { listConditions, problemOf } from './user-options.js';
 
 /** What a command has thrown, as an `Error` with its name, message, code and other fields. */
 type CommandError = Error & { readonly code?: string | number; readonly [field: string]: unknown };
@@ -36,15 +35,10 @@ type Verdict = (outcome: Outcome) => Violation | null;
 
 export class Postconditions {
   readonly #conditions: readonly (readonly [name: string, holds: (call: object) => unknown])[];
-  readonly #warn: Warn;
 
   /** Throws `InvalidArgument`. */
-  constructor(given: unknown, warn: Warn) {
-    this.#warn = warn;
-    this.#conditions = listInvariants<object>(given);
-    const isList = typeof given === 'object' || typeof given === 'function';
-    if (!isList || this.#conditions.some(([, holds]) => typeof holds !== 'function'))
-      throw invalid('postconditions must be an object of functions, by name.');
+  constructor(given: unknown) {
+    this.#conditions = listConditions<object>('postconditions', given);
   }
 
   /** Call it before the replica applies the call. Each postcondition gets copies of its own, which it may change. */
@@ -55,7 +49,7 @@ export class Postconditions {
     return (outcome) => {
       for (const { name, holds, before } of checks) {
         const call = { ...decodeCall(entry, index), before, after: replica.state(), ...decodeOutcome(outcome) };
-        const problem = problemOfCall(name, () => holds(call), this.#warn);
+        const problem = problemOfCall(() => holds(call));
         if (problem === null) continue;
         const facts = [
           `The call ${describeCall(decodeCall(entry, index))} ${describeOutcome(outcome)}, at now ${call.now}.`,
@@ -69,9 +63,9 @@ export class Postconditions {
   }
 }
 
-function problemOfCall(name: string, holds: () => unknown, warn: Warn): string | null {
+function problemOfCall(holds: () => unknown): string | null {
   try {
-    return problemOf(`postcondition "${name}"`, holds(), warn);
+    return problemOf(holds());
   } catch (error) {
     return `has thrown ${describeFailure(error).message}`;
   }

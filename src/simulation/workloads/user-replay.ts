@@ -8,7 +8,7 @@ import { BuiltInQuery, encodeCall, type Outcome } from '../../definitions/format
 import type { DefinedReplica } from '../../definitions/replica.js';
 import { Violation } from '../checks/violation.js';
 import { compareAcrossSwitch } from './user-stable-queries.js';
-import { toEntry, type CommandCall, type SimulatedCall } from './user-calls.js';
+import { toEntry, type HandlerCall, type SimulatedCall } from './user-calls.js';
 import { createSkewedDate, withReplaced } from './user-globals.js';
 
 /** Creates a replica in the initial state of a version. Default: the newest. */
@@ -40,7 +40,8 @@ export function replay(createReplica: CreateReplica, calls: readonly SimulatedCa
   });
 }
 
-export function applyCall(replica: Replica<object>, call: CommandCall): Outcome {
+export function applyCall(replica: Replica<object>, call: HandlerCall): Outcome {
+  if (call.query !== undefined) return replica.query(toEntry(call)) as Outcome;
   return replica.apply(toEntry(call), { index: call.index, term: 1 }) as Outcome;
 }
 

@@ -33,13 +33,12 @@ export class UserWorkload<Machine extends StateMachine> implements Workload {
 
   constructor(options: UserOptions<Machine>) {
     const { operations, queries = () => new Uint8Array(0), invariants = {} } = options;
-    const warn = (message: string): void => void this.#warnings.add(message);
     this.#options = options;
-    this.operation = readGenerator('operations', operations, warn);
-    this.#drawQuery = readGenerator('queries', queries, warn);
-    this.#checkInvariants = readInvariants(invariants, warn);
+    this.operation = readGenerator('operations', operations);
+    this.#drawQuery = readGenerator('queries', queries);
+    this.#checkInvariants = readInvariants(invariants);
     this.#timers = watchTimers((name) =>
-      warn(
+      this.#warnings.add(
         `The state machine's apply() calls ${name}(), whose effect the simulator cannot check. ` +
           'A timer that changes the state makes the nodes differ, so put the time into the operations instead.',
       ),

@@ -1,0 +1,60 @@
+/** Tells an error that shows a bug from one with which a user's handler refuses a call. */
+import { userFramesOf } from '../../base/errors/user-frames.js';
+import { isObject } from '../../base/input/objects.js';
+import type { Failure } from '../../definitions/format.js';
+import { withReplaced } from './user-globals.js';
+
+/** The assertions are those of Node, Chai and Vitest, and of uvu. */
+const ALWAYS_BUGS = new Set(['ReferenceError', 'AssertionError', 'Assertion']);
+
+export class UnexpectedErrors {
+  /** What the latest handler has thrown. Undefined if it has returned, although Conclave may then refuse its result. */
+  #thrown: unknown;
+  /** By name and stack frames: whether the user's code constructs the error at that place. */
+  readonly #isOwn = new Map<string, boolean>();
+
+  /** Every handler must run through this. */
+  watch<Result>(handler: () => Result): Result {
+    this.#thrown = undefined;
+    try {
+      return handler();
+    } catch (error) {
+      this.#thrown = error;
+      throw error;
+    }
+  }
+
+  /** Call it right after the failed call. `repeat` makes that call again, without an effect on the run. */
+  isBug({ name, frames = '' }: Failure, repeat: () => void): boolean {
+    const thrown = this.#thrown;
+    // The failed assertions of Jest are named Error.
+    if (ALWAYS_BUGS.has(name) || (isObject(thrown) && 'matcherResult' in thrown)) return true;
+    if (name !== 'TypeError' && name !== 'RangeError') return false;
+    if (!isObject(thrown)) return true;
+    // A user's subclass inherits the name.
+    if (thrown.constructor.name !== name) return false;
+    const key = `${name} ${frames || String(thrown['message'])}`;
+    const isOwn = this.#isOwn.get(key) ?? this.#isConstructedByUser(name, thrown, repeat);
+    this.#isOwn.set(key, isOwn);
+    return !isOwn;
+  }
+
+  /** The errors of V8 and Node do not go through the global constructor, and Conclave calls it from its own frames. */
+  #isConstructedByUser(name: 'TypeError' | 'RangeError', thrown: object, repeat: () => void): boolean {
+    // An error that is thrown twice was made in advance, such as a constant of the module.
+    const own = new Set<unknown>([thrown]);
+    const noted = (error: object, trap: (...given: never[]) => unknown): object => {
+      const site = { stack: '' };
+      Error.captureStackTrace(site, trap);
+      if (userFramesOf(Object.assign(new Error(), site)).includes(site.stack.split('\n')[1] ?? '')) own.add(error);
+      return error;
+    };
+    const Original = globalThis[name];
+    const construct = (_: unknown, given: unknown[]): object =>
+      noted(Reflect.construct(Original, given) as object, construct);
+    const apply = (_: unknown, __: unknown, given: unknown[]): object =>
+      noted(Reflect.construct(Original, given) as object, apply);
+    withReplaced(globalThis, { [name]: new Proxy(Original, { construct, apply }) }, repeat);
+    return own.has(this.#thrown);
+  }
+}
