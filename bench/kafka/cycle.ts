@@ -37,8 +37,8 @@ export async function measureCycle(settings: Settings): Promise<Figure[]> {
   if (jars === null) return [notInstalled('the cycle of a test beside Apache Kafka', HOW_TO_GET_KAFKA)];
   const kafkajs = await importInstalled(() => import('kafkajs'));
   await using kafka = await startKafka({ jars, count: 1, flags: LONG_RUN });
-  await using plain = await startCluster({ brokers: { count: BROKERS, strict: true } });
-  await using eager = await startCluster({ brokers: { count: BROKERS, strict: true, eager: true } });
+  await using plain = await startCluster({ brokers: BROKERS });
+  await using eager = await startCluster({ brokers: { count: BROKERS, eager: true } });
   using java = startJava(jars, 'Cycle.java');
   const sides = { [KAFKA]: kafka.addresses, Conclave: plain.bootstrapServers, [EAGER]: eager.bootstrapServers };
   const inJava = (protocol: string, goal: number): Client => ({

@@ -3,6 +3,7 @@
  * settings.
  * @proof It starts a dozen programs, and fetches those that are missing.
  */
+import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +14,9 @@ import type { Cluster } from '../../src/index.js';
 import { withCluster } from './clusters.js';
 import { CONFIGURED_CLIENTS } from './clients.js';
 import { endAll, startLines } from './line-process.js';
+import { SKIPS_NONCE_CHECK } from '../../src/base/input/drop-in-options.js';
+import { saslAuthenticate, saslHandshake } from '../../src/kafka/protocol/schemas/authentication.js';
+import { Connection } from '../support/kafka/kafka-client.js';
 import { tryClient } from './try-client.js';
 
 const test = suite('Kafka clients with TLS and passwords');
@@ -46,7 +50,12 @@ for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
     const folder = mkdtempSync(join(tmpdir(), 'conclave-client-settings-'));
     const caFile = join(folder, 'ca.pem');
     const settingsFile = join(folder, 'client.properties');
-    const brokers = { tls: true, sasl: { users: { alice: 'secret' } } };
+    // Debian's kcat repeats its SCRAM nonce, which only Kafka 4 refuses.
+    const brokers = {
+      ...(name === 'kcat' && { kafkaVersion: '3.9' }),
+      tls: true,
+      sasl: { users: { alice: 'secret' } },
+    };
     const tryWithSettings = async (cluster: Cluster): Promise<void> => {
       writeFileSync(caFile, must(cluster.caCertificate, 'a certificate'));
       const settings = must(SETTINGS[name], 'settings')(caFile);
@@ -86,5 +95,30 @@ for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
     }
   });
 }
+
+test('the SCRAM nonce of librdkafka before 2.6.1 is refused only by strict brokers that stand for Kafka 4', async () => {
+  const isAdmitted = (options: object): Promise<boolean> =>
+    withCluster(
+      'nonce',
+      { nodes: 1, brokers: { count: 1, sasl: { users: { alice: 'secret' } }, ...options } },
+      async (cluster) => {
+        const connection = await Connection.open(cluster.bootstrapServers[0] ?? '');
+        const send = (text: string) => connection.ask(saslAuthenticate, { authBytes: Buffer.from(text) });
+        await connection.ask(saslHandshake, { mechanism: 'SCRAM-SHA-256' });
+        const challenge = Buffer.from((await send('n,,n=alice,r=mine')).authBytes).toString();
+        const [nonce = '', salt = '', iterations = ''] = challenge.split(',').map((field) => field.slice(2));
+        const salted = pbkdf2Sync('secret', Buffer.from(salt, 'base64'), Number(iterations), 32, 'sha256');
+        const final = `c=biws,r=mine${nonce}`;
+        const clientKey = createHmac('sha256', salted).update('Client Key').digest();
+        const storedKey = createHash('sha256').update(clientKey).digest();
+        const signature = createHmac('sha256', storedKey).update(`n=alice,r=mine,${challenge},${final}`).digest();
+        const proof = Buffer.from(clientKey.map((byte, at) => byte ^ (signature[at] ?? 0))).toString('base64');
+        return (await send(`${final},p=${proof}`).finally(() => connection.close())).errorCode === 0;
+      },
+    );
+  assert.not(await isAdmitted({}));
+  for (const options of [{ kafkaVersion: '3.9' }, { strict: false }, { [SKIPS_NONCE_CHECK]: true }])
+    assert.ok(await isAdmitted(options));
+});
 
 test.run();

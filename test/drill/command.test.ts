@@ -46,6 +46,16 @@ test('a broken test gives 1 and a command that breaks it again, and a mended one
   assert.match(mended.stdout, /1 passed[^]*proves nothing beyond/);
 });
 
+test('a drill in which no fault ran its course gives 3, unless it only updates the known failures', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-known-'));
+  const { exitCode, stdout } = await runCommand([...DRILL, '--', ...shop('')]);
+  assert.match(stdout, /1 ended before recovery[^]*No fault ran its course/);
+  assert.is(exitCode, 3);
+  const update = ['--known', join(folder, 'known.txt'), '--update-known'];
+  assert.is((await runCommand([...DRILL, ...update, '--', ...shop('')])).exitCode, 0);
+  rmSync(folder, { recursive: true });
+});
+
 if (isInFull)
   test('known failures pass once they are written, a report lasts without passwords, and mended ones are named', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));

@@ -81,10 +81,9 @@ for (const commit of ['6713551', 'a9abee24', '00084bd7', 'cb6b2e9a', '350d706f',
       await withCluster('old folder', { nodes: 3, brokers: 3, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
         // The open transaction may have timed out. If not, its next producer aborts it.
         const producer = { transactionalId: 'payer', transactionTimeoutMs: 60_000 };
-        await eventually(
-          async () => (await ask(cluster.bootstrapServers[0], initProducerId, producer)).errorCode === 0,
-          'a producer',
-        );
+        const askAll = () =>
+          Promise.all(cluster.bootstrapServers.map((address) => ask(address, initProducerId, producer)));
+        await eventually(async () => (await askAll()).some(({ errorCode }) => errorCode === 0), 'a producer');
         // Old offsets expire ten minutes after a start at the earliest, which is after the deadline of this test.
         const offsetsOf = async (groupId: string): Promise<unknown> =>
           (await cluster.store().groups.fetchOffsets(groupId)).map(

@@ -51,10 +51,14 @@ test('a folder in which 1.4.0 has marked a former state opens, and a restore ref
   withDataDir(async (folder) => {
     const dataDir = `${folder}/data`;
     restoreFiles(readFixture('definition-b917b637-marked') as KeptFile[], dataDir);
-    const restoring = restoreSnapshot(`${dataDir}/before-version-3.snapshot`, `${folder}/new`, { stateMachine: ledger });
+    const restoring = restoreSnapshot(`${dataDir}/before-version-3.snapshot`, `${folder}/new`, {
+      stateMachine: ledger,
+    });
     await rejects(restoring, /before-version-3\.snapshot\.replay-differed-\d+/);
     const options = { dataDir, stateMachine: ledgerAt('version=3'), proposalTimeoutMs: 60_000 };
-    await withCluster('marked', options, async (cluster) => assert.equal(await cluster.client(ledger).amounts(), [1, 2]));
+    await withCluster('marked', options, async (cluster) =>
+      assert.equal(await cluster.client(ledger).amounts(), [1, 2]),
+    );
   }));
 
 // 95c717c8 wrote this folder with its own immer: one node, a call of `remove(1)` that threw, and no snapshot.

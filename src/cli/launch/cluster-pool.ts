@@ -323,7 +323,7 @@ async function checkOptions(cluster: Cluster, wanted: ClusterRequirements, start
     `--set ${name}=${holdsSecret(name) ? '…' : String(value)}`;
   const lacking = [
     ...(brokers === cluster.brokerIds.length ? [] : [`with --brokers ${brokers}`]),
-    ...(strict === started.strict ? [] : [`${strict ? 'with' : 'without'} --strict`]),
+    ...(strict === started.strict ? [] : [`${strict ? 'without' : 'with'} --no-strict`]),
     ...lackingInRegistry(started, wanted),
     ...Object.entries(settings).flatMap((setting) => (holds(setting) ? [] : [`with ${flagOf(setting)}`])),
   ];

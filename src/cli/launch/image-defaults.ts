@@ -18,7 +18,7 @@ export function defaultsOfImage(image: string): Setting[] {
 }
 
 /** Confluent's versions 5 to 7 contain Kafka 2 and 3. */
-function isBeforeKafka4(image: string): boolean {
+export function isBeforeKafka4(image: string): boolean {
   const major = Number(/:(\d+)(?:[.-][^/:]*)?(?:@.*)?$/.exec(image)?.[1]);
   return /cp-|-c(?:cs|e)\b/.test(image) ? major < 8 : major < 4;
 }

@@ -25,7 +25,7 @@ import {
   type ClusterRequest,
   type ParsedClusterOptions,
 } from '../up/up-command.js';
-import { defaultsOfImage } from './image-defaults.js';
+import { defaultsOfImage, isBeforeKafka4 } from './image-defaults.js';
 import { capitalized } from '../../base/text/words.js';
 
 export interface LaunchRequest {
@@ -130,7 +130,6 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     .description('start a cluster for the tests of the parent process, and end it with them')
     .option('--options <json>', "a launcher's options, instead of flags")
     .option('--from-stdin', "read a launcher's options from stdin, and answer on its port")
-    .option('--no-strict', 'only report what Apache Kafka refuses')
     .option('--no-eager', 'let clients wait as long as Apache Kafka does')
     .option('--prefer <name=value>', 'a setting that a given cluster need not have', repeatable(parseSetting))
     .option('--like <image>', 'for a cluster of its own: the defaults of a test container with this image')
@@ -163,7 +162,7 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     const testOptions = testOptionsIn(options);
     ask({
       command: 'launch',
-      cluster: clusterRequest({ nodes: 1, strict: true, eager: true, ...options, ...kafka }),
+      cluster: clusterRequest({ nodes: 1, eager: true, ...options, ...kafka }),
       wanted: {
         brokers,
         strict,
@@ -194,7 +193,8 @@ function settingsIn({ like, partitions, set = [], prefer = [] }: ParsedLaunchOpt
   const hasPartitions = partitions !== undefined && !Object.hasOwn(settings, 'num.partitions');
   const preferred = prefer.filter(([name]) => !Object.hasOwn(settings, name));
   if (hasPartitions) preferred.push(['num.partitions', String(partitions)]);
-  const kafka = { set: [...preferred, ...set], ...(like !== undefined && { ofImage: defaultsOfImage(like) }) };
+  const ofImage = like === undefined ? {} : { ofImage: defaultsOfImage(like), isOldImage: isBeforeKafka4(like) };
+  const kafka = { set: [...preferred, ...set], ...ofImage };
   return { kafka, settings, ...(hasPartitions && { partitions }) };
 }
 

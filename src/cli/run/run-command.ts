@@ -46,7 +46,7 @@ export const ADDRESS_ADVICE = 'name its variable with --env, or its fixed port w
 const RUN_HELP = `
 Examples:
   $ conclave run -- pytest
-  $ conclave run --strict -- go test -count=1 ./...
+  $ conclave run --eager -- go test -count=1 ./...
   $ conclave run --env SPRING_KAFKA_BOOTSTRAP_SERVERS -- mvn test
   $ conclave run --env 'BROKER_URL=kafka://{address}' -- pytest
   $ conclave run --port 9092 -- npm test

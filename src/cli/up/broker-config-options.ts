@@ -28,6 +28,8 @@ export interface BrokerConfigOptions {
   topic?: NamedTopic[];
   /** The defaults of the container image that a drop-in replaces. All other settings take precedence. */
   ofImage?: readonly (readonly [name: string, value: string])[];
+  /** That image has a release of Kafka before 4.0. */
+  isOldImage?: boolean;
 }
 
 const FLAGS = {
@@ -41,6 +43,7 @@ const FLAGS = {
   empty: '--empty',
   topic: '--topic',
   ofImage: '--like',
+  isOldImage: '--like',
 } as const satisfies Record<keyof BrokerConfigOptions, string>;
 
 export const TOPIC_FORM = 'NAME[:PARTITIONS[:REPLICAS]], such as orders:6:1';

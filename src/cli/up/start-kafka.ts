@@ -1,4 +1,5 @@
 /** Starts Raft nodes with Kafka's metadata within the command's time limit, and explains a start that fails. */
+import { SKIPS_NONCE_CHECK } from '../../base/input/drop-in-options.js';
 import { ClusterError, startCluster, type Cluster, type ClusterOptions } from '../../index.js';
 import { asSentence, counted } from '../../base/text/words.js';
 import { elapsedMs } from './check.js';
@@ -116,8 +117,11 @@ function brokerOptions(
   security: Parameters<typeof withServiceListener>[1],
 ): Exclude<ClusterOptions['brokers'], number | undefined> {
   const modes = { strict: options.strict, eager: options.eager === true, advice: options.advice };
-  const { kafkaVersion, firstBrokerId: firstId = 1 } = options.kafka;
-  const release = kafkaVersion === undefined ? {} : { kafkaVersion };
+  const { kafkaVersion, firstBrokerId: firstId = 1, isOldImage = false } = options.kafka;
+  const release = {
+    ...(kafkaVersion !== undefined && { kafkaVersion }),
+    ...(isOldImage && { [SKIPS_NONCE_CHECK]: true }),
+  };
   const hasListener = options.hasService === true && !hasFixedAddress(options, config);
   const settings = config.settings.map((each) => (hasListener ? withServiceListener(each, security) : each));
   return { firstId, ...modes, ...release, ...security, config: settings };

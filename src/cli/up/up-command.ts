@@ -269,7 +269,8 @@ function addEmbeddedOptions(command: Command): Command {
         .argParser(parseIds)
         .default([], 'none'),
     )
-    .option('--strict', 'refuse what Apache Kafka refuses by default, instead of only reporting it')
+    .option('--strict', 'refuse what Apache Kafka refuses (the default)')
+    .option('--no-strict', 'accept what Apache Kafka refuses, and only report it')
     .option('--eager', "skip waits that only slow a test, such as a closing consumer's last fetch");
 }
 
@@ -298,7 +299,7 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
   const work = workOf(options);
   if (schemas === '') throw usageError('--schemas needs the path of a folder.');
   if (data === null) refuseWithoutData(options);
-  const strict = options.strict === true;
+  const strict = options.strict !== false;
   const advice = options.advice === true;
   const security = securityFiles(options);
   return {
@@ -391,6 +392,7 @@ function refuseBrokerFlags(options: ParsedUpOptions, cause: string): void {
   }
   if (options.schemaRegistry !== undefined)
     throw usageError(`${registryFlag(options)} needs brokers, and none runs with ${cause}.`);
+  if (options.strict === false) throw usageError(`--no-strict applies to brokers, and none runs with ${cause}.`);
   const check = (['strict', 'eager', 'advice'] as const).find((flag) => options[flag] === true);
   const ofBrokers = check === undefined ? givenFlag(options, BROKER_FLAGS) : `--${check}`;
   if (ofBrokers !== undefined) throw usageError(`${ofBrokers} applies to brokers, and none runs with ${cause}.`);

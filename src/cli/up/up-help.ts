@@ -39,6 +39,7 @@ export const UP_FLAG_GROUPS = {
     'config-from-env',
     'set',
     'strict',
+    'no-strict',
     'eager',
     'advice',
     'check',

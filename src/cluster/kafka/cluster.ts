@@ -143,8 +143,8 @@ export interface KafkaFeatures extends KafkaHelpers {
   /** The ACLs, and the rules that apply besides them. With authorization enabled, a broker must be serving. */
   acls(): Promise<AccessControl>;
   /**
-   * What clients have done since the last reset that Apache Kafka would have refused, once for each rule and client.
-   * With `brokers: { strict: true }` it is refused here too, and not listed. With `brokers: { advice: true }` the list
+   * What clients have done since the last reset that Apache Kafka refuses, once for each rule and client. Strict
+   * brokers have refused it too, and the message then names the way out. With `brokers: { advice: true }` the list
    * also has client behaviour that is harmful in production.
    */
   findings(): Finding[];

@@ -229,7 +229,7 @@ export class LogFolder {
       const { log, state, highWatermark, isWhole } = replica;
       const tick = (): void => {
         log.tick(unixMs, state);
-        if (isWhole) expire(log, state, { unixMs, highWatermark, isFull, isStrict: this.#options.strict, turn });
+        if (isWhole) expire(log, state, { unixMs, highWatermark, isFull, turn });
       };
       if (log.bytes > 0) this.attempt(replica, tick);
       this.#bytes += log.bytes;

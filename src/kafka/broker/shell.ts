@@ -44,6 +44,8 @@ export interface BrokerOptions {
   readonly eager?: boolean;
   /** The release whose APIs, versions and features clients get, such as `3.6`. Default: the newest. */
   readonly kafkaVersion?: string;
+  /** The broker stands in for an image of Kafka before 4.0, but keeps the APIs of `kafkaVersion`. */
+  readonly skipsNonceCheck?: boolean;
   /** `replica.selector.class` is Kafka's RackAwareReplicaSelector. */
   readonly selectsByRack?: boolean;
   /** Reports client behaviour that would be harmful in production. */

@@ -18,6 +18,8 @@ export const CHANGES = {
   checksSpecialTimes: '3.9',
   /** Groups have settings, and DescribeGroups shows the assignments of a group that rebalances. */
   newCoordinator: '4.0',
+  /** The last message of a SCRAM login must have exactly the broker's nonce. */
+  checksScramNonce: '4.0',
   /** A request that creates too many partitions fails as a whole. */
   limitsNewPartitions: '4.0',
   /** The message about an unreachable replication factor mentions cordoned folders. */

@@ -1,4 +1,5 @@
 /** One request to the registry's API as its handlers see it, and what its path and query select. */
+import { wayOut } from '../../base/errors/strict-advice.js';
 import { DEFAULT_CONTEXT, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.js';
 import { RegistryError, subjectNotFound } from './errors.js';
 import { isNumber, type Change, type Fields, type Version } from './records.js';
@@ -12,17 +13,18 @@ export interface RegistryContext {
   readonly now: number;
   /** The default of the setting with this name. Default: true. */
   readonly validateNewSchemas?: boolean | undefined;
-  /**
-   * Receives a finding for what Confluent's registry would have refused. Null: this registry is strict, and refuses it
-   * too.
-   */
-  readonly report: ((finding: RegistryFinding) => void) | null;
+  /** Whether this registry refuses what Confluent's refuses. */
+  readonly isStrict: boolean;
+  /** Receives a finding for what Confluent's registry refuses. */
+  readonly report: (finding: RegistryFinding) => void;
 }
 
 export interface RegistryFinding {
   readonly rule: string;
   readonly subject: string;
   readonly message: string;
+  /** In Unix ms. Null: the request was accepted. */
+  readonly refusedAt: number | null;
 }
 
 export interface Call extends RegistryContext {
@@ -48,9 +50,15 @@ export function respond(body: unknown, changes: readonly Change[] = []): Outcome
 /**
  * Call this for what Confluent's registry refuses. Returns whether this one does too. `action` follows "the registry".
  */
-export function refusesLikeConfluent({ report, subject }: Call, rule: string, action: string): boolean {
-  report?.({ rule, subject, message: `for subject ${subject}, the schema registry ${action}` });
-  return report === null;
+export function refusesLikeConfluent({ isStrict, report, subject, now }: Call, rule: string, action: string): boolean {
+  const outcome = isStrict ? `refused a request, as Confluent's does. ${wayOut(rule)}` : action;
+  report({
+    rule,
+    subject,
+    message: `for subject ${subject}, the schema registry ${outcome}`,
+    refusedAt: isStrict ? now : null,
+  });
+  return isStrict;
 }
 
 /** Looks a subject up. One without a context prefix is also searched in the other contexts. */

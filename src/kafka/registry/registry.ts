@@ -20,7 +20,7 @@ const RETRY_MS = 20;
 const NOT_FOUND = 404;
 
 export interface RegistryShell
-  extends Pick<Transport, 'exchange'>, Pick<RegistryContext, 'report' | 'validateNewSchemas'> {
+  extends Pick<Transport, 'exchange'>, Pick<RegistryContext, 'isStrict' | 'report' | 'validateNewSchemas'> {
   /** How long a change may take. */
   readonly timeoutMs: number;
   now(): number;
@@ -61,9 +61,15 @@ export class Registry {
 
   /** Resolves with the JSON of the response. Rejects with a `RegistryError`. */
   async respond(request: RegistryRequest): Promise<string> {
-    const { timeoutMs, report, validateNewSchemas } = this.#shell;
+    const { timeoutMs, isStrict, report, validateNewSchemas } = this.#shell;
     const consider = (): Outcome & { readonly revision: number } => {
-      const around = { clusterId: this.#topic.clusterId, now: this.#shell.unixMs(), report, validateNewSchemas };
+      const around = {
+        clusterId: this.#topic.clusterId,
+        now: this.#shell.unixMs(),
+        isStrict,
+        report,
+        validateNewSchemas,
+      };
       return { ...decide({ state: this.#state, ...around }, request), revision: this.#state.revision };
     };
     const first = await this.#whenWhole(REFRESH_MS, consider).catch((error: unknown) => {

@@ -34,11 +34,11 @@ function isRunning(pid: string): boolean {
 
 test('the words after the program are its own, and mistakes are refused', () => {
   for (const line of [
-    'run --env A,b.c --env D -- go --strict -V -- x',
-    'run --env A,b.c --env D go --strict -V -- x',
+    'run --env A,b.c --env D -- go --no-strict -V -- x',
+    'run --env A,b.c --env D go --no-strict -V -- x',
   ]) {
     const { words, variables, cluster } = parse(line);
-    assert.equal([words, variables, cluster.strict], [['go', '--strict', '-V', '--', 'x'], ['A', 'b.c', 'D'], false]);
+    assert.equal([words, variables, cluster.strict], [['go', '--no-strict', '-V', '--', 'x'], ['A', 'b.c', 'D'], true]);
   }
   assert.throws(() => parse('run --strict --'), /run needs a command/);
   assert.throws(() => parse('run --env =1 -- go'), /must be NAME or NAME=TEMPLATE/);

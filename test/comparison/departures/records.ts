@@ -63,6 +63,20 @@ export const departures: readonly Departure[] = [
     reason: 'the memory is freed at once',
   },
   {
+    request: 'ListOffsets by a timestamp, after DeleteRecords has removed a compressed batch with malformed records',
+    kafka: '`INVALID_RECORD`, if the batch lies within 4 KiB of the first message that is left',
+    here: 'ignores that batch',
+    reason: 'Kafka reads deleted batches only because its offset index is sparse',
+    matches: ({ api, kafka, here, earlier }) => {
+      const isMalformed = ({ label, request }: (typeof earlier)[number]): boolean =>
+        label.startsWith('Produce') && /"compression":[1-4],[^[]*"messages":"malformed"/.test(JSON.stringify(request));
+      const later = earlier.slice(earlier.findIndex(isMalformed));
+      const isDeleted = earlier.some(isMalformed) && later.some(({ label }) => label.startsWith('DeleteRecords'));
+      return api === 'ListOffsets' && kafka === ErrorCode.INVALID_RECORD && here === ErrorCode.NONE && isDeleted;
+    },
+    endsRun: true,
+  },
+  {
     request: 'ListOffsets by a timestamp in a segment that DeleteRecords has emptied',
     kafka: 'finds nothing until it removes the segment, within five minutes',
     here: 'finds the first message that is left',

@@ -10,7 +10,7 @@ import { eventually } from '../../support/deadline.js';
 import { ask, ErrorCode, offsetCommit } from '../../support/kafka/kafka-client.js';
 
 const test = suite('brokers: streams groups');
-const OPTIONS = { nodes: 1, brokers: 1 };
+const OPTIONS = { nodes: 1, brokers: { count: 1, strict: false } };
 const groupId = 'counting';
 
 /** Returns a function that sends the next heartbeat of one member. */

@@ -241,7 +241,7 @@ if (isInFull)
   });
 
 test('a message is decoded in the context of its topic, and findings are there with the response', async () => {
-  await withCluster('contexts', { ...OPTIONS, brokers: 1 }, async (cluster) => {
+  await withCluster('contexts', { ...OPTIONS, brokers: { count: 1, strict: false } }, async (cluster) => {
     await register(cluster, 'other', '"string"');
     await register(cluster, ':.team:Size', { type: 'enum', name: 'Size', symbols: ['S', 'M'] });
     const references = [{ name: 'Size', subject: 'Size', version: 1 }];

@@ -16,6 +16,7 @@ export const optional = (name: string): object => ({ name, type: 'int', default:
 export class Api {
   state = new RegistryState();
   readonly findings: string[] = [];
+  isStrict = false;
   report: RegistryContext['report'] = ({ rule }) => void this.findings.push(rule);
   readonly records: ReturnType<typeof writeRecord>[] = [];
 
@@ -24,7 +25,7 @@ export class Api {
     const [method = '', url = ''] = call.split(' ');
     try {
       const { json, changes } = decide(
-        { state: this.state, clusterId: 'c', now: 7, report: this.report },
+        { state: this.state, clusterId: 'c', now: 7, isStrict: this.isStrict, report: this.report },
         { method, url, body },
       );
       for (const change of changes) this.state.apply(change);

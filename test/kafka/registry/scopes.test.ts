@@ -99,7 +99,7 @@ test("what only Confluent's registry refuses is a finding, and under strict a re
     ];
   };
   const lenient = new Api();
-  const strict = Object.assign(new Api(), { report: null });
+  const strict = Object.assign(new Api(), { isStrict: true });
   assert.equal(
     [outcomes(lenient), outcomes(strict)],
     [
@@ -125,7 +125,7 @@ test('a stored version keeps its GUID, and is found again', () => {
 });
 
 test('under strict, a version of an earlier release is found in any spelling', () => {
-  const api = Object.assign(new Api(), { report: null });
+  const api = Object.assign(new Api(), { isStrict: true });
   const value = JSON.stringify({ id: 5, schemaType: 'JSON', schema: '{"title":"T","type":"object"}' });
   api.load([{ key: '{"keytype":"SCHEMA","subject":"x","version":1}', value }]);
   assert.is(api.member('id', 'POST /subjects/x', { schemaType: 'JSON', schema: '{"type":"object","title":"T"}' }), 5);

@@ -10,7 +10,7 @@ services:
     command:
       - sh
       - -c
-      - npm install --global ./conclave.tgz && exec conclave up --strict --eager --config-from-env --listen 0.0.0.0:7400
+      - npm install --global ./conclave.tgz && exec conclave up --eager --config-from-env --listen 0.0.0.0:7400
     environment:
       KAFKA_LISTENERS: INTERNAL://0.0.0.0:29092,HOST://0.0.0.0:9092
       KAFKA_ADVERTISED_LISTENERS: INTERNAL://kafka:29092,HOST://localhost:9092

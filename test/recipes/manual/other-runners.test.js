@@ -5,7 +5,7 @@ import { startCluster } from 'conclave';
 
 let cluster;
 before(async () => {
-  cluster = await startCluster({ brokers: { count: 3, strict: true, eager: true } });
+  cluster = await startCluster({ brokers: { count: 3, eager: true } });
   await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 3 });
   await cluster.setBaseline();
 });

@@ -33,7 +33,7 @@ test.before(async () => {
   cluster = await startTestCluster({
     nodes: 1,
     proposalTimeoutMs: 60_000,
-    brokers: { count: 2, advice: true },
+    brokers: { count: 2, strict: false, advice: true },
     schemaRegistry: true,
   });
   service = await startService(

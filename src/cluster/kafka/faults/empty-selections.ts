@@ -36,7 +36,7 @@ export function checkSelection(
       `The fault can never strike: the brokers do not offer ${apis.join(' or ')} to clients. Name another API.`,
     );
   for (const name of apis) warnUnlessOffered('disturbRequests()', name, cluster.kafkaVersion);
-  // Not awaited: a fault must also begin while no node responds. Only a warning, since the partition may be added later.
+  // Not awaited: a fault must also begin while no node responds. It only warns, since partitions can be added.
   if (topic !== undefined && partition > 0) void warnOfMissingPartition(cluster.store(), topic, partition);
 }
 

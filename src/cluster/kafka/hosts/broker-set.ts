@@ -4,7 +4,13 @@
  */
 import type { ClearedOffsets } from '../../../kafka/broker/shortcuts/cleared-offsets.js';
 import { listClients, type ClientInfo } from '../../../kafka/broker/clients/client-info.js';
-import { Findings, type Finding } from '../../../kafka/broker/findings/findings.js';
+import {
+  findingOf,
+  Findings,
+  TOPIC_BEING_CREATED,
+  type Finding,
+  type FindingEntry,
+} from '../../../kafka/broker/findings/findings.js';
 import { GivenReasons } from '../../../kafka/broker/findings/given-reasons.js';
 import type { BrokerNotice, ChangedTopicDefaults } from '../../../kafka/broker/control/host-messages.js';
 import type { Activity } from '../../../kafka/broker/clients/activity.js';
@@ -17,6 +23,7 @@ import { partitionId, type BrokerInfo } from '../../../metadata/model.js';
 import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
 import { endsBy, type Deadline } from '../../../consensus/client/waiting.js';
+import { setTimeout } from '../../../base/time/real-time.js';
 import { Advisor } from '../report/advisor.js';
 import { askIfServing, type BrokerCall } from './broker-calls.js';
 import type { BrokerHost } from './broker-host.js';
@@ -28,6 +35,9 @@ import { SharedClearedOffsets } from './shared-cleared-offsets.js';
 import type { KnownPartition } from '../waits/known-metadata.js';
 import type { LogRange, BrokerSnapshot, TouchedLog } from '../../../kafka/broker/control/broker-snapshot.js';
 import type { LogPosition, LogTail } from '../../../kafka/broker/control/log-tails.js';
+
+/** A client that asks for a new topic again does so within this time. Its finding is announced only afterwards. */
+const METADATA_RETRY_MS = 3_000;
 
 /** The interface that the set needs from each broker, real or simulated. */
 export type BrokerAccess = Pick<
@@ -71,7 +81,12 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
 
   constructor(store: MetadataStore, found: (finding: Finding) => void) {
     this.#store = store;
-    this.#findings.onNew = found;
+    this.#findings.onEntry = (entry, isNew) => {
+      if (!isNew) return;
+      const announce = (): void => (this.#findings.has(entry) ? found(findingOf(entry)) : undefined);
+      if (entry.rule === TOPIC_BEING_CREATED) setTimeout(announce, METADATA_RETRY_MS).unref();
+      else announce();
+    };
   }
 
   /** Starts a new incarnation of a broker that has ended. */
@@ -85,15 +100,15 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     return this.ids.filter((id) => this.hostOf(id).isServing);
   }
 
-  /** Adds a finding from the schema registry, which reports each rule once per subject. */
-  addFinding({ rule, subject, message }: Omit<Finding, 'clientId'> & { readonly subject: string }): void {
-    this.#findings.add(rule, null, () => message, subject);
+  addFinding(entry: FindingEntry): void {
+    this.#findings.record(entry, () => entry.message);
   }
 
-  findings(): Finding[] {
+  /** See `Findings.list`. */
+  findings(refusedSince?: number): Finding[] {
     this.drainNotices();
-    this.advisor.conclude();
-    return this.#findings.list();
+    if (refusedSince === undefined) this.advisor.conclude();
+    return this.#findings.list(refusedSince);
   }
 
   hasHadClients(): boolean {
@@ -399,10 +414,10 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
         this.records.update(notice);
         return;
       case 'finding':
-        this.#findings.add(notice.finding.rule, notice.finding.clientId, () => notice.finding.message);
+        this.addFinding(notice.finding);
         return;
       case 'exemption':
-        this.#findings.exempt(notice.rule, notice.clientId);
+        this.#findings.exempt(notice.rule, notice.subject);
         return;
       case 'keys':
       case 'write':

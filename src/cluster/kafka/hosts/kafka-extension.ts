@@ -43,7 +43,7 @@ export class KafkaExtension implements HostExtension {
     this.storeConfig = { initialBrokerIds: options.brokers.initialIds, offsetVersions };
     this.registry = new RegistryHost(system, options, this.#reservedPorts, {
       attachRegistry: () => this.brokers.attachRegistry(),
-      addFinding: (finding) => this.brokers.addFinding(finding),
+      addFinding: (finding) => this.brokers.addFinding({ ...finding, clientId: null }),
       announce: () => host.changes.announce(),
       getPartition: (topic, partition) => store.getPartition(topic, partition),
     });

@@ -16,6 +16,7 @@ import { invalid } from '../../../base/errors/errors.js';
 import { warn } from '../../../base/errors/warn.js';
 import { refuseUnknown } from '../../../base/input/known-names.js';
 import { integer } from '../../../consensus/client/start-options.js';
+import { SKIPS_NONCE_CHECK } from '../../../base/input/drop-in-options.js';
 import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
 import {
   authorizationOption,
@@ -82,8 +83,8 @@ export interface BrokerOptions {
    */
   initialRebalanceDelayMs?: number;
   /**
-   * Refuses what Apache Kafka refuses by default, with the same error. Default: false, and `cluster.findings()` lists
-   * what would have been refused.
+   * Refuses what Apache Kafka refuses by default, with the same error. Default: true. Old clients may need false.
+   * Either way, `cluster.findings()` lists what Kafka refuses. Checks of access do not depend on this option.
    */
   strict?: boolean;
   /**
@@ -287,7 +288,8 @@ function sharedOptions(
     autoCreateTopics: agreed('autoCreateTopics', flag('autoCreateTopics', byDefault), creates, given.flag(creates)),
     keepsTopics: given.flag('delete.topic.enable') === false,
     selectsByRack: selectsByRack(given),
-    strict: flag('strict', false),
+    strict: flag('strict', true),
+    ...(SKIPS_NONCE_CHECK in options && { skipsNonceCheck: true }),
     eager,
     ...releaseOption(options.kafkaVersion),
     advice: flag('advice', false),

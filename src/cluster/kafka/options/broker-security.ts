@@ -40,8 +40,8 @@ export interface BrokerSaslOptions {
 
 export interface BrokerAuthorizationOptions {
   /**
-   * The names of users that may do everything. `ANONYMOUS` stands for all clients, if they need no password. With
-   * `strict`, a client with a certificate has the name of its subject instead, such as `CN=admin,O=Example`.
+   * The names of users that may do everything. `ANONYMOUS` stands for all clients, if they need no password. A
+   * client with a certificate has the name of its subject instead, such as `CN=admin,O=Example`.
    */
   superUsers: readonly string[];
 }

@@ -13,7 +13,7 @@ import { listed, nameOf, refusalTexts, timeOf } from './words.js';
 const MAX_LINES = 14;
 const MAX_LINE_LENGTH = 300;
 /** How many lines of each section a timeout error quotes if no cause was found. */
-const QUOTED = { Fault: 1, Offline: 1, Refused: 1, Written: 2, Client: 2 };
+const QUOTED = { Fault: 1, Offline: 1, Refused: 1, Strict: 1, Written: 2, Client: 2 };
 
 type Sections = Record<string, readonly string[]>;
 
@@ -61,6 +61,7 @@ function sectionsOf(seen: TestActivity, wait: UnmetWait | null): Sections {
     Read: readLines(seen),
     Client: clientLines(seen),
     Refused: refusalLines(seen).filter((line) => line !== cause),
+    Strict: seen.strictRefusals.map(withoutMiddle),
     Group: seen.groups?.map(groupText) ?? [],
     Fault: seen.faults,
     Offline: offlineLines(seen),
@@ -78,6 +79,12 @@ function shareLines(wanted: readonly number[], maxLines: number): number[] {
     }
   }
   return given;
+}
+
+/** Shortens a finding so that its end, which names the way out, survives `firstOf`. */
+function withoutMiddle(line: string): string {
+  const half = MAX_LINE_LENGTH / 2;
+  return line.length > MAX_LINE_LENGTH ? `${line.slice(0, half - 1)}…${line.slice(-half)}` : line;
 }
 
 /** Truncates to `most` lines. The last line then counts the omitted ones. */

@@ -55,6 +55,8 @@ export interface TestActivity {
   /** The partitions whose leader is missing or has ended. */
   readonly offline: readonly PartitionInfo[];
   readonly faults: readonly string[];
+  /** What the brokers refused only because they are strict, each with its rule and the way out. */
+  readonly strictRefusals: readonly string[];
   readonly bootstrapServers: readonly string[];
 }
 
@@ -105,6 +107,7 @@ export async function gatherTestActivity(
     lateStarts: lateStarts.filter(({ at }) => at >= beganAt),
     offline: known === null ? [] : findOffline(known, endedBrokers),
     faults: texts,
+    strictRefusals: brokers.findings(beganAt).map(({ message }) => message),
     bootstrapServers: cluster.bootstrapServers,
   };
 }

@@ -6,7 +6,6 @@ import { ASSIGNOR_NAMES } from '../../../metadata/groups/assignors.js';
 import type { ConsumerMember } from '../../../metadata/groups/group-member.js';
 import type { GroupDescription, GroupMemberDescription } from '../../../metadata/groups/queries.js';
 import type { Broker } from '../broker.js';
-import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { hasConsumerProtocol } from '../settings/consumer-protocol.js';
 import { describeGroups } from './shared/describe-groups.js';
@@ -47,10 +46,7 @@ function hideForbidden(exchange: RequestContext, group: DescribedGroup): Describ
     Operation.Describe,
     topics.map(({ topicName }) => topicName),
   );
-  const describeFinding = (): string =>
-    `described group ${groupId} without permission to describe all its topics; Apache Kafka responds with TOPIC_AUTHORIZATION_FAILED`;
-  if (errorCode === ErrorCode.NONE || !refusesLikeKafka(exchange, 'forbidden-group-topics', describeFinding))
-    return group;
+  if (errorCode === ErrorCode.NONE) return group;
   return {
     groupId,
     errorCode,

@@ -2,7 +2,6 @@
 import type { RequestOf } from '../../protocol/api.js';
 import { ErrorCode } from '../../protocol/error-codes.js';
 import { createAcls } from '../../protocol/schemas/security.js';
-import { refusesLikeKafka } from '../findings/findings.js';
 import {
   changeOfRule,
   CLUSTER_NAME,
@@ -23,12 +22,9 @@ export const createAclsHandler = defineHandler({
   api: createAcls,
   authorize: (_, access) => access.cluster(Operation.Alter),
   errorResponse: ({ creations }, errorCode) => ({ results: creations.map(() => ({ errorCode })) }),
-  handle(exchange) {
-    const { broker, request, respond } = exchange;
-    const refuses = (problem: string): boolean =>
-      refusesLikeKafka(exchange, 'invalid-acl', () => `created ACLs although ${problem}; Apache Kafka refuses that`);
+  handle({ broker, request, respond }) {
     const wildcard = 'a rule has ANY or MATCH, which only filters may have';
-    const failsAll = broker.options.authorization !== null && request.creations.some(isFilter) && refuses(wildcard);
+    const failsAll = broker.options.authorization !== null && request.creations.some(isFilter);
     const create = (creation: Creation, done: (outcome: Outcome) => void): void => {
       const problem = broker.options.authorization === null ? ACLS_DISABLED : problemOf(creation);
       const rule = { ...creation, patternType: creation.resourcePatternType };
@@ -37,8 +33,7 @@ export const createAclsHandler = defineHandler({
       const wrongHost = 'a host is empty, or not a valid range';
       if (failsAll) done({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: wildcard });
       else if (problem !== null) done(problem);
-      else if (!isHost && refuses(wrongHost))
-        done(invalidRequest(host === '' ? 'Host pattern cannot be null or empty' : wrongHost));
+      else if (!isHost) done(invalidRequest(host === '' ? 'Host pattern cannot be null or empty' : wrongHost));
       else storeSettings(broker, changeOfRule(rule, true), (outcome) => done({ errorMessage: '', ...outcome }));
     };
     mapConcurrently(request.creations, create, (results) => respond({ results }));

@@ -20,10 +20,10 @@ type Deleted = ResponseOf<typeof deleteTopics>['responses'][number];
 export const deleteTopicsHandler = defineHandler({
   api: deleteTopics,
   // A client that may only describe a topic learns whether it exists, so `handle` refuses it.
-  authorize: (_, access, { options }) => {
+  authorize: (_, access) => {
     const check = (topic: NamedTopic): ErrorNumber => {
       const refusal = access.topic(Operation.Describe, topic);
-      return options.strict && topic.name !== '' ? refusal : refusal && access.topic(Operation.Delete, topic);
+      return topic.name !== '' ? refusal : refusal && access.topic(Operation.Delete, topic);
     };
     return (
       access.cluster(Operation.Delete) && {

@@ -31,7 +31,7 @@ export const findCoordinatorHandler = defineHandler({
   }),
   handle({ broker, access, request, respond, header }) {
     // A client that looks up coordinators does so again after NOT_COORDINATOR.
-    if (!broker.options.strict) broker.findings.exempt('not-coordinator', header.clientId);
+    broker.findings.exempt('not-coordinator', header.clientId);
     const kind = COORDINATOR_KINDS[request.keyType];
     const keys = header.version >= KNOWS_SEVERAL_KEYS ? request.coordinatorKeys : [request.key];
     const coordinators = keys.map((key) => {

@@ -54,7 +54,7 @@ function initTransactions(exchange: Exchange<typeof initProducerId>, transaction
   const data = { transactionalId, timeoutMs, unusedProducerId, ...current, abortsAny: broker.options.strict };
   proposeToTransaction(exchange, { type: 'init_producer', data }, (errorCode, next) => {
     if (errorCode === ErrorCode.INVALID_TXN_STATE) {
-      refusesLikeKafka(exchange, 'fenced-producer-aborts', describe);
+      if (!broker.options.strict) refusesLikeKafka(exchange, 'fenced-producer-aborts', describe);
       refuse(fencedErrorOf(exchange));
     } else if (next === null) refuse(errorCode);
     else if ('producerId' in next) respond({ errorCode, ...next });

@@ -12,6 +12,7 @@ import type { TimedOffset } from '../../protocol/stored-records.js';
 import type { Broker } from '../broker.js';
 import type { Replica } from '../replication/replica.js';
 import { Operation } from '../security/access-rules.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { defineHandler, errorForEachPartition, type Exchange } from './shared/handler.js';
 import { findLeaderReplica, READ_COMMITTED } from './shared/topics.js';
 import type { NamedPartition } from '../log/partition-state.js';
@@ -145,8 +146,8 @@ function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Re
  * Kafka decompresses a batch up to the matching record. In doing so it checks the record lengths, which it skips on
  * append, and applies the current `max.decompressed.message.bytes`.
  */
-function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: TimedOffset): boolean {
-  if (!broker.options.strict) return false;
+function isUnreadable(exchange: ListExchange, { log, state }: Replica, found: TimedOffset): boolean {
+  if (!exchange.broker.options.strict) return false;
   const batch = log.read(found.offset, 1, Infinity);
   const header = readHeader(batch);
   if (header === null || header.compression === UNCOMPRESSED) return false;
@@ -160,7 +161,11 @@ function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: 
     return false;
   } catch (error) {
     if (!(error instanceof MalformedMessage)) throw error;
-    return !scan.isFound && !(error instanceof ContentTooLarge);
+    const describe = (): string =>
+      `looked up a time in a batch of topic ${state.topic} in which ${error.message}; Apache Kafka responds with INVALID_RECORD`;
+    return (
+      !scan.isFound && !(error instanceof ContentTooLarge) && refusesLikeKafka(exchange, 'malformed-records', describe)
+    );
   }
 }
 

@@ -11,7 +11,7 @@ import { metadata } from '../../protocol/schemas/cluster.js';
 import { listPartitionsOf, type TopicRecord } from '../../../metadata/image.js';
 import { topicIdOf } from '../../../metadata/topic-id.js';
 import type { Broker } from '../broker.js';
-import { refusesLikeKafka } from '../findings/findings.js';
+import { refusesLikeKafka, TOPIC_BEING_CREATED } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { addressOf, defaultPartitions, defaultReplicationFactor, runningBrokers } from './shared/brokers.js';
 import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
@@ -35,6 +35,8 @@ type RequestedTopic = NonNullable<Request['topics']>[number];
 const FIRST_VERSION_WITH_ID_FIELD = 10;
 const FIRST_VERSION_WITH_IDS = 12;
 const MAX_WAIT_MS = 5_000;
+/** A client that retries asks for a topic again within this time of its creation. */
+const NEW_TOPIC_MS = 60_000;
 const MAX_AUTO_CREATED_TOPICS = 2_000;
 
 export const metadataHandler = defineHandler({
@@ -67,9 +69,11 @@ export const metadataHandler = defineHandler({
     }
     const wanted = topics === null || (header.version === 0 && topics.length === 0) ? null : wantedOf(exchange, topics);
     const mayCreate = allowAutoTopicCreation && broker.options.autoCreateTopics;
-    const missing = (mayCreate ? (wanted ?? []) : []).flatMap(({ name, topicId }) =>
+    const creatable = mayCreate ? (wanted ?? []) : [];
+    const missing = creatable.flatMap(({ name, topicId }) =>
       topicId === NO_UUID && name !== null && isCreatable(broker, name) ? [name] : [],
     );
+    noteCreations(exchange, creatable, missing);
     if (missing.length === 0) respond(describeCluster(exchange, wanted));
     else {
       // Kafka reports the topics as unknown while it creates them, and not every client asks again.
@@ -105,6 +109,23 @@ function wantedOf(context: RequestContext, topics: readonly RequestedTopic[]): R
 
 function hasId({ topicId }: RequestedTopic): boolean {
   return topicId !== NO_UUID;
+}
+
+/** Reports each topic that this request creates, and withdraws that finding once the client asks again. */
+function noteCreations(context: RequestContext, wanted: readonly RequestedTopic[], missing: readonly string[]): void {
+  const { broker, header } = context;
+  if (!broker.options.strict) return;
+  const subjectOf = (name: string): string => `${name} ${header.clientId ?? ''}`;
+  for (const name of missing) {
+    const describe = (): string =>
+      `asked only once for the new topic ${name}, which Apache Kafka reports as unavailable while it creates it; create the topic first`;
+    refusesLikeKafka(context, TOPIC_BEING_CREATED, describe, subjectOf(name));
+  }
+  for (const { name } of wanted) {
+    const info = broker.image.findTopic(name ?? '')?.info;
+    if (info !== undefined && broker.shell.unixMs() - info.createdAt < NEW_TOPIC_MS)
+      broker.findings.exempt(TOPIC_BEING_CREATED, subjectOf(info.name));
+  }
 }
 
 function isCreatable(broker: Broker, name: string): boolean {

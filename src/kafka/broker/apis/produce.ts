@@ -113,19 +113,14 @@ function isTransactional({ topicData }: RequestOf<typeof produce>): boolean {
 /** Finds a batch error for which Kafka refuses all batches of the request. */
 function findErrorOfAll(exchange: ProduceExchange): ErrorNumber | null {
   const { broker, header, request } = exchange;
-  if (
-    request.transactionalId === null &&
-    isTransactional(request) &&
-    refusesLikeKafka(exchange, 'no-transactional-id', describeNoId)
-  ) {
+  if (request.transactionalId === null && isTransactional(request))
     return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-  }
   if (!broker.options.strict) return null;
   for (const topic of request.topicData) {
     for (const { index, records } of topic.partitionData) {
       const isKnown = !isUnknownPartition(findLeaderReplicaIn(exchange, topic, index));
       const errorCode = findFatalError(records ?? NOTHING, isKnown, header.version);
-      if (errorCode !== null) return errorCode;
+      if (errorCode !== null && refusesLikeKafka(exchange, 'unreadable-batch', describeUnreadable)) return errorCode;
     }
   }
   return null;
@@ -140,8 +135,8 @@ function findFatalError(records: Uint8Array, isKnownPartition: boolean, version:
   return isUnreadable ? ErrorCode.UNKNOWN_SERVER_ERROR : null;
 }
 
-function describeNoId(): string {
-  return 'sent a transactional batch without a transactional id; Apache Kafka responds with TRANSACTIONAL_ID_AUTHORIZATION_FAILED';
+function describeUnreadable(): string {
+  return 'sent a batch whose header cannot be read; Apache Kafka refuses all batches of the request';
 }
 
 /** If a request repeats a partition, Kafka writes the last readable batch and reports the last error. */

@@ -213,7 +213,7 @@ export class SaslSession implements Authentication {
     const { expiresAt, repeatsNonce = false, accessKey } = response;
     const user = this.#userOf(named, accessKey);
     const describe = (): string =>
-      'repeated its part of the nonce in SCRAM, like librdkafka before 2.6.1; Apache Kafka refuses the login';
+      'repeated its part of the nonce in SCRAM, like librdkafka before 2.6.1; Apache Kafka 4 refuses the login, and kafkaVersion 3.9 admits it';
     if (repeatsNonce && this.#refuses(header, 'scram-nonce', describe)) {
       throw new WrongCredentials('the client repeats its part of the nonce', 'the nonce is wrong: update the client');
     }

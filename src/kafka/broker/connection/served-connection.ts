@@ -78,7 +78,9 @@ export class ServedConnection implements Connection {
     this.#socket = socket;
     this.host = socket.host;
     this.listenerInfo = socket.listenerInfo;
-    const refuses: Refuses = (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule);
+    const checksNonce = releaseOf(broker.options).has('checksScramNonce') && broker.options.skipsNonceCheck !== true;
+    const refuses: Refuses = (header, rule, describe) =>
+      (checksNonce || rule !== 'scram-nonce') && refusesLikeKafka({ broker, header }, rule, describe);
     const frames = {
       read: (frame: Uint8Array) => readOffered(broker, frame),
       handleApiVersions: this.#handleFrame,

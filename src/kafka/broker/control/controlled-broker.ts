@@ -71,7 +71,7 @@ export class ControlledBroker implements BrokerQueries {
       },
     });
     broker.deadlines.guard = (callback) => guard.bind(callback);
-    broker.findings.onNew = (finding) => notify({ kind: 'finding', finding });
+    broker.findings.onEntry = (finding) => notify({ kind: 'finding', finding });
     broker.findings.onExemption = notify;
     broker.observations.onNew = notify;
     this.broker = broker;

@@ -19,7 +19,7 @@ import type { NamedPartition } from '../log/partition-state.js';
 import type { CopiedMessage } from './copy-records.js';
 import type { LogEnds, Written } from './written-since.js';
 import type { ClientNotice } from '../clients/client-notices.js';
-import type { Exemption, Finding } from '../findings/findings.js';
+import type { Exemption, FindingEntry } from '../findings/findings.js';
 import type { GivenReason } from '../findings/given-reasons.js';
 import type { Observation } from '../findings/observations.js';
 import type { BrokerSnapshot } from './broker-snapshot.js';
@@ -80,7 +80,7 @@ export interface ChangedTopicDefaults {
 /** Unsolicited messages from a broker to the host. Each is posted before the response to the client that caused it. */
 export type BrokerNotice =
   | ClientNotice
-  | { readonly kind: 'finding'; readonly finding: Finding }
+  | { readonly kind: 'finding'; readonly finding: FindingEntry }
   | Exemption
   | Observation
   | GivenReason

@@ -1,8 +1,9 @@
 /**
- * What Apache Kafka refuses and Conclave accepts by default. With `strict`, a broker refuses it too. Otherwise it
- * reports a finding, once for each rule and client. The option `advice` adds findings about what Kafka allows.
+ * What Apache Kafka refuses. A strict broker refuses it too, and a lenient one accepts it. Both report a finding, once
+ * for each rule and client. The option `advice` adds findings about what Kafka allows.
  */
 import type { RequestHeader } from '../../protocol/frames.js';
+import { wayOut } from '../../../base/errors/strict-advice.js';
 import { setNewest } from '../../../base/collections/recent-map.js';
 
 export interface Finding {
@@ -14,10 +15,21 @@ export interface Finding {
   readonly message: string;
 }
 
+/** A finding, with what brokers and their host need to merge it with others. */
+export interface FindingEntry extends Finding {
+  /** A rule is reported once for each subject. */
+  readonly subject: string | null;
+  /** When a strict broker last refused a request under this rule, in Unix ms. Null: it was accepted. */
+  readonly refusedAt: number | null;
+}
+
 /** A client has shown that it copes with Kafka's refusal under this rule. */
-export interface Exemption extends Pick<Finding, 'rule' | 'clientId'> {
+export interface Exemption extends Pick<FindingEntry, 'rule' | 'subject'> {
   readonly kind: 'exemption';
 }
+
+/** The rule of a finding that holds only until its client asks for the topic again, as most clients do. */
+export const TOPIC_BEING_CREATED = 'topic-being-created';
 
 /** The limit on findings. Clients that make up a new id for each connection would otherwise fill the memory. */
 const MAX_FINDINGS = 1_000;
@@ -25,43 +37,69 @@ const MAX_FINDINGS = 1_000;
 const TOO_MANY = 'too-many-findings';
 
 export class Findings {
-  readonly #known = new Map<string, Finding>();
-  /** Exemptions survive a reset, since the clients may too. */
-  readonly #exempt = new Map<string, true>();
-  onNew: (finding: Finding) => void = () => undefined;
+  readonly #known = new Map<string, FindingEntry>();
+  /** The rule of each exemption. Those of clients survive a reset, since the clients may too. */
+  readonly #exempt = new Map<string, string>();
+  /** Called for a new finding, and for each later refusal under its rule. */
+  onEntry: (entry: FindingEntry, isNew: boolean) => void = () => undefined;
   onExemption: (exemption: Exemption) => void = () => undefined;
 
-  /** `describe` is called only for a new finding. `subject`: a rule is reported once for each. */
+  /** `describe` is called only for a new finding. */
   add(rule: string, clientId: string | null, describe: () => string, subject = clientId): void {
-    const key = `${rule} ${subject ?? ''}`;
-    if (this.#known.has(key) || this.#exempt.has(key)) return;
-    if (this.#known.size >= MAX_FINDINGS && rule !== TOO_MANY) {
+    this.record({ rule, clientId, subject, refusedAt: null }, describe);
+  }
+
+  record({ rule, clientId, subject, refusedAt }: Omit<FindingEntry, 'message'>, describe: () => string): void {
+    const key = keyOf(rule, subject);
+    const known = this.#known.get(key);
+    if (known?.refusedAt === refusedAt || this.#exempt.has(key)) return;
+    if (known === undefined && this.#known.size >= MAX_FINDINGS && rule !== TOO_MANY) {
       this.add(TOO_MANY, null, () => `only the first ${MAX_FINDINGS} findings are listed; a reset makes room for more`);
       return;
     }
-    const finding = { rule, clientId, message: describe() };
-    this.#known.set(key, finding);
-    this.onNew(finding);
+    const entry = { rule, clientId, message: known?.message ?? describe(), subject, refusedAt };
+    this.#known.set(key, entry);
+    this.onEntry(entry, known === undefined);
   }
 
-  exempt(rule: string, clientId: string | null): void {
-    const key = `${rule} ${clientId ?? ''}`;
-    if (!this.#exempt.has(key)) this.onExemption({ kind: 'exemption', rule, clientId });
-    setNewest(this.#exempt, key, true, MAX_FINDINGS);
+  exempt(rule: string, subject: string | null): void {
+    const key = keyOf(rule, subject);
+    if (!this.#exempt.has(key)) this.onExemption({ kind: 'exemption', rule, subject });
+    setNewest(this.#exempt, key, rule, MAX_FINDINGS);
     this.#known.delete(key);
   }
 
-  list(): Finding[] {
-    return [...this.#known.values()];
+  has({ rule, subject }: FindingEntry): boolean {
+    return this.#known.has(keyOf(rule, subject));
+  }
+
+  /** `refusedSince`: lists only what a strict broker has refused from this time on. */
+  list(refusedSince?: number): Finding[] {
+    const isWanted = ({ refusedAt }: FindingEntry): boolean =>
+      refusedSince === undefined || (refusedAt !== null && refusedAt >= refusedSince);
+    return [...this.#known.values()].filter(isWanted).map(findingOf);
   }
 
   reset(): void {
     this.#known.clear();
+    for (const [key, rule] of this.#exempt) if (rule === TOPIC_BEING_CREATED) this.#exempt.delete(key);
   }
 }
 
+function keyOf(rule: string, subject: string | null): string {
+  return `${rule} ${subject ?? ''}`;
+}
+
+export function findingOf({ rule, clientId, message }: Finding): Finding {
+  return { rule, clientId, message };
+}
+
 interface CheckedRequest {
-  readonly broker: { readonly options: { readonly strict: boolean }; readonly findings: Findings };
+  readonly broker: {
+    readonly options: { readonly strict: boolean };
+    readonly findings: Findings;
+    readonly shell: { unixMs(): number };
+  };
   readonly header: Pick<RequestHeader, 'clientId'>;
   readonly isOwn?: true | undefined;
 }
@@ -70,13 +108,17 @@ interface CheckedRequest {
  * Call this for a request that Apache Kafka refuses. Returns whether this broker refuses it too. `describe` continues a
  * sentence whose subject is the client: "sent …; Apache Kafka responds with …".
  */
-export function refusesLikeKafka(request: CheckedRequest, rule: string, describe: () => string): boolean {
-  const { broker, header, isOwn } = request;
-  if (broker.options.strict) return true;
-  if (isOwn) return false;
-  const { clientId } = header;
-  broker.findings.add(rule, clientId, () => `${nameClient(clientId)} ${describe()}`);
-  return false;
+export function refusesLikeKafka(
+  { broker, header: { clientId }, isOwn }: CheckedRequest,
+  rule: string,
+  describe: () => string,
+  subject = clientId,
+): boolean {
+  const { strict } = broker.options;
+  const message = (): string => `${nameClient(clientId)} ${describe()}${strict ? `. ${wayOut(rule)}` : ''}`;
+  if (!isOwn)
+    broker.findings.record({ rule, clientId, subject, refusedAt: strict ? broker.shell.unixMs() : null }, message);
+  return strict;
 }
 
 export function nameClient(clientId: string | null): string {

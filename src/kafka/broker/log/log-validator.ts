@@ -90,7 +90,7 @@ class LogValidator {
     return this.#refuse('negative-sequence', 'INVALID_RECORD', 'has a producer id, but no sequence number');
   }
 
-  /** Returns null if the broker is not strict, and reports a finding instead. */
+  /** Reports a finding. Returns null if the broker is not strict. */
   #refuse(rule: string, error: keyof typeof ErrorCode, problem: string): Refusal | null {
     const { topic } = this.#state;
     const describe = (): string =>
@@ -181,10 +181,14 @@ class LogValidator {
   }
 
   #refuseRecompression(earliest: number): Refusal | null {
-    if (earliest < NO_TIMESTAMP) return failure('A batch with a negative timestamp cannot be compressed again.');
+    if (earliest < NO_TIMESTAMP) return this.#refuseUnconvertible('has a negative timestamp');
     const { producerId, producerEpoch } = this.#header;
     if (producerId === -1 || producerEpoch !== -1) return null;
-    return failure('A batch with a producer id and no epoch cannot be compressed again.');
+    return this.#refuseUnconvertible('has a producer id and no epoch');
+  }
+
+  #refuseUnconvertible(problem: string): Refusal | null {
+    return this.#refuse('recompression', 'UNKNOWN_SERVER_ERROR', `${problem}, and cannot be compressed again`);
   }
 
   #validateRecords(records: Uint8Array): Uint8Array | Refusal {
@@ -208,7 +212,10 @@ class LogValidator {
       found.isInOrder &&= offsetDelta === batchIndex;
       const lacksKey = compaction !== null && !hasKey;
       const problem = lacksKey ? null : this.#checkTimestamp(timestamp);
-      if (problem !== null) found.errorCode = ErrorCode.INVALID_TIMESTAMP;
+      if (problem !== null && found.errorCode !== ErrorCode.INVALID_TIMESTAMP) {
+        found.errorCode = ErrorCode.INVALID_TIMESTAMP;
+        this.#refuse('timestamp-out-of-range', 'INVALID_TIMESTAMP', problem);
+      }
       if ((lacksKey || problem !== null) && recordErrors.length < MAX_NAMED_RECORDS) {
         const batchIndexErrorMessage =
           problem === null ? missingKey(this.#state, release) : this.#describeTime(batchIndex, timestamp, problem);
@@ -218,7 +225,10 @@ class LogValidator {
     if (recordErrors.length > 0) return refuseRecords(found.errorCode, recordErrors, release);
     if (target !== header.compression)
       return this.#refuseRecompression(found.earliest) ?? this.#recompress(records, target, found.latest);
-    if (isCompressed && !found.isInOrder) return failure('The offsets in a compressed batch must count up from 0.');
+    if (isCompressed && !found.isInOrder) {
+      const problem = 'is compressed, and has offsets that do not count up from 0';
+      return must(this.#refuse('malformed-records', 'UNKNOWN_SERVER_ERROR', problem), 'the refusal of a strict broker');
+    }
     if (header.hasAppendTime || header.maxTimestamp !== found.latest) setMaxTimestamp(this.#batch, found.latest);
     return this.#checkSegment(header.bytes) ?? this.#batch;
   }
@@ -238,14 +248,12 @@ class LogValidator {
     const frame = must(CODECS[compression], 'a codec').compress(content, validation.gzipLevel);
     const isEstimated = compression > GZIP && HEADER_BYTES + frame.length > Math.min(maxMessageBytes, segmentBytes);
     const bytes = HEADER_BYTES + (isEstimated ? compressGzip(content) : frame).length;
-    if (bytes > maxMessageBytes) return { errorCode: ErrorCode.MESSAGE_TOO_LARGE };
+    if (bytes > maxMessageBytes) {
+      this.#refuse('recompression', 'MESSAGE_TOO_LARGE', `has ${bytes} bytes with the topic's compression.type`);
+      return { errorCode: ErrorCode.MESSAGE_TOO_LARGE };
+    }
     const batch = rewriteBatch(plain, frame, { count: this.#header.count, compression, deleteHorizonMs: null });
     setMaxTimestamp(batch, maxTimestamp);
     return this.#checkSegment(bytes) ?? batch;
   }
-}
-
-/** A refusal for which Kafka has no specific error code. */
-function failure(errorMessage: string): Refusal {
-  return { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage };
 }

@@ -12,8 +12,6 @@ export interface RetentionCheck {
    * The broker has refused a write for lack of space. Retention then deletes all that it may, not only whole segments.
    */
   readonly isFull: boolean;
-  /** The broker also deletes messages that Kafka would have deleted by now, and that a program may still expect. */
-  readonly isStrict?: boolean;
   /** Default: `frequent`. */
   readonly turn?: RetentionTurn;
 }
@@ -31,11 +29,6 @@ type Schedule = Partial<Record<'log.retention.check.interval.ms' | 'log.initial.
 const KAFKA_CHECKS_EVERY_MS = 300_000;
 /** Kafka's default of `log.initial.task.delay.ms`. */
 const KAFKA_BEGINS_AFTER_MS = 30_000;
-/**
- * How long the newest messages always stay, so that with `retention.bytes=0` consumers that keep up still get each one,
- * as between Kafka's checks.
- */
-const NEWEST_STAYS_MS = 2_000;
 
 /**
  * Schedules the retention checks. Kafka's sample `server.properties` sets the default interval, so that value counts as
@@ -78,7 +71,7 @@ function endOfExpired(log: PartitionLog, retention: Retention, check: RetentionC
     const next = segments[index + 1];
     const agedMs = log.agedMs(segment.endOffset - 1);
     const then = agedMs === 0 ? check : { ...check, unixMs: check.unixMs + agedMs };
-    const isExcess = segment.bytes <= excess && (next !== undefined || mayDeleteNewest(segment, then));
+    const isExcess = segment.bytes <= excess && (next !== undefined || check.turn === 'scheduled');
     const isDue =
       isExcess || isAgedOut(segment, retention, check.unixMs, agedMs) || hasExpired(segment, next, retention, then);
     if (!isDue || segment.endOffset > check.highWatermark) break;
@@ -96,10 +89,6 @@ function isAgedOut({ maxTimestamp }: Segment, { retentionMs }: Retention, unixMs
   if (agedMs === 0 || retentionMs < 0 || maxTimestamp < 0) return false;
   const ownMs = unixMs - maxTimestamp;
   return ownMs + agedMs > retentionMs && (ownMs <= retentionMs || agedMs >= KAFKA_CHECKS_EVERY_MS);
-}
-
-function mayDeleteNewest({ heldSinceMs }: Segment, { unixMs, isStrict = false, turn }: RetentionCheck): boolean {
-  return turn === 'scheduled' || (isStrict && unixMs - (heldSinceMs ?? unixMs) >= NEWEST_STAYS_MS);
 }
 
 function excessOf({ bytes }: PartitionLog, { retentionBytes }: Retention): number {
@@ -123,12 +112,8 @@ function hasExpired(
   const heldMs = unixMs - (segment.heldSinceMs ?? unixMs);
   if (heldMs > retentionMs) return true;
   if (segment.maxTimestamp < 0) return false;
-  if (isUrgent(heldMs, check)) return true;
+  if (check.isFull || check.turn === 'scheduled') return true;
   return next !== undefined && (next.firstTimestamp - segment.firstTimestamp <= segmentMs || heldMs > segmentMs);
-}
-
-function isUrgent(heldMs: number, { isFull, isStrict = false, turn }: RetentionCheck): boolean {
-  return isFull || turn === 'scheduled' || (isStrict && heldMs > KAFKA_CHECKS_EVERY_MS);
 }
 
 /** Deletes expired batches within a segment, since one segment of the default size can fill a broker's whole memory. */

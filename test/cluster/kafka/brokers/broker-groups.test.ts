@@ -40,7 +40,7 @@ async function sync(
 }
 
 test('two consumers that start together share the partitions from the first assignment on', () =>
-  withSharedCluster('together', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('together', { nodes: 1, brokers: { count: 1, strict: false } }, async (cluster) => {
     await cluster.store().createTopic('t', { partitions: 4, replicationFactor: 1 });
     const client = new Kafka({ brokers: [...cluster.bootstrapServers], logLevel: logLevel.NOTHING });
     const shares: number[] = [];
@@ -57,7 +57,7 @@ test('two consumers that start together share the partitions from the first assi
   }));
 
 test('a new member first gets its id, and is forgotten if it never returns', () =>
-  withSharedCluster('ids', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('ids', { nodes: 1, brokers: { count: 1, strict: false } }, async (cluster) => {
     const first = await join(cluster, '');
     assert.is(first.errorCode, ErrorCode.MEMBER_ID_REQUIRED);
     assert.equal((await cluster.store().groups.describe(GROUP))?.members, []);
@@ -67,7 +67,7 @@ test('a new member first gets its id, and is forgotten if it never returns', () 
   }));
 
 test('a restarted static member gets its old place, and its predecessor is fenced', () =>
-  withSharedCluster('static', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('static', { nodes: 1, brokers: { count: 1, strict: false } }, async (cluster) => {
     const before = await join(cluster, '', 'one');
     assert.equal([before.errorCode, before.generationId], [0, 1]);
     assert.is(await sync(cluster, before, 'mine'), 'mine');
@@ -92,7 +92,7 @@ function subscriptionTo(topic: string): Buffer {
 }
 
 test('offsets keep the leader epoch, and are deleted unless members read their topic', () =>
-  withSharedCluster('offsets', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('offsets', { nodes: 1, brokers: { count: 1, strict: false } }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     const store = cluster.store();
     const offsets = ['read', 'left'].map((topic) => ({ topic, partition: 0, offset: 5, leaderEpoch: 3 }));

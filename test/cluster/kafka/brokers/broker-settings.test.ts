@@ -12,7 +12,7 @@ const GROUP = 32;
 const DELETE = 1;
 
 test('the times of a consumer group hold from the next heartbeat on', () =>
-  withCluster('times', { nodes: 1, brokers: 2 }, async (cluster: Cluster) => {
+  withCluster('times', { nodes: 1, brokers: { count: 2, strict: false } }, async (cluster: Cluster) => {
     const [one, other] = cluster.bootstrapServers;
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 1 });
     const alter = async (name: string, value: string | null): Promise<unknown> => {

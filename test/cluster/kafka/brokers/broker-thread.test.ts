@@ -15,7 +15,7 @@ import { ask, batchOf, metadata, NO_UUID, produce, writeRequest } from '../../..
 const test = suite('cluster: the thread of a broker');
 
 const TIMEOUT_MS = 120_000;
-const SMALL = { nodes: 1, brokers: 1, proposalTimeoutMs: TIMEOUT_MS };
+const SMALL = { nodes: 1, brokers: { count: 1, strict: false }, proposalTimeoutMs: TIMEOUT_MS };
 const CLIENT = fileURLToPath(new URL('../../../support/kafka/blocking-client.js', import.meta.url));
 
 async function open(cluster: Cluster): Promise<Socket> {

@@ -76,7 +76,7 @@ test('10,000 updates of 10 keys become a few messages, on all replicas and after
     const expected = new Map(
       Array.from({ length: KEYS - 1 }, (_, key) => [`key-${key}`, `value-${UPDATES - KEYS + key}`]),
     );
-    await withCluster('writing', { nodes: 1, brokers: 3, dataDir }, async (cluster) => {
+    await withCluster('writing', { nodes: 1, brokers: { count: 3, strict: false }, dataDir }, async (cluster) => {
       const config = {
         segmentBytes: SEGMENT_BYTES,
         extra: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01', 'delete.retention.ms': '0' },
@@ -94,7 +94,7 @@ test('10,000 updates of 10 keys become a few messages, on all replicas and after
       assert.equal(state, expected);
       assert.ok(messages < 30, `${messages} messages`);
     });
-    await withCluster('reading', { brokers: 3, dataDir }, async (cluster) => {
+    await withCluster('reading', { brokers: { count: 3, strict: false }, dataDir }, async (cluster) => {
       assert.equal((await readToEnd(clientOf(cluster), 'second')).state, expected);
     });
   }));

@@ -28,7 +28,7 @@ async function join(cluster: Cluster, at: number, groupId: string, sessionTimeou
 const rulesOf = (cluster: Cluster): string[] => cluster.findings().map(({ rule }) => rule);
 
 test('a kill moves only the groups of that broker, and a client that stays with the next one is not blamed', () =>
-  withCluster('stable', { nodes: 1, brokers: 3 }, async (cluster) => {
+  withCluster('stable', { nodes: 1, brokers: { count: 3, strict: false } }, async (cluster) => {
     const before = await find(cluster, 1, KEYS);
     assert.equal(new Set(before), new Set([1, 2, 3]));
     await cluster.addBroker();
@@ -46,7 +46,7 @@ test('a kill moves only the groups of that broker, and a client that stays with 
   }));
 
 test('only a client that never looks up a coordinator is blamed for asking the wrong broker', () =>
-  withCluster('guessing', { nodes: 1, brokers: 3 }, async (cluster) => {
+  withCluster('guessing', { nodes: 1, brokers: { count: 3, strict: false } }, async (cluster) => {
     const joinEverywhere = async (): Promise<void> => {
       for (const id of cluster.brokerIds) assert.is(await join(cluster, id, 'g'), ErrorCode.MEMBER_ID_REQUIRED);
     };
@@ -60,7 +60,7 @@ test('only a client that never looks up a coordinator is blamed for asking the w
   }));
 
 test('a coordinator that was moved is the only one until the next reset', () =>
-  withCluster('moved', { nodes: 1, brokers: 2 }, async (cluster) => {
+  withCluster('moved', { nodes: 1, brokers: { count: 2, strict: false } }, async (cluster) => {
     const [first = 0] = await find(cluster, 1, ['g']);
     const other = await cluster.moveCoordinator({ group: 'g' });
     assert.is(other, 3 - first);

@@ -8,7 +8,7 @@ import * as kafka from '../../../support/kafka/kafka-client.js';
 
 const { ask, ErrorCode, NO_UUID } = kafka;
 const test = suite('eager brokers');
-const EAGER = { nodes: 1, brokers: { count: 2, eager: true }, brokerSessionTimeoutMs: 60_000 };
+const EAGER = { nodes: 1, brokers: { count: 2, strict: false, eager: true }, brokerSessionTimeoutMs: 60_000 };
 
 async function settingOf(cluster: Cluster, name: string): Promise<string | null | undefined> {
   return (await cluster.broker(1).settings()).find(({ key }) => key === name)?.value;

@@ -9,7 +9,7 @@ const partitions = [{ partitionIndex: 0, committedOffset: 1 }];
 const topics = [{ name: 't', topicId: kafka.NO_UUID, partitions }];
 
 test('wrong claims of a classic member are accepted, and its host is described', () =>
-  withSharedCluster('classic', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('classic', { nodes: 1, brokers: { count: 1, strict: false } }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 1 });
     const protocols = [{ name: 'own', metadata: Buffer.alloc(100_000) }];
@@ -35,7 +35,7 @@ test('wrong claims of a classic member are accepted, and its host is described',
   }));
 
 test('a consumer may join twice, commit with an old version, and use a lenient expression', () =>
-  withSharedCluster('consumer', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('consumer', { nodes: 1, brokers: { count: 1, strict: false } }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 1 });
     const member = { groupId: 'g', memberId: 'm', instanceId: 'i', memberEpoch: 0, rebalanceTimeoutMs: 120_000 };
@@ -52,19 +52,27 @@ test('a consumer may join twice, commit with an old version, and use a lenient e
   }));
 
 test('a group of the other protocol is not described as missing', () =>
-  withSharedCluster('other protocol', { nodes: 1, brokers: 1 }, async ({ bootstrapServers: [address] }) => {
-    const beat = { memberId: 'm', rebalanceTimeoutMs: 120_000, subscribedTopicNames: ['t'], topicPartitions: [] };
-    await kafka.ask(address, kafka.consumerGroupHeartbeat, { ...beat, groupId: 'new', memberEpoch: 0 });
-    const { groups } = await kafka.ask(address, kafka.describeGroups, { groups: ['new', 'none'] });
-    assert.equal(
-      groups.map(({ errorMessage }) => errorMessage),
-      ['Group new is not a classic group.', 'Group none not found.'],
-    );
-    const protocols = [{ name: 'own', metadata: Buffer.alloc(0) }];
-    const joining = { groupId: 'old', memberId: '', sessionTimeoutMs: 120_000, protocolType: 'connect', protocols };
-    await kafka.ask(address, kafka.joinGroup, joining, 3);
-    const refused = await kafka.ask(address, kafka.consumerGroupHeartbeat, { ...beat, groupId: 'old', memberEpoch: 1 });
-    assert.match(refused.errorMessage ?? '', 'uses the classic protocol');
-  }));
+  withSharedCluster(
+    'other protocol',
+    { nodes: 1, brokers: { count: 1, strict: false } },
+    async ({ bootstrapServers: [address] }) => {
+      const beat = { memberId: 'm', rebalanceTimeoutMs: 120_000, subscribedTopicNames: ['t'], topicPartitions: [] };
+      await kafka.ask(address, kafka.consumerGroupHeartbeat, { ...beat, groupId: 'new', memberEpoch: 0 });
+      const { groups } = await kafka.ask(address, kafka.describeGroups, { groups: ['new', 'none'] });
+      assert.equal(
+        groups.map(({ errorMessage }) => errorMessage),
+        ['Group new is not a classic group.', 'Group none not found.'],
+      );
+      const protocols = [{ name: 'own', metadata: Buffer.alloc(0) }];
+      const joining = { groupId: 'old', memberId: '', sessionTimeoutMs: 120_000, protocolType: 'connect', protocols };
+      await kafka.ask(address, kafka.joinGroup, joining, 3);
+      const refused = await kafka.ask(address, kafka.consumerGroupHeartbeat, {
+        ...beat,
+        groupId: 'old',
+        memberEpoch: 1,
+      });
+      assert.match(refused.errorMessage ?? '', 'uses the classic protocol');
+    },
+  ));
 
 test.run();

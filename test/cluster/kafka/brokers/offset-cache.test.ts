@@ -36,7 +36,7 @@ test('the first OffsetFetch of a new member does not ask the store', () =>
   }));
 
 test('commits during reads, a pause or a coordinator move are seen at once', () =>
-  withCluster('commits', { nodes: 3, brokers: 2 }, async (cluster) => {
+  withCluster('commits', { nodes: 3, brokers: { count: 2, strict: false } }, async (cluster) => {
     const commit = (offset: number) => cluster.store().groups.commitOffsets({ groupId, offsets: offsetsAt(offset) });
     await createCommitted(cluster);
     for (let offset = 2; offset < 30; offset += 2) {

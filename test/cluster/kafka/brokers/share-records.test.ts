@@ -15,7 +15,7 @@ const test = suite('share partitions');
 const ACCEPT = 1;
 const RELEASE = 2;
 const REJECT = 3;
-const OPTIONS = { nodes: 1, brokers: 2, proposalTimeoutMs: 60_000 };
+const OPTIONS = { nodes: 1, brokers: { count: 2, strict: false }, proposalTimeoutMs: 60_000 };
 
 type Part = readonly [firstOffset: number, lastOffset: number, type: number];
 

@@ -1,5 +1,5 @@
 /**
- * What Kafka refuses is accepted and reported by default, and refused with `strict`.
+ * What Kafka refuses is refused by default, and accepted with `strict: false`. Both are reported.
  * @long It starts several clusters.
  */
 import { Kafka, logLevel } from 'kafkajs';
@@ -9,6 +9,7 @@ import type { Cluster } from '../../../../src/index.js';
 import { withCluster } from '../../../support/clusters.js';
 import { startCommand } from '../../../support/cli/command.js';
 import * as kafka from '../../../support/kafka/kafka-client.js';
+import { pause } from '../../../support/runtime/pause.js';
 
 const test = suite('strict brokers and findings');
 const { ask, ErrorCode, NO_UUID } = kafka;
@@ -25,7 +26,7 @@ async function errorOfMetadata({ bootstrapServers }: Cluster, name: string): Pro
 }
 
 test('a finding is listed once for each client, outlives its broker, and ends with a reset', () =>
-  withCluster('findings', { nodes: 1, brokers: 2 }, async (cluster) => {
+  withCluster('findings', { nodes: 1, brokers: { count: 2, strict: false } }, async (cluster) => {
     const brokers = cluster.bootstrapServers;
     assert.equal(cluster.findings(), []);
     for (const [place, address] of brokers.entries()) assert.is(await createTiny(address, `t${place}`), ErrorCode.NONE);
@@ -47,15 +48,54 @@ test('a finding is listed once for each client, outlives its broker, and ends wi
     assert.equal(cluster.findings(), [found(null)]);
   }));
 
-test('a strict broker refuses it, and the helpers still work', () =>
-  withCluster('strict', { nodes: 1, brokers: { count: 1, strict: true } }, async (cluster) => {
+test('a broker refuses it by default and names the way out, and the helpers still work', () =>
+  withCluster('strict', { nodes: 1, brokers: 1 }, async (cluster) => {
     assert.is(await createTiny(cluster.bootstrapServers[0], 'tiny'), ErrorCode.INVALID_CONFIG);
     await cluster.topic('new').send([{ value: 'one' }]);
     assert.equal(
       (await cluster.topic('new').messages()).map(({ value }) => value),
       ['one'],
     );
-    assert.equal(cluster.findings(), []);
+    const wayOut = /1048576\. Refused by the strict rule setting-segment\.bytes; .*--no-strict/;
+    assert.match(
+      cluster
+        .findings()
+        .map(({ message }) => message)
+        .join(),
+      wayOut,
+    );
+    // The report has only the refusals of its own test, also if the finding is older.
+    await pause(2);
+    const watch = cluster.watchTest();
+    assert.not.match((await watch.report()).join('\n'), wayOut);
+    await createTiny(cluster.bootstrapServers[0], 'tiny');
+    assert.match((await watch.report()).join('\n'), wayOut);
+    assert.is(cluster.findings().length, 1);
+  }));
+
+test('a topic that is being created is a finding only until its client asks again, at any broker', () =>
+  withCluster('new topics', { nodes: 1, brokers: { count: 2, eager: true } }, async (cluster) => {
+    for (let round = 0; round < 2; round += 1) {
+      await errorOfMetadata(cluster, 'new');
+      assert.match(cluster.findings()[0]?.message ?? '', /new topic new.*create the topic first.*topic-being-created/);
+      await ask(cluster.bootstrapServers[1], kafka.metadata, { topics: [{ name: 'new', topicId: NO_UUID }] });
+      assert.equal(cluster.findings(), []);
+      await cluster.reset();
+    }
+  }));
+
+test('a timestamp in microseconds is a finding of a strict broker', () =>
+  withCluster('timestamps', { nodes: 1, brokers: 1 }, async (cluster) => {
+    const producer = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING }).producer();
+    await producer.connect();
+    const messages = [{ value: 'a', timestamp: String(Date.now() * 1_000) }];
+    const error: unknown = await producer.send({ topic: 'clicks', messages }).catch((thrown: unknown) => thrown);
+    await producer.disconnect();
+    assert.match(String(error), /timestamp/i);
+    assert.equal(
+      cluster.findings().map(({ rule }) => rule),
+      ['timestamp-out-of-range'],
+    );
   }));
 
 for (const [strict, first] of [
@@ -79,10 +119,11 @@ for (const [strict, first] of [
 }
 
 for (const [flags, errorCode] of [
-  [[], ErrorCode.NONE],
+  [['--no-strict'], ErrorCode.NONE],
+  [[], ErrorCode.INVALID_CONFIG],
   [['--strict'], ErrorCode.INVALID_CONFIG],
 ] as const) {
-  test(`up ${flags.join()} ${errorCode === ErrorCode.NONE ? 'prints the finding' : 'refuses'}`, async () => {
+  test(`up ${flags.join()} ${errorCode === ErrorCode.NONE ? 'accepts' : 'refuses'} it, and prints the finding`, async () => {
     const command = startCommand(['up', '--nodes', '1', '--brokers', '3', '--listen', '127.0.0.1:0', ...flags]);
     try {
       let address: string | undefined;
@@ -91,9 +132,11 @@ for (const [flags, errorCode] of [
         return address !== undefined && stderr.includes('leads term');
       });
       assert.is(await createTiny(address, 'tiny'), errorCode);
-      if (errorCode !== ErrorCode.NONE) return;
-      await command.waitForOutput('the finding', (_, stderr) =>
-        /finding +a client without an id set segment\.bytes/.test(stderr),
+      await command.waitForOutput(
+        'the finding',
+        (_, stderr) =>
+          /finding +a client without an id set segment\.bytes/.test(stderr) &&
+          stderr.includes('--no-strict') === (errorCode !== ErrorCode.NONE),
       );
     } finally {
       command.child.kill('SIGINT');

@@ -30,7 +30,7 @@ async function assertFindings(cluster: Cluster, expected: readonly string[]): Pr
 }
 
 test('offsets need no AddOffsetsToTxn, and a fenced producer aborts nothing', () => {
-  const brokers = { count: 1, config: { 'transaction.max.timeout.ms': 3_600_000 } };
+  const brokers = { count: 1, strict: false, config: { 'transaction.max.timeout.ms': 3_600_000 } };
   return withCluster('transactions', { nodes: 1, brokers }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     await cluster.topic('t').send('one');
@@ -47,7 +47,7 @@ test('offsets need no AddOffsetsToTxn, and a fenced producer aborts nothing', ()
 });
 
 test('a batch that follows a refused first batch is routine, and one that has no first batch is a finding', () =>
-  withCluster('first batches', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withCluster('first batches', { nodes: 1, brokers: { count: 1, strict: false } }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     await cluster.topic('t').send('one');
     const write = async (
@@ -76,12 +76,13 @@ test('a batch that follows a refused first batch is routine, and one that has no
     await assertFindings(cluster, ['first-sequence']);
   }));
 
-test('doubtful ACLs, quotas and filters are accepted', () =>
-  withCluster('security', { nodes: 1, brokers: { count: 1, authorization: true } }, async (cluster) => {
+test('doubtful quotas and filters are accepted, but no doubtful ACLs', () =>
+  withCluster('security', { nodes: 1, brokers: { count: 1, strict: false, authorization: true } }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     const resource = { resourceType: 2, resourceName: 't', resourcePatternType: 3 };
     const rule = { ...resource, principal: 'User:a', host: '', operation: 3, permissionType: 3 };
-    const { results } = await ask(address, createAcls, { creations: [rule, { ...rule, operation: 1 }] });
+    const create = async (creation: typeof rule) => (await ask(address, createAcls, { creations: [creation] })).results;
+    const results = [...(await create(rule)), ...(await create({ ...rule, operation: 1 }))];
     const filter = { resourceTypeFilter: 0, operation: 1, permissionType: 1 };
     const entity = [{ entityType: 'client-id', entityName: '' }];
     const ops = [{ key: 'producer_byte_rate', value: 1e9, remove: false }];
@@ -91,9 +92,9 @@ test('doubtful ACLs, quotas and filters are accepted', () =>
     const errors = [...results, ...entries, described, await ask(address, describeAcls, filter)];
     assert.equal(
       errors.map(({ errorCode }) => errorCode),
-      [0, ErrorCode.INVALID_REQUEST, 0, 0, 0],
+      [ErrorCode.INVALID_REQUEST, ErrorCode.UNKNOWN_SERVER_ERROR, 0, 0, 0],
     );
-    await assertFindings(cluster, ['invalid-acl', 'invalid-quota', 'invalid-quota-filter', 'unknown-acl-code']);
+    await assertFindings(cluster, ['invalid-quota', 'invalid-quota-filter', 'unknown-acl-code']);
   }));
 
 test.run();

@@ -57,7 +57,7 @@ async function writeThree(cluster: Cluster): Promise<number> {
   return together;
 }
 
-const SMALL = { nodes: 1, brokers: 2, brokerSessionTimeoutMs: 60_000 };
+const SMALL = { nodes: 1, brokers: { count: 2, strict: false }, brokerSessionTimeoutMs: 60_000 };
 
 test('they share one round of replication', () =>
   withSharedCluster('together', SMALL, async (cluster) => assert.is(await writeThree(cluster), 3)));

@@ -13,7 +13,7 @@ import { askRegistry, register } from '../../../support/registry/registry.js';
 
 const test = suite('cluster: clear');
 
-const OPTIONS = { nodes: 1, brokers: 2, proposalTimeoutMs: 120_000 };
+const OPTIONS = { nodes: 1, brokers: { count: 2, strict: false }, proposalTimeoutMs: 120_000 };
 const READ_COMMITTED = { isolationLevel: 1 };
 
 type Open = (topic?: string, brokerId?: number) => Promise<PartitionClient>;

@@ -12,7 +12,7 @@ import { ask, metadata, NO_UUID } from '../../../support/kafka/kafka-client.js';
 
 const test = suite('cluster: the report of a test');
 
-const OPTIONS = { nodes: 1, brokers: 2, proposalTimeoutMs: 120_000 };
+const OPTIONS = { nodes: 1, brokers: { count: 2, strict: false }, proposalTimeoutMs: 120_000 };
 const BRIEFLY = { timeoutMs: 300 };
 
 class Scenario {

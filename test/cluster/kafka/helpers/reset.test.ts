@@ -132,41 +132,45 @@ test('a node with a damaged log is replaced, but a lost majority is reported', (
   ));
 
 test('consumers that start at the end get everything sent after waitForConsumers, also after a reset', () =>
-  withCluster('consumers', { nodes: 1, brokers: 1, proposalTimeoutMs: TIMEOUT_MS }, async (cluster) => {
-    assert.is(await codeOf(cluster.waitForConsumers('billing', { timeoutMs: 20 })), 'Timeout');
-    assert.is(await codeOf(cluster.waitForConsumers('billing', { members: 0 })), 'InvalidArgument');
-    const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
-    // Both have the same client id, so the Fetch of one must not count for the other.
-    const consumers = new Map(
-      ['audit', 'billing'].map((groupId) => [
-        groupId,
-        kafka.consumer({ groupId, maxWaitTimeInMs: 50, heartbeatInterval: 50 }),
-      ]),
-    );
-    const read = new Set<string>();
-    const expectDelivery = async (groupId: string, value: string): Promise<void> => {
-      // This widens the gap between the assignment and the position.
-      await cluster.disturbRequests({ api: 'ListOffsets', delayMs: 300, count: Infinity });
-      await cluster.waitForConsumers(groupId, { timeoutMs: TIMEOUT_MS });
-      await cluster.topic('orders').send(value);
-      await eventually(() => read.has(`${groupId} ${value}`), `${groupId} reads ${value}`);
-    };
-    try {
-      for (const [groupId, consumer] of consumers) {
-        await consumer.subscribe({ topic: 'orders' });
-        await consumer.run({
-          eachMessage: ({ message }) => Promise.resolve(void read.add(`${groupId} ${String(message.value)}`)),
-        });
-        await expectDelivery(groupId, `for ${groupId}`);
+  withCluster(
+    'consumers',
+    { nodes: 1, brokers: { count: 1, strict: false }, proposalTimeoutMs: TIMEOUT_MS },
+    async (cluster) => {
+      assert.is(await codeOf(cluster.waitForConsumers('billing', { timeoutMs: 20 })), 'Timeout');
+      assert.is(await codeOf(cluster.waitForConsumers('billing', { members: 0 })), 'InvalidArgument');
+      const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
+      // Both have the same client id, so the Fetch of one must not count for the other.
+      const consumers = new Map(
+        ['audit', 'billing'].map((groupId) => [
+          groupId,
+          kafka.consumer({ groupId, maxWaitTimeInMs: 50, heartbeatInterval: 50 }),
+        ]),
+      );
+      const read = new Set<string>();
+      const expectDelivery = async (groupId: string, value: string): Promise<void> => {
+        // This widens the gap between the assignment and the position.
+        await cluster.disturbRequests({ api: 'ListOffsets', delayMs: 300, count: Infinity });
+        await cluster.waitForConsumers(groupId, { timeoutMs: TIMEOUT_MS });
+        await cluster.topic('orders').send(value);
+        await eventually(() => read.has(`${groupId} ${value}`), `${groupId} reads ${value}`);
+      };
+      try {
+        for (const [groupId, consumer] of consumers) {
+          await consumer.subscribe({ topic: 'orders' });
+          await consumer.run({
+            eachMessage: ({ message }) => Promise.resolve(void read.add(`${groupId} ${String(message.value)}`)),
+          });
+          await expectDelivery(groupId, `for ${groupId}`);
+        }
+        await cluster.reset();
+        await expectDelivery('billing', 'after the reset');
+        // The leader would notice the new partition only after five minutes.
+        await cluster.store().addPartitions('orders', 2);
+        await cluster.waitForConsumers('billing', { timeoutMs: TIMEOUT_MS });
+      } finally {
+        await Promise.all(Array.from(consumers.values(), (consumer) => consumer.disconnect()));
       }
-      await cluster.reset();
-      await expectDelivery('billing', 'after the reset');
-      // The leader would notice the new partition only after five minutes.
-      await cluster.store().addPartitions('orders', 2);
-      await cluster.waitForConsumers('billing', { timeoutMs: TIMEOUT_MS });
-    } finally {
-      await Promise.all(Array.from(consumers.values(), (consumer) => consumer.disconnect()));
-    }
-  }));
+    },
+  ));
 
 test.run();

@@ -56,7 +56,7 @@ test('existing partitions and those of unanswered requests count against the lim
   assert.is(reserve().take(MAX_REQUEST_PARTITIONS), null);
 });
 
-const TERMS = { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 };
+const TERMS = { nodes: 1, brokers: { count: 1, strict: false }, proposalTimeoutMs: 60_000 };
 
 test('too many partitions are refused, and repeated names are answered once', () =>
   withCluster('limits', TERMS, async ({ bootstrapServers: [address] }) => {

@@ -294,19 +294,14 @@ test('a lookup by time finds the first message that reaches it', () => {
   assert.is(log.findTime(1_150)?.offset, 155);
 });
 
-test('only a strict broker deletes the newest segment for its size, or old messages as early as Kafka', () => {
-  const startsOf = (retention: typeof HOUR, isStrict: boolean): number[] => {
+test('the newest segment outlasts its size limit, and old messages outlast the checks of Kafka', () => {
+  for (const retention of [{ ...HOUR, retentionMs: -1, retentionBytes: 0 }, HOUR]) {
     const log = new PartitionLog(newDisk(), FOLDER);
     write(log, { content: 'a' });
-    return [0, 2_000, 300_001].map((ms) => {
-      expire(log, retention, { unixMs: YEAR_MS + ms, highWatermark: 1, isFull: false, isStrict });
-      return log.startOffset;
-    });
-  };
-  const nothing = { ...HOUR, retentionMs: -1, retentionBytes: 0 };
-  assert.equal(startsOf(nothing, true), [0, 1, 1]);
-  assert.equal(startsOf(HOUR, true), [0, 0, 1]);
-  for (const retention of [nothing, HOUR]) assert.equal(startsOf(retention, false), [0, 0, 0]);
+    for (const ms of [0, 2_000, 300_001])
+      expire(log, retention, { unixMs: YEAR_MS + ms, highWatermark: 1, isFull: false });
+    assert.is(log.startOffset, 0);
+  }
 });
 
 const LARGE = { segmentBytes: 1e6, segmentMs: 100 };

@@ -15,7 +15,7 @@ const test = suite('helpers for share groups');
 const groupId = 'workers';
 const memberId = 'one';
 const ACCEPT = 1;
-const OPTIONS = { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 };
+const OPTIONS = { nodes: 1, brokers: { count: 1, strict: false }, proposalTimeoutMs: 60_000 };
 const SHORTLY = { timeoutMs: 50 };
 
 async function join(cluster: Cluster) {
