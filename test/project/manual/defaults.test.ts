@@ -35,7 +35,8 @@ function rowOf(start: string): string[] {
 }
 
 function cellsOf({ brokers, nodes, partitions }: ClusterSize, { strict, eager, advice }: Modes): string[] {
-  const modes = [strict, eager, advice].map((isOn) => (isOn === true ? 'yes' : 'no'));
+  assert.is(strict, true);
+  const modes = [eager, advice].map((isOn) => (isOn === true ? 'yes' : 'no'));
   return [brokers, nodes, ...modes, partitions].map(String);
 }
 

@@ -320,7 +320,9 @@ function append(
     return { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS };
   if (given.length < HEADER_BYTES) return { errorCode: ErrorCode.CORRUPT_MESSAGE };
   const unixMs = broker.shell.unixMs();
-  const refuses = (rule: string, describe: () => string): boolean => refusesLikeKafka(exchange, rule, describe);
+  // A helper's message causes a finding only if it is refused.
+  const checked = exchange.isOwn && broker.options.strict ? { broker, header: exchange.header } : exchange;
+  const refuses = (rule: string, describe: () => string): boolean => refusesLikeKafka(checked, rule, describe);
   const release = exchange.isOwn ? null : broker.settings.release;
   const batch = validateBatch(given, state, { unixMs, isStrict: broker.options.strict, release, refuses });
   if ('errorCode' in batch) return explained(exchange, batch);

@@ -6,7 +6,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
+import { codeOf, withCluster } from '../../../support/clusters.js';
 import { startCommand } from '../../../support/cli/command.js';
 import * as kafka from '../../../support/kafka/kafka-client.js';
 import { pause } from '../../../support/runtime/pause.js';
@@ -96,6 +96,9 @@ test('a timestamp in microseconds is a finding of a strict broker', () =>
       cluster.findings().map(({ rule }) => rule),
       ['timestamp-out-of-range'],
     );
+    await cluster.reset();
+    await codeOf(cluster.topic('clicks').send({ value: 'a', timestamp: Date.now() * 1_000 }));
+    assert.match(cluster.findings()[0]?.message ?? '', /timestamp-out-of-range.*--no-strict/);
   }));
 
 for (const [strict, first] of [
