@@ -4,11 +4,13 @@
  *     node --max-old-space-size=256 dist/test/malformed/kafka-fuzzer.js SEED ROUNDS FLOODS
  *
  * A request that the decoder accepts must get a readable response, and any other must close the connection. The broker
- * must not log an error. With an even seed it has access control lists.
+ * must not log an error. With an even seed it has access control lists. It is strict for two seeds in four, and may
+ * then also close the connection where Kafka does.
  */
 import { inspect } from 'node:util';
 import { must } from '../../src/base/errors/assert.js';
 import { APIS } from '../../src/kafka/broker/apis/handlers.js';
+import { oldestInKafka } from '../../src/kafka/broker/apis/shared/old-versions.js';
 import { startCluster } from '../../src/index.js';
 import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
 import type { Api } from '../../src/kafka/protocol/api.js';
@@ -29,10 +31,11 @@ const [seed = 1, rounds = 1, floods = 0] = process.argv.slice(2).map(Number);
 const report: FuzzReport = { answered: 0, refused: 0, failures: [] };
 const random = createRandom(seed);
 const generator = new RequestGenerator(seed);
+const strict = (seed - 1) % 4 >= 2;
 const cluster = await startCluster({
   nodes: 1,
   proposalTimeoutMs: 60_000,
-  brokers: { count: 1, authorization: seed % 2 === 0, initialRebalanceDelayMs: 0 },
+  brokers: { count: 1, strict, authorization: seed % 2 === 0, initialRebalanceDelayMs: 0 },
   logger: { level: 'error', write: (line) => void report.failures.push(line) },
 });
 const connect = (): Promise<Connection> =>
@@ -48,22 +51,35 @@ function decode(frame: Uint8Array): Request | null {
   }
 }
 
+/** Kafka closes the connection for a removed version, an unknown code in an ACL, and a topic without a name. */
+function mayClose({ api, header }: Request): boolean {
+  return strict && (header.version < oldestInKafka(api) || /Acls$|^Metadata$/.test(api.name));
+}
+
+async function reconnect(): Promise<void> {
+  report.refused += 1;
+  connection = await connect();
+}
+
 async function send(frame: Uint8Array, request: Request | null): Promise<void> {
   const fields = (request?.message ?? {}) as Readonly<Record<string, unknown>>;
   if (WAITS.some((name) => Number(fields[name]) > MAX_WAIT_MS)) return;
   const exchanged = connection.exchange(frame);
   if (request !== null && fields['acks'] !== 0) {
-    generator.learn(readResponse(request.api, request.message === null ? 0 : request.header.version, await exchanged));
+    const response = await exchanged.catch((error: unknown) => {
+      if (mayClose(request) && error instanceof ConnectionLost && error.failure !== 'silent') return null;
+      throw error;
+    });
+    if (response === null) return reconnect();
+    generator.learn(readResponse(request.api, request.message === null ? 0 : request.header.version, response));
     report.answered += 1;
     return;
   }
   // With acks=0 there is no response, and an error may close the connection. The next request shows that it is done.
   const next = request === null ? exchanged : connection.ask(apiVersions, {}, 0);
   const outcome = await next.catch((error: unknown) => error);
-  if (outcome instanceof ConnectionLost && outcome.failure !== 'silent') {
-    report.refused += 1;
-    connection = await connect();
-  } else if (request === null || outcome instanceof Error)
+  if (outcome instanceof ConnectionLost && outcome.failure !== 'silent') await reconnect();
+  else if (request === null || outcome instanceof Error)
     throw new Error('the connection stays open', { cause: outcome });
 }
 
