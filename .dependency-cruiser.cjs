@@ -403,7 +403,7 @@ const packages = [
   packagesOnlyIn({
     name: 'schema-libraries-only-in-formats',
     packages: ['protobufjs', '@cfworker/json-schema'],
-    in: '^src/kafka/registry/formats/|^test/',
+    in: '^src/kafka/registry/formats/|^src/etcd/etcd-schema\\.ts$|^test/',
     comment: 'A cluster without a registry loads none of them.',
   }),
   {

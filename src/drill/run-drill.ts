@@ -19,7 +19,7 @@ import { TestExecutor, type Limits, type ExecutedRun, type TestEnvironment } fro
 import type { DrillReport, DrillResult } from './report.js';
 import { estimateOf, idOfStep, inRounds, neededFor, shardOf } from './plan/schedule.js';
 import type { Owns } from './service/service.js';
-import { sleep } from './sleep.js';
+import { sleep } from '../base/time/sleep.js';
 import { notTried } from './plan/not-tried.js';
 import {
   descriptionOf,

@@ -1,9 +1,6 @@
-/**
- * Encodes and decodes the messages of etcd's gRPC API (`rpc.proto` and `kv.proto`, unchanged since 3.0). Keys are sent
- * with a prefix, and returned without it.
- */
+/** Encodes and decodes the messages of etcd's gRPC API. Keys are sent with a prefix, and returned without it. */
 import type { Comparison, KeyChange, KeyRange, KeyValue, KvOperation, Txn, TxnResult } from './log/kv.js';
-import { encodeMessage, Message } from './protobuf.js';
+import { decode, encode, type StoredKey } from './etcd-schema.js';
 
 export const etcdPaths = {
   alarm: '/etcdserverpb.Maintenance/Alarm',
@@ -19,7 +16,6 @@ const COMPARE_CREATE = 1;
 const COMPARE_VALUE = 3;
 const RESULT_GREATER = 1;
 const RESULT_LESS = 2;
-const EVENT_DELETE = 1;
 const ALARMS = ['NONE', 'NOSPACE', 'CORRUPT'];
 
 export interface WatchResponse {
@@ -36,96 +32,88 @@ export interface MemberStatus {
 }
 
 export function encodeTxn({ compare, then, else: otherwise }: Txn, prefix: string): Buffer {
-  return encodeMessage(
-    ...compare.flatMap((each) => encodeComparison(each, prefix)).map((each) => [1, each] as const),
-    ...then.map((operation) => [2, encodeOperation(operation, prefix)] as const),
-    ...otherwise.map((operation) => [3, encodeOperation(operation, prefix)] as const),
-  );
+  return encode('TxnRequest', {
+    compare: compare.flatMap((each) => comparisonsOf(each, prefix)),
+    success: then.map((operation) => operationOf(operation, prefix)),
+    failure: otherwise.map((operation) => operationOf(operation, prefix)),
+  });
 }
 
 /** An absent key has the version 0 and the create revision 0. */
-function encodeComparison(comparison: Comparison, prefix: string): Buffer[] {
-  const key = [3, prefix + comparison.key] as const;
+function comparisonsOf(comparison: Comparison, prefix: string): object[] {
+  const key = Buffer.from(prefix + comparison.key);
   if ('existsSince' in comparison) {
     return [
-      encodeMessage([1, RESULT_GREATER], [2, COMPARE_CREATE], key, [5, 0]),
-      encodeMessage([1, RESULT_LESS], [2, COMPARE_CREATE], key, [5, comparison.existsSince + 1]),
+      { key, target: COMPARE_CREATE, result: RESULT_GREATER, createRevision: 0 },
+      { key, target: COMPARE_CREATE, result: RESULT_LESS, createRevision: comparison.existsSince + 1 },
     ];
   }
   const { value } = comparison;
-  return [
-    value === null
-      ? encodeMessage([2, COMPARE_VERSION], key, [4, 0])
-      : encodeMessage([2, COMPARE_VALUE], key, [7, value]),
-  ];
+  return [value === null ? { key, target: COMPARE_VERSION, version: 0 } : { key, target: COMPARE_VALUE, value }];
 }
 
-function encodeOperation(operation: KvOperation, prefix: string): Buffer {
-  const key = [1, prefix + operation.key] as const;
-  if (operation.kind === 'put') return encodeMessage([2, encodeMessage(key, [2, operation.value])]);
-  const end = [2, operation.to === undefined ? undefined : prefix + operation.to] as const;
-  if (operation.kind === 'delete') return encodeMessage([3, encodeMessage(key, end)]);
+function operationOf(operation: KvOperation, prefix: string): object {
+  if (operation.kind === 'put') return { put: { key: Buffer.from(prefix + operation.key), value: operation.value } };
+  if (operation.kind === 'delete') return { remove: rangeOf(operation, prefix) };
   const { limit, revision, keysOnly } = operation;
-  return encodeMessage([1, encodeMessage(key, end, [3, limit], [4, revision], [8, keysOnly === true ? 1 : undefined])]);
+  return { range: { ...rangeOf(operation, prefix), limit, revision, keysOnly } };
+}
+
+function rangeOf({ key, to }: KeyRange, prefix: string): object {
+  return { key: Buffer.from(prefix + key), end: to === undefined ? undefined : Buffer.from(prefix + to) };
 }
 
 export function decodeTxn(bytes: Buffer, prefix: string): TxnResult {
-  const response = new Message(bytes);
-  const ranges = response.messages(3).filter((each) => each.has(1));
+  const { succeeded, header, results } = decode('TxnResponse', bytes);
+  const ranges = results.flatMap(({ range }) => range ?? []);
   return {
-    succeeded: response.number(2) === 1,
-    revision: response.message(1).number(3),
-    found: ranges.map((range) =>
-      range
-        .message(1)
-        .messages(2)
-        .map((stored) => decodeKeyValue(stored, prefix)),
-    ),
+    succeeded,
+    revision: Number(header?.revision ?? 0),
+    found: ranges.map(({ stored }) => stored.map((each) => keyValueOf(each, prefix))),
   };
 }
 
-function decodeKeyValue(stored: Message, prefix: string): KeyValue {
-  return { key: stored.bytes(1).toString('utf8', Buffer.byteLength(prefix)), value: stored.bytes(5) };
+function keyValueOf({ key, value }: StoredKey, prefix: string): KeyValue {
+  return { key: key.toString('utf8', Buffer.byteLength(prefix)), value: Buffer.isBuffer(value) ? value : Buffer.alloc(0) };
 }
 
-/** Asks for fragments (field 8), since a watch that is behind would get up to 1,000 revisions in one message. */
-export function encodeWatch({ key, to }: KeyRange, fromRevision: number, prefix: string): Buffer {
-  const end = [2, to === undefined ? undefined : prefix + to] as const;
-  return encodeMessage([1, encodeMessage([1, prefix + key], end, [3, fromRevision], [8, 1])]);
+/** Asks for fragments, since a watch that is behind would get up to 1,000 revisions in one message. */
+export function encodeWatch(range: KeyRange, fromRevision: number, prefix: string): Buffer {
+  return encode('WatchRequest', { create: { ...rangeOf(range, prefix), fromRevision, fragment: true } });
 }
 
 export function decodeWatch(bytes: Buffer, prefix: string): WatchResponse {
-  const response = new Message(bytes);
+  const { isCanceled, cancelReason, compactRevision, events } = decode('WatchResponse', bytes);
   return {
-    cancelReason: response.number(4) === 1 ? response.text(6) : null,
-    isCompacted: response.number(5) > 0,
-    changes: response.messages(11).map((event) => {
-      const { key, value } = decodeKeyValue(event.message(2), prefix);
-      return { key, value: event.number(1) === EVENT_DELETE ? null : value };
+    cancelReason: isCanceled ? cancelReason : null,
+    isCompacted: Number(compactRevision) > 0,
+    changes: events.map(({ isDeletion, stored }) => {
+      const { key, value } = keyValueOf(stored, prefix);
+      return { key, value: isDeletion ? null : value };
     }),
   };
 }
 
 /** Deletes the history before `revision`. */
 export function encodeCompaction(revision: number): Buffer {
-  return encodeMessage([1, revision]);
+  return encode('CompactionRequest', { revision });
 }
 
 export function decodeStatus(bytes: Buffer): MemberStatus {
-  const response = new Message(bytes);
-  return { version: response.text(2), databaseBytes: response.number(3) };
+  const { version, databaseBytes } = decode('StatusResponse', bytes);
+  return { version, databaseBytes: Number(databaseBytes) };
 }
 
 /** Each alarm once, whichever member raised it. An empty request asks for all of them. */
 export function decodeAlarms(bytes: Buffer): string[] {
-  const alarms = new Message(bytes).messages(2).map((member) => member.number(2));
-  return [...new Set(alarms)].map((alarm) => ALARMS[alarm] ?? `alarm ${alarm}`);
+  const kinds = new Set(decode('AlarmResponse', bytes).alarms.map(({ kind }) => kind));
+  return [...kinds].map((kind) => ALARMS[kind] ?? `alarm ${kind}`);
 }
 
 export function encodeUser(name: string, password: string): Buffer {
-  return encodeMessage([1, name], [2, password]);
+  return encode('AuthenticateRequest', { name, password });
 }
 
 export function decodeToken(bytes: Buffer): string {
-  return new Message(bytes).text(2);
+  return decode('AuthenticateResponse', bytes).token;
 }

@@ -1,21 +1,11 @@
-/** Decodes text that people and other programs keep in files and secrets, in the encodings that their systems write. */
+/** Reads text that people and other programs keep in files and secrets. */
+import { isUtf8 } from 'node:buffer';
 
-/**
- * Decodes UTF-8 or UTF-16 and removes the byte-order mark, which Windows and PowerShell write. For bytes that are not
- * text, throws the error of `TextDecoder`.
- */
+/** Removes a byte-order mark. For other bytes, it throws an error whose message can follow the name of the file. */
 export function decodeText(bytes: Uint8Array): string {
-  return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
-}
-
-/**
- * Recognises UTF-16 without a byte-order mark: all input read here begins with an ASCII character, so one of its two
- * bytes is zero.
- */
-function encodingOf([first, second]: Uint8Array): string {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
-  return 'utf-8';
+  // UTF-16 without a byte-order mark is valid UTF-8, but no text has its zero bytes.
+  if (!isUtf8(bytes) || bytes.includes(0)) throw new Error('it is not UTF-8 text; save it as UTF-8');
+  return new TextDecoder().decode(bytes);
 }
 
 /** Removes a byte-order mark that an earlier decoder has left. */

@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { onLinux } from './system.js';
+import { attempt } from '../errors/attempt.js';
 
 export interface CoreTimes {
   readonly ranMs: number;
@@ -73,17 +74,9 @@ function sumThreads(before: ReadonlyMap<string, CoreTimes>, now: ReadonlyMap<str
 function readThreads(): Map<string, CoreTimes> {
   const threads = new Map<string, CoreTimes>();
   for (const id of attempt(() => readdirSync('/proc/self/task')) ?? []) {
+    // A thread may end while its file is read.
     const [ranNs, waitedNs] = attempt(() => readFileSync(`/proc/self/task/${id}/schedstat`, 'latin1').split(' ')) ?? [];
     if (waitedNs !== undefined) threads.set(id, { ranMs: Number(ranNs) / 1e6, waitedMs: Number(waitedNs) / 1e6 });
   }
   return threads;
-}
-
-/** A thread may end while its file is read. */
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

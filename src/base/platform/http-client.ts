@@ -6,6 +6,7 @@ import type { Agent, IncomingMessage, RequestOptions } from 'node:http';
 import { isIP } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { urlToHttpOptions } from 'node:url';
+import { parseJson } from '../input/json.js';
 
 /** In PEM. Without `ca`, a server's certificate must come from an authority that Node trusts. */
 export interface ClientTls {
@@ -53,19 +54,11 @@ export async function sendRequest(url: string, { body, ...request }: Request): P
 export async function fetchJson(url: string, request: Request): Promise<{ status: number; body: unknown }> {
   if (!isLocal(url)) {
     const response = await fetch(url, request as RequestInit);
-    return { status: response.status, body: parsed(await response.text()) };
+    return { status: response.status, body: parseJson(await response.text()) };
   }
   const length = request.body !== undefined && { 'content-length': Buffer.byteLength(request.body) };
   const response = await sendRequest(url, { ...request, headers: { ...request.headers, ...length } });
-  return { status: response.statusCode ?? 0, body: parsed(await text(response)) };
-}
-
-function parsed(json: string): unknown {
-  try {
-    return JSON.parse(json) as unknown;
-  } catch {
-    return null;
-  }
+  return { status: response.statusCode ?? 0, body: parseJson(await text(response)) };
 }
 
 function isDirect(url: string, { headers = {} }: Request): boolean {

@@ -7,6 +7,7 @@ import { hostname } from 'node:os';
 import { readBootId } from './boot-id.js';
 import { readProcessStat } from './process-stat.js';
 import { onLinux } from './system.js';
+import { attempt } from '../errors/attempt.js';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -52,7 +53,7 @@ function place(): Pick<ProcessIdentity, 'boot' | 'pidNamespace'> {
   const boot = readBootId();
   // In a namespace without its own /proc, /proc lists the processes of another one.
   const isOwnProc = attempt(() => fs.readlinkSync('/proc/self')) === String(process.pid);
-  return { boot, pidNamespace: isOwnProc ? attempt(() => fs.readlinkSync('/proc/self/ns/pid')) : null };
+  return { boot, pidNamespace: isOwnProc ? (attempt(() => fs.readlinkSync('/proc/self/ns/pid')) ?? null) : null };
 }
 
 function exists(pid: number): boolean {
@@ -74,12 +75,4 @@ function stateOf(pid: number | 'self'): ProcessState | null {
   const fields = readProcessStat(pid);
   if (fields === null) return null;
   return { startTime: fields[19] ?? '', running: !['Z', 'X', 'x'].includes(fields[0] ?? '') };
-}
-
-function attempt(read: () => string): string | null {
-  try {
-    return read();
-  } catch {
-    return null;
-  }
 }

@@ -4,11 +4,11 @@
  */
 import { types } from 'node:util';
 import { ClusterError, invalid } from '../errors/errors.js';
-import { randomUuid } from '../random/random-uuid.js';
+import { randomUUID } from 'node:crypto';
 import { JSON_TOKEN } from './json-token.js';
 
 /** A `bigint` passes through the functions of `JSON` as a string that begins with this. */
-const MARK = randomUuid();
+const MARK = randomUUID();
 const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');
 
 /** Like `JSON.parse`, but an integer whose digits would change becomes a `bigint`. */

@@ -1,7 +1,8 @@
 /** The arguments and options of `import` and `export`, which read and write the files of other tools. */
 import { Command, Option } from 'commander';
 import { must } from '../../base/errors/assert.js';
-import type { FileFormat, KafkaTopicOptions } from '../../index.js';
+import type { KafkaTopicOptions } from '../../index.js';
+import type { FileFormat } from '../input/import-file.js';
 import { usageError } from '../errors.js';
 import { offsetOption, outputOption, timeoutOption, type OutputFormat } from '../options.js';
 import { tokenOption, urlOption } from '../remote/verbs.js';

@@ -84,7 +84,7 @@ export function settingsIn(environment: NodeJS.ProcessEnv): Settings {
     const name = written.toLowerCase().replace(/_{1,3}/g, ({ length }) => '._-'.charAt(length - 1));
     settings.set(
       RENAMED.reduce((each, [from, to]) => each.replace(from, to), name),
-      variable === 'KAFKA_OPTS' ? value.trim() : propertyValue(value),
+      variable === 'KAFKA_OPTS' ? value.trim() : propertyValue(value, variable),
     );
   }
   chooseSecrets(settings);
@@ -151,7 +151,7 @@ async function addPasswords(settings: Settings, { environment, typed }: Completi
     if (file === undefined || typed.has(password)) continue;
     // The images read this file only if they ask clients for certificates.
     if (secret === 'truststore' && !existsSync(`${SECRETS}/${file}`)) continue;
-    settings.set(password, propertyValue(await readTextFile(`${SECRETS}/${file}`)));
+    settings.set(password, propertyValue(await readTextFile(`${SECRETS}/${file}`), file));
   }
   const type = settings.get('tls.type')?.toLowerCase();
   // Bitnami's image has one password for the key and both stores.

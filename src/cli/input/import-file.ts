@@ -4,14 +4,19 @@
  * names, counts and values are acceptable.
  */
 
-import { ClusterError, detectFormat, readKcatMetadata, readReassignment } from '../../index.js';
+import { ClusterError, readKcatMetadata, readReassignment } from '../../index.js';
 import type { KcatMetadata, KcatTopic, NewBroker, NewPartition, Reassignment, TopicConfig } from '../../index.js';
 import { warn as warnOfProcess } from '../../base/errors/warn.js';
-import { decodeText } from '../../base/input/text-input.js';
+import { parseJson } from '../../base/input/json.js';
+import { isObject } from '../../base/input/objects.js';
+import { requireJson } from '../../metadata/formats/json-input.js';
+import { isGenerated } from '../../metadata/formats/reassignment.js';
 import { usageError } from '../errors.js';
-import { readBytes } from './text-file.js';
+import { readTextFile } from './text-file.js';
 
 export type ImportFile = FillingFile | ReassignmentFile;
+
+export type FileFormat = ImportFile['format'];
 
 export interface FillingFile {
   format: 'strimzi' | 'kcat';
@@ -54,9 +59,9 @@ export async function readImportFile(
   brokerOffset: number,
   warn: (line: string) => void = warnOfProcess,
 ): Promise<ImportFile> {
-  const text = await readText(path);
+  const text = (await readTextFile(path)).replace(/\r(?!\n)/g, '\n');
   try {
-    const format = detectFormat(text);
+    const format = formatOf(path, text);
     switch (format) {
       case 'strimzi':
         return { format, filling: { brokers: [], fenced: [], topics: await readTopics(path, text, warn) } };
@@ -91,13 +96,13 @@ async function readTopics(path: string, text: string, warn: (line: string) => vo
   });
 }
 
-async function readText(path: string): Promise<string> {
-  const bytes = await readBytes(path);
-  try {
-    return decodeText(bytes).replace(/\r(?!\n)/g, '\n');
-  } catch {
-    throw usageError(`Cannot read ${path}: it is not UTF-8 or UTF-16 text.`);
-  }
+/** What is neither of the two formats in JSON is read as YAML. */
+function formatOf(path: string, text: string): FileFormat {
+  if (isGenerated(text)) return 'reassignment';
+  const parsed = /\.json$/i.test(path) ? requireJson(text) : parseJson(text);
+  if (!isObject(parsed) || 'kind' in parsed) return 'strimzi';
+  if ('brokers' in parsed) return 'kcat';
+  return 'partitions' in parsed ? 'reassignment' : 'strimzi';
 }
 
 /**

@@ -1,4 +1,8 @@
 /** Reads Java's properties files, in which Kafka's brokers and clients keep their settings. */
+import { getProperties } from 'properties-file';
+import { unescapeContent } from 'properties-file/unescape';
+import { attempt } from '../../base/errors/attempt.js';
+import { usageError } from '../errors.js';
 import { readTextFile } from './text-file.js';
 
 /** If a name appears twice, its last value wins. Values are trimmed, as Kafka trims them. */
@@ -6,46 +10,18 @@ export type Properties = ReadonlyMap<string, string>;
 
 /** Rejects with a usage `CommandError` if the file cannot be read. */
 export async function readProperties(path: string): Promise<Properties> {
-  return parseProperties(await readTextFile(path));
-}
-
-/** Follows the rules of `java.util.Properties`. A name ends at the first `=`, `:` or space that is not escaped. */
-export function parseProperties(text: string): Properties {
-  const properties = new Map<string, string>();
-  for (const line of logicalLines(text)) {
-    const [start = '', name = ''] = /^((?:\\.|[^\s=:\\])*)\s*[=:]?/s.exec(line) ?? [];
-    properties.set(unescaped(name), unescaped(line.slice(start.length)).trim());
-  }
-  return properties;
+  const text = await readTextFile(path);
+  const properties = attempt(() => getProperties(text)) ?? refuseEscape(path);
+  return new Map(Object.entries(properties).map(([name, value]) => [name, value.trim()]));
 }
 
 /** Parses a string as one property's value. An unescaped line break, which would normally end the value, is kept. */
-export function propertyValue(text: string): string {
+export function propertyValue(text: string, source: string): string {
   const joined = text.replace(/\\(?:(?:\r\n?|\n)[ \t\f]*|$|(.))/gs, (escape, next?: string) => (next ? escape : ''));
-  return unescaped(joined).trim();
+  return (attempt(() => unescapeContent(joined)) ?? refuseEscape(source)).trim();
 }
 
-/** A line continues after an odd number of backslashes. A comment never continues, and never is a continuation. */
-function* logicalLines(text: string): Generator<string> {
-  let begun = '';
-  for (const written of text.split(/\r\n|\r|\n/)) {
-    const line = written.trimStart();
-    if (begun === '' && /^(?:[#!]|$)/.test(line)) continue;
-    if (line.replaceAll('\\\\', '').endsWith('\\')) {
-      begun += line.slice(0, -1);
-      continue;
-    }
-    yield begun + line;
-    begun = '';
-  }
-  if (begun !== '') yield begun;
-}
-
-const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', f: '\f' };
-
-function unescaped(text: string): string {
-  return text.replace(/\\(?:u[0-9a-fA-F]{4}|.)/gs, (escape) => {
-    if (escape.length > 2) return String.fromCharCode(parseInt(escape.slice(2), 16));
-    return ESCAPED[escape.charAt(1)] ?? escape.charAt(1);
-  });
+/** As Java does. The library's message would quote the value, which may be a password. */
+function refuseEscape(source: string): never {
+  throw usageError(`${source} has \\u without four hexadecimal digits. Write each backslash of a value as \\\\.`);
 }

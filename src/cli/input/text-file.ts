@@ -51,14 +51,12 @@ async function readToEnd(stream: AsyncIterable<Buffer>): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** Takes UTF-8, UTF-16 and Latin-1, which Java and older editors write. Rejects with a usage `CommandError`. */
+/** Rejects with a usage `CommandError`. */
 export async function readTextFile(path: string): Promise<string> {
   const bytes = await readBytes(path);
   try {
     return decodeText(bytes);
-  } catch {
-    const text = bytes.toString('latin1');
-    if (/\w/.test(text) && !/[^\s\P{Cc}]/u.test(text.replace(/[\x80-\x9f]/g, ''))) return text;
-    throw usageError(`Cannot read ${path}: it is not a text file.`);
+  } catch (error) {
+    throw usageError(`Cannot read ${path}: ${causeOf(error)}.`);
   }
 }

@@ -1,46 +1,46 @@
-/** Reads the users of Kafka clients from a file: lines with a name and a password, JSON, or a broker's JAAS file. */
+/** Reads the users of Kafka clients from a file, whose name decides its format. No error or warning has a password. */
+import { extname } from 'node:path';
+import { parseJson } from '../../base/input/json.js';
 import { jaasOptions, unreadUserLine } from '../../kafka/client/jaas-config.js';
 import { usageError } from '../errors.js';
 import { readTextFile } from './text-file.js';
 
-/** Both functions take a line number, and a sentence that contains no password. */
 interface Report {
   readonly refuse: (line: number, problem: string) => never;
   readonly warn: (line: number, doubt: string) => void;
 }
 
 type Entry = readonly [name: string, password: string, line: number];
-/** In `plain`, every character after the colon counts. */
-type Form = 'plain' | 'yaml' | 'properties';
 
-const AS_JSON = 'JSON can hold any name and password: { "NAME": "PASSWORD" }';
-const JSON_TEXT = /"(?:[^"\\\p{Cc}]|[\x7f-\x9f]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"/u.source;
+const OTHER_FORMATS =
+  'For any other name or password, use a file named .json or .yaml. A JAAS file must be named .conf or .config.';
 
-/** Returns the password of each user. Rejects with a usage `CommandError`, which never contains a password. */
+/** Returns the password of each user. Rejects with a usage `CommandError`. */
 export async function readUsers(path: string, warn: (line: string) => void): Promise<Record<string, string>> {
-  const written = (await readTextFile(path)).split(/\r\n|\r|\n/);
-  const lines = written.map((line) => line.trim().replace(/^(?:#.*|(?:---|\.\.\.)(?:\s+#.*)?$)/, ''));
-  const text = lines.join('\n');
+  const text = (await readTextFile(path)).replace(/\r\n?/g, '\n');
   const report: Report = {
     refuse(line, problem) {
       throw usageError(`${path}:${line}: ${problem}`);
     },
     warn: (line, doubt) => warn(`${path}:${line}: ${doubt}`),
   };
-  if (/LoginModule\s+(?:required|requisite|sufficient|optional)\b/i.test(text)) return usersInJaas(text, path);
-  const entries = /^\s*[{[]\s*[{"]/.test(text) ? entriesInJson(text, report) : entriesInLines(lines, report);
-  if (entries.length === 0)
-    throw usageError(`${path}: The file must name at least one user, with a line NAME:PASSWORD.`);
+  const ending = extname(path).toLowerCase();
+  if (ending === '.conf' || ending === '.config') return usersInJaas(text, path);
+  if (ending === '.json' && parseJson(text) === undefined)
+    throw usageError(`${path}: The file must be valid JSON, such as { "NAME": "PASSWORD" }.`);
+  const isYaml = ['.json', '.yaml', '.yml'].includes(ending);
+  const entries = isYaml ? await entriesInYaml(text, report) : entriesInLines(text, report);
+  if (entries.length === 0) throw usageError(`${path}: The file must name at least one user, with a password.`);
   return checked(entries, report);
 }
 
 function checked(entries: readonly Entry[], { refuse, warn }: Report): Record<string, string> {
   const users = new Map<string, string>();
   for (const [name, password, line] of entries) {
-    if (name === '' || password === '') refuse(line, 'The line must be NAME:PASSWORD.');
+    if (name === '' || password === '') refuse(line, 'Each user must have a name and a password.');
     if (users.has(name)) refuse(line, `User "${name}" appears twice.`);
     if (/^(?:sasl\.|kafka_\w+_)?passwords?$/i.test(name)) {
-      refuse(line, `NAME:PASSWORD must be on one line. As written, "${name}" would be a user name.`);
+      refuse(line, `The name and the password must be on one line. As written, "${name}" would be a user name.`);
     }
     if (/^(?:\$(?:apr1|2[aby]|[156])\$.{20}|\{SHA\}.{28})/.test(password)) {
       refuse(line, 'The line must contain the password itself, not its hash.');
@@ -57,7 +57,8 @@ export function checkJaas(text: string, path: string): void {
   if (line !== null) throw usageError(`${path}:${line}: The entry must be user_NAME="PASSWORD", with straight quotes.`);
 }
 
-function usersInJaas(text: string, path: string): Record<string, string> {
+function usersInJaas(written: string, path: string): Record<string, string> {
+  const text = written.replace(/^[ \t]*(?:#.*)?/gm, '');
   checkJaas(text, path);
   // Other sections of the file, such as that for ZooKeeper, have users that are not Kafka's.
   const sections = text.split(/^(?=[\w.]+\s*\{)/m).filter((section) => /^(?:[\w.]+\.)?KafkaServer\b/i.test(section));
@@ -65,82 +66,44 @@ function usersInJaas(text: string, path: string): Record<string, string> {
   const users = options.flatMap(([name, password]) =>
     name.startsWith('user_') ? [[name.slice(5), password] as const] : [],
   );
-  if (users.length === 0) throw usageError(`${path}: A JAAS file must name each user as user_NAME="PASSWORD".`);
-  return Object.fromEntries(users);
+  if (users.length > 0) return Object.fromEntries(users);
+  throw usageError(
+    `${path}: A JAAS file must name each user as user_NAME="PASSWORD". For NAME:PASSWORD lines, name the file .txt.`,
+  );
 }
 
-/**
- * Parses users from JSON by hand: `JSON.parse` would quote passwords in its errors, name no line, and overlook a user
- * who appears twice.
- */
-function entriesInJson(text: string, { refuse }: Report): Entry[] {
-  const field = new RegExp(`(?:^\\s*\\{|\\s*,)\\s*(${JSON_TEXT})\\s*:\\s*(${JSON_TEXT})`, 'guy');
-  const entries: Entry[] = [];
-  let line = 1;
-  let end = 0;
-  for (const [whole, name = '', password = ''] of text.matchAll(field)) {
-    line = line + whole.split('\n').length - 1;
-    end = end + whole.length;
-    entries.push([JSON.parse(name) as string, JSON.parse(password) as string, line]);
-  }
-  if (text.slice(end).trim() === '}') return entries;
-  const skipped = /^\s*[{,]?\s*/.exec(text.slice(end).trimEnd())?.[0] ?? '';
-  return refuse(line + skipped.split('\n').length - 1, 'JSON must have the form { "NAME": "PASSWORD" }.');
-}
-
-function entriesInLines(lines: readonly string[], report: Report): Entry[] {
-  const form = formOf(lines, report);
-  return lines.flatMap((text, index): Entry[] => {
-    if (text === '') return [];
-    const line = index + 1;
-    const end = text.search(form === 'properties' ? /[:=]/ : /:/);
-    const name = text.slice(0, Math.max(0, end));
-    const rest = text.slice(end + 1);
-    if (/^(?:[-!]\s|export\s|\/\/|[;{[])/.test(name)) {
-      report.refuse(line, 'The line must be NAME:PASSWORD with nothing before it, or a comment that begins with #.');
-    }
-    const user = name.trim().replace(/^(["'])(.*)\1$/, '$2');
-    if (/[\s=]/.test(user)) report.warn(line, 'the name of this user contains a space or =');
-    const isExact = form === 'plain' && name === name.trim();
-    const password = isExact ? rest : valueOf(rest.trim(), form, (problem) => report.refuse(line, problem));
-    if (form !== 'yaml' && password === (isExact ? rest : rest.trim()) && /^\s|\s#|^(["']).*\1$/.test(password)) {
-      report.warn(line, 'the password is the whole rest of this line, with its spaces, quotes and #');
-    }
-    return [[user, password, line]];
+/** It reads JSON too, since `JSON.parse` would turn 1.10 into 1.1, and overlook a user who appears twice. */
+async function entriesInYaml(text: string, { refuse }: Report): Promise<Entry[]> {
+  const { isMap, isScalar, LineCounter, parseDocument } = await import('yaml');
+  const lineCounter = new LineCounter();
+  const lineOf = (offset = 0): number => lineCounter.linePos(offset).line;
+  const refuseAt = (offset?: number): never =>
+    refuse(lineOf(offset), 'Each user must have the form "NAME": "PASSWORD", in straight quotes.');
+  const { contents, errors, warnings } = parseDocument(text, { schema: 'failsafe', uniqueKeys: false, lineCounter });
+  // The parser's messages quote the file.
+  for (const { pos } of [...errors, ...warnings]) refuseAt(pos[0]);
+  if (contents === null) return [];
+  if (!isMap(contents)) return refuseAt(contents.range[0]);
+  return contents.items.map(({ key, value }) => {
+    const offset = isScalar(key) ? key.range[0] : contents.range[0];
+    if (!isScalar(key) || !isScalar(value) || /^[“”„‘’|>]/.test(text.charAt(value.range[0]))) return refuseAt(offset);
+    return [String(key.value), String(value.value), lineOf(offset)];
   });
 }
 
-function formOf(lines: readonly string[], { refuse }: Report): Form {
-  const all = (pattern: RegExp): boolean => lines.every((line) => line === '' || pattern.test(line));
-  const first = lines.findIndex((line) => line !== '');
-  if (all(/^[^:=]*(?:\s=|=\s*["'])/) || !all(/:/)) return 'properties';
-  if (all(/^[^:]*=/))
-    refuse(first + 1, `The line could mean NAME=PASSWORD or NAME:PASSWORD, so it needs quotes. ${AS_JSON}`);
-  return all(/^[^:]*:(?:\s|$)/) ? 'yaml' : 'plain';
-}
-
-/** Removes quotes, and a comment that follows them or an unquoted YAML value. */
-function valueOf(text: string, form: Form, refuse: (problem: string) => never): string {
-  const unclear = (): never => refuse(`The password must be a single word, or a string in straight quotes. ${AS_JSON}`);
-  if (/^[“”„‘’]/.test(text)) unclear();
-  if (form === 'yaml') return yamlValueOf(text) ?? unclear();
-  const [, quote, value = text] = /^(["'])(.*?)\1(?:\s+#.*)?$/.exec(text) ?? [];
-  if (quote === undefined && /^["']/.test(text)) unclear();
-  // The value is ambiguous: Java would read the backslash as an escape, and other tools would not.
-  if (quote !== "'" && /\\(?:[\\:=#!" ]|u[\da-f]{4}|$)/i.test(value)) {
-    refuse(`The password must not contain backslash escapes. ${AS_JSON}`);
-  }
-  return value;
-}
-
-/**
- * Returns null unless the YAML value is a single-line string. What YAML does not allow at all, such as `@a`, stays as
- * it is.
- */
-function yamlValueOf(text: string): string | null {
-  const [, double, single] = new RegExp(`^(?:(${JSON_TEXT})|'((?:''|[^'])*)')(?:\\s+#.*)?$`, 'u').exec(text) ?? [];
-  if (double !== undefined) return JSON.parse(double) as string;
-  if (single !== undefined) return single.replaceAll("''", "'");
-  const word = text.replace(/\s#.*/, '').trimEnd();
-  return /^(?:["'#]|[&!]\S*\s|(?:[|>][-+\d]*|\[.*\]|\{.*\}|~|null)$)/.test(word) ? null : word;
+function entriesInLines(text: string, { refuse, warn }: Report): Entry[] {
+  return text.split('\n').flatMap((written, index): Entry[] => {
+    const content = written.trim();
+    if (content === '' || content.startsWith('#')) return [];
+    const line = index + 1;
+    const [, name, password] = /^([^:{="'“”„‘’\s]+):(\S.*)$/s.exec(content) ?? [];
+    if (name === undefined || password === undefined)
+      return refuse(
+        line,
+        `The line must be NAME:PASSWORD, with no blank after the colon, and no {, =, quote or blank in the name. ${OTHER_FORMATS}`,
+      );
+    if (/\s#|^(["']).*\1$/.test(password))
+      warn(line, 'the password is the whole rest of this line, with its quotes and #');
+    return [[name, password, line]];
+  });
 }

@@ -1,6 +1,5 @@
 /** Turns the lines that `topic produce` reads into messages. JSON is read as text, and plain lines keep their bytes. */
 import { isUtf8 } from 'node:buffer';
-import { TextDecoder } from 'node:util';
 import { parseMessages } from '../../base/text/exact-json.js';
 import { usageError } from '../errors.js';
 import type { Delimiters } from './message-formats.js';
@@ -26,7 +25,6 @@ interface Parts {
 
 /** The longest line. Its Base64 form still fits into a request. */
 const MAX_LINE_BYTES = 5 * 1024 * 1024;
-const UTF16_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 const UTF8_MARK = /^\xef\xbb\xbf/;
 const ANY_MARK = /^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)/;
 const BLANK = /^[ \t\r\n]*$/;
@@ -37,20 +35,10 @@ export async function* messagesIn(
   form: LineForm,
   warn: (text: string) => void,
 ): AsyncGenerator<Posted[], void, void> {
-  const { readsJson, subject, delimiter = Buffer.from('\n') } = form;
+  const { delimiter = Buffer.from('\n') } = form;
   const readLine = createLineReader(form, warn);
-  for await (const lines of linesOf(readsJson || subject !== undefined ? inUtf8(input) : input, delimiter)) {
+  for await (const lines of linesOf(input, delimiter)) {
     yield lines.flatMap(readLine);
-  }
-}
-
-/** Converts UTF-16 with a byte-order mark, as Windows PowerShell saves it, to UTF-8. */
-async function* inUtf8(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, void> {
-  let decoder: TextDecoder | null | undefined;
-  for await (const chunk of input) {
-    const encoding = UTF16_MARKS[chunk.toString('hex', 0, 2)];
-    if (decoder === undefined) decoder = encoding === undefined ? null : new TextDecoder(encoding);
-    yield decoder === null ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
   }
 }
 
@@ -78,6 +66,7 @@ function createLineReader(form: LineForm, warn: (text: string) => void): (line: 
   let number = 0;
   const readDelimited = (line: Buffer): Posted | null => {
     const parts = partsOf(line, form);
+    if (form.subject !== undefined && !isUtf8(Buffer.from(parts?.value ?? '', 'latin1'))) throw notUtf8(number);
     const harm = parts === null ? null : harmIn(parts, form);
     if (harm !== null && !warned.has(harm)) warn(`line ${number} ${harm}`);
     if (harm !== null) warned.add(harm);
@@ -85,6 +74,7 @@ function createLineReader(form: LineForm, warn: (text: string) => void): (line: 
   };
   return (line) => {
     number += 1;
+    if (form.readsJson && !isUtf8(line)) throw notUtf8(number);
     const own = form.readsJson ? readJson(line, number) : readDelimited(line);
     if (own === null) return [];
     const hasOwnKey = (own['key'] ?? own['keyBase64'] ?? null) !== null;
@@ -152,12 +142,16 @@ function messageOf({ key, value }: Parts, { tombstone }: LineForm): Posted {
   return { ...(key === null ? {} : field(key, 'key', 'keyBase64')), ...field(value, 'value', 'base64') };
 }
 
+function notUtf8(number: number): Error {
+  return usageError(`Line ${number} must be JSON, but is not UTF-8 text. Save the input as UTF-8.`);
+}
+
 /** Null if the line is blank. */
 function readJson(line: Buffer, number: number): Posted | null {
   const text = new TextDecoder().decode(line).trim();
   if (text === '') return null;
   try {
-    if (isUtf8(line) && text.startsWith('{')) {
+    if (text.startsWith('{')) {
       const { topic: _topic, ...message } = parseMessages(text) as Posted;
       return message;
     }

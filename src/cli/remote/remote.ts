@@ -14,6 +14,7 @@ import { formatDuration } from '../output/tables.js';
 import { asSentence } from '../../base/text/words.js';
 import { inCommandTerms } from '../rewording.js';
 import { NO_ROUTE } from '../../base/errors/errors.js';
+import { parseJson } from '../../base/input/json.js';
 
 export interface Remote {
   readonly url: string;
@@ -204,7 +205,7 @@ class Client implements Remote {
   async #valueOf({ response, explained }: ReceivedResponse): Promise<unknown> {
     const text = await explained(readText(response));
     if (isOk(response) && text === '') return undefined;
-    const value = parsed(text);
+    const value = parseJson(text);
     if (value !== undefined && isOk(response)) return value;
     const refused = refusalIn(value);
     if (refused !== undefined) throw refused;
@@ -253,14 +254,6 @@ function timedOut(timeoutMs: number | null, what: string): CommandError {
 /** Releases with the same major version only add routes and fields. So did 1.0.0, compared with 0.1. */
 function seriesOf(version: string): string {
   return version.replace(/^0\.1\./, '1.').replace(/\..*/, '');
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Advice to append to an error, by its `details.reason`, or else by its code. */

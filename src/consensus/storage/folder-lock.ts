@@ -13,6 +13,7 @@ import { ClusterError } from '../../base/errors/errors.js';
 import { makeSyncedFolder, openFile, removeFile, renamePath } from '../../base/platform/files.js';
 import { causeOf, codeOf } from '../../base/errors/system-errors.js';
 import { keepLock, ownerName, ownerRuns, readText, writeLockFile, type HeldLock } from './lock-file.js';
+import { sleep } from '../../base/time/sleep.js';
 
 export interface FolderLock extends HeldLock {
   /** Settles if another process has taken over the folder, and never otherwise. */
@@ -85,7 +86,7 @@ async function staysSame(read: () => unknown, checkWait: () => void): Promise<bo
   const first = read();
   for (let count = 0; count < POLLS; count += 1) {
     checkWait();
-    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+    await sleep(POLL_INTERVAL_MS);
     if (read() !== first) return false;
   }
   return true;

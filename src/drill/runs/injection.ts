@@ -13,7 +13,7 @@ import { createLabeller, labelOf } from '../places/names.js';
 import { labellerFor, labellerInTest, type Namings, type Step } from '../plan/plan.js';
 import type { Owns, Service } from '../service/service.js';
 import type { PlaceRequests, Occurrence } from '../places/request-kinds.js';
-import { sleep } from '../sleep.js';
+import { sleep } from '../../base/time/sleep.js';
 import { Supervisor } from '../service/supervisor.js';
 import type { TestMarks } from './test-marks.js';
 import { timeOfWork } from '../places/test-spans.js';

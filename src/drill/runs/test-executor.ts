@@ -12,7 +12,7 @@ import type { RecordedCluster } from '../faults/fault.js';
 import { Injection, type Assignment } from './injection.js';
 import { idOfStep } from '../plan/schedule.js';
 import type { Service } from '../service/service.js';
-import { sleep } from '../sleep.js';
+import { sleep } from '../../base/time/sleep.js';
 import type { TestMarks } from './test-marks.js';
 import { TopicWatch } from './topic-watch.js';
 import { hasOpenTransaction, isCompacted, lastProgressAt, type Recording } from '../recording.js';

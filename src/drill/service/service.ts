@@ -2,7 +2,7 @@
 import type { ArrivedRequest } from '../../kafka/broker/faults/recorded-requests.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { Date } from '../../base/time/real-time.js';
-import { sleep } from '../sleep.js';
+import { sleep } from '../../base/time/sleep.js';
 import { seconds } from '../words.js';
 
 export const SERVICE_LISTENER = 'CONCLAVE_SERVICE';

@@ -2,12 +2,9 @@
 
 const BLOCK = /-{5}BEGIN ([A-Z\d ]+)-{5}([^]*?)-{5}END \1-{5}/g;
 
-/**
- * Null: the text contains no certificate or key. Any text between them is dropped, and so are the zero bytes of a file
- * in UTF-16.
- */
+/** Null: the text contains no certificate or key. Any text between them is dropped. */
 export function strictPem(text: string): string | null {
-  const blocks = Array.from(text.replaceAll('\0', '').matchAll(BLOCK), ([whole, kind = '', body = '']) => {
+  const blocks = Array.from(text.matchAll(BLOCK), ([whole, kind = '', body = '']) => {
     // An encrypted key in the old format has header lines, which must stay as they are.
     if (body.includes(':')) return `${whole}\n`;
     const lines = body.replace(/\\[nr]|\s/g, '').replace(/.{1,64}/g, '$&\n');

@@ -2,17 +2,17 @@
 import { invalid, messageOf } from '../../base/errors/errors.js';
 import { withoutMark } from '../../base/input/text-input.js';
 import { InputReader } from '../input-reader.js';
-import { withoutWrapping } from './pasted-text.js';
 
 /** `read`: receives the fields of the object. Throws `InvalidArgument`, with `details.line` for a syntax error. */
 export function readJson<T>(text: string, read: (input: InputReader) => T): T {
-  const input = new InputReader(parseJson(withoutWrapping(text)));
+  const input = new InputReader(requireJson(text));
   const value = read(input);
   if (input.problem !== undefined) throw invalid(input.problem);
   return value;
 }
 
-function parseJson(text: string): unknown {
+/** Throws `InvalidArgument`, with `details.line`. */
+export function requireJson(text: string): unknown {
   try {
     return JSON.parse(withoutMark(text));
   } catch (error) {

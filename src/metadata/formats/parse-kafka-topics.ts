@@ -18,7 +18,6 @@ import {
   type IgnoredField,
   type Locate,
 } from './ignored-fields.js';
-import { withoutWrapping } from './pasted-text.js';
 import { expandAliases } from './yaml-aliases.js';
 
 /** One topic as described in the text. */
@@ -82,7 +81,7 @@ export function parseKafkaTopics(text: string, listener: ParseListener = {}): Re
   const lineOf = (offset: number): number => lines.linePos(offset).line;
   // The parser throws if the nesting is deeper than its stack allows.
   const documents = located(undefined, () =>
-    parseAllDocuments(withoutWrapping(text), {
+    parseAllDocuments(text, {
       lineCounter: lines,
       prettyErrors: false,
       // Numbers and booleans keep the text of the file, since the topic 2024.10 is not 2024.1.

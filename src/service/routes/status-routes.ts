@@ -1,6 +1,6 @@
 /** The routes that describe the cluster as a whole: its counters, its status and its faults. */
 import { prometheusText } from '../../index.js';
-import { performance, setTimeout } from '../../base/time/real-time.js';
+import { performance } from '../../base/time/real-time.js';
 import { readFlag } from '../requests/body.js';
 import { actorsBetween } from '../results/actors.js';
 import { withPartitionAsOne } from '../results/network-partition.js';
@@ -8,6 +8,7 @@ import { summaryOf } from './browse-routes.js';
 import { faultsInForce } from '../results/faults-in-force.js';
 import type { CommonParts } from '../parts.js';
 import type { RouteTable } from '../requests/route-table.js';
+import { sleep } from '../../base/time/sleep.js';
 
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
@@ -19,7 +20,7 @@ export function addMetricsRoutes(app: RouteTable, { served, limits, callMetrics 
   });
   app.get('/v1/actors', async (context) => {
     const before = await served.handle.metrics({ metadata: false });
-    await new Promise((resolve) => setTimeout(resolve, limits.actorsMs));
+    await sleep(limits.actorsMs);
     return context.json(
       actorsBetween(before, await served.handle.metrics({ metadata: false }), served.cluster !== null),
     );

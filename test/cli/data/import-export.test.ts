@@ -280,7 +280,7 @@ test('an unreadable file is refused with its reason', async () => {
   assert.is(await reasonOf('/'), 'CommandError: Cannot read /: it is a folder.');
   assert.is(
     await reasonOf(process.execPath),
-    `CommandError: Cannot read ${process.execPath}: it is not UTF-8 or UTF-16 text.`,
+    `CommandError: Cannot read ${process.execPath}: it is not UTF-8 text; save it as UTF-8.`,
   );
 });
 

@@ -2,9 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { getProperties } from 'properties-file';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseProperties } from '../../../src/cli/input/properties-file.js';
 import { readUpConfig } from '../../../src/cli/up/up-config.js';
 import { BrokerPlans } from '../../../src/cluster/kafka/options/broker-plans.js';
 import { SettingReader } from '../../../src/cluster/kafka/options/setting-reader.js';
@@ -42,7 +42,7 @@ async function usersOf(environment: NodeJS.ProcessEnv, warnings: string[] = []):
 
 test('a value is read like the same text in a properties file', async () => {
   for (const value of ['a\\"b\\"', 'a,\\\n   b', 'a,\\\r\n\tb\r', 'a\\ b', 'a\\\\b\\\\', '\\u00e9\\tb\\n', 'a\\']) {
-    const expected = parseProperties(`broker.rack=${value}`).get('broker.rack');
+    const expected = getProperties(`broker.rack=${value}`)['broker.rack']?.trim();
     assert.equal(await settingsOf({ KAFKA_BROKER_RACK: value }), { 'broker.rack': expected }, value);
   }
   const jaas = 'a.PlainLoginModule required \\\n user_a=\\"one\\"\n user_b="two";';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readClientSecurity } from '../../../src/cli/input/client-properties.js';
-import { parseProperties, readProperties } from '../../../src/cli/input/properties-file.js';
+import { readProperties } from '../../../src/cli/input/properties-file.js';
 import { keptFiles } from '../../../src/base/input/kept-files.js';
 
 const test = suite('properties files');
@@ -18,7 +18,7 @@ function file(name: string, content: string | Uint8Array): string {
   return join(folder, name);
 }
 
-test('lines are read as java.util.Properties reads them, and values are trimmed', () => {
+test('lines are read as java.util.Properties reads them, and values are trimmed', async () => {
   const forms: [text: string, expected: Record<string, string>][] = [
     ['a=1\rb : 2\r\n\t c 3 \nd\ne==5', { a: '1', b: '2', c: '3', d: '', e: '=5' }],
     ['# C:\\kafka\\\na=1\n ! b=2\\\nc=3 # stays', { a: '1', c: '3 # stays' }],
@@ -27,17 +27,15 @@ test('lines are read as java.util.Properties reads them, and values are trimmed'
     ['a=1\\\n\nb=2', { a: '1', b: '2' }],
     ['a\\ b\\:c=\\u00e9\\tx\\=\na=1\na=2', { 'a b:c': 'é\tx=', a: '2' }],
   ];
-  for (const [text, expected] of forms) assert.equal(Object.fromEntries(parseProperties(text)), expected, text);
+  for (const [text, expected] of forms) assert.equal(Object.fromEntries(await readProperties(file('forms', text))), expected, text);
 });
 
-test('a file may be in UTF-8, UTF-16 or Latin-1', async () => {
+test('a file must be UTF-8, and have no broken escape', async () => {
   const marked = '\ufeffname=café\r\n';
-  const wide = (): Buffer => Buffer.from(marked, 'utf16le');
-  for (const bytes of [marked, wide(), wide().swap16(), Buffer.from('name=café', 'latin1')]) {
-    assert.equal([...(await readProperties(file('encoded', bytes)))], [['name', 'café']]);
-  }
-  const store = file('store.jks', Uint8Array.of(0xfe, 0xed, 0xfe, 0xed, 0, 0, 0, 2, 0x61));
-  assert.match(await readProperties(store).then(() => '', String), 'store.jks: it is not a text');
+  assert.equal([...(await readProperties(file('encoded', marked)))], [['name', 'café']]);
+  for (const bytes of [Buffer.from(marked, 'utf16le'), Buffer.from('name=café', 'latin1')])
+    assert.match(await readProperties(file('encoded', bytes)).then(() => '', String), /encoded: .*save it as UTF-8/);
+  assert.match(await readProperties(file('path', 'a=C:\\users')).then(() => '', String), /path has \\u without/);
 });
 
 test('a login is found in every form of JAAS, and under the names of librdkafka', async () => {
@@ -55,7 +53,7 @@ test('a login is found in every form of JAAS, and under the names of librdkafka'
   }
 });
 
-test('a certificate is found on one line, on continued lines and in files of any encoding', async () => {
+test('a certificate is found on one line, on continued lines and in files', async () => {
   const pem = `-----BEGIN CERTIFICATE-----\n${'A'.repeat(64)}\nnQ==\n-----END CERTIFICATE-----\n`;
   const read = (text: string) => readClientSecurity(file('client', `security.protocol=SSL\n${text}`));
   const forms = [
@@ -63,7 +61,7 @@ test('a certificate is found on one line, on continued lines and in files of any
       (end) => `ssl.truststore.certificates=${pem.trim().replaceAll('\n', end)}`,
     ),
     `ssl.truststore.location=${file('marked.pem', `\ufeff${pem.replaceAll('\n', '\r\n')}`)}`,
-    `ssl.keystore.location=\nssl.ca.location=${file('wide.pem', Buffer.from(`\ufeffsubject=x\n${pem}`, 'utf16le'))}`,
+    `ssl.keystore.location=\nssl.ca.location=${file('told.pem', `subject=x\n${pem}`)}`,
   ];
   for (const text of forms) assert.equal((await read(text)).tls, { ca: pem }, text);
   assert.match(await read(`ssl.truststore.certificates=${pem}`).then(() => '', String), 'a backslash after each line');

@@ -44,9 +44,19 @@ test('a file of topics that changes later keeps its first content', async () => 
   assert.equal(await readImportFile(path, 0), first);
 });
 
+test('the keys of a file decide its format', async () => {
+  const formatOf = async (name: string, text: string) => (await readImportFile(file(name, text), 0)).format;
+  const moves = '{"partitions": []}';
+  assert.is(await formatOf('kcat', ' \n{"brokers": [], "topics": []}'), 'kcat');
+  assert.is(await formatOf('moves', moves), 'reassignment');
+  assert.is(await formatOf('printed', `Current\n${moves}\nProposed partition reassignment configuration\n${moves}`), 'reassignment');
+  assert.is(await formatOf('a.json', '{"kind": "KafkaTopic", "metadata": {"name": "a", "labels": {"brokers": "b"}}}'), 'strimzi');
+  assert.match(await formatOf('cut.json', '{"brokers": [\n{}},').catch(String), 'Invalid JSON');
+});
+
 test('the library gets the certificates of etcd that the command has read', async () => {
   const both = file('both.pem', 'first');
-  const passwordFile = file('password', Buffer.from('é\rmore', 'latin1'));
+  const passwordFile = file('password', 'é\rmore');
   const place = { endpoints: ['https://127.0.0.1:1'], prefix: '/a', caFile: both, certFile: both, keyFile: both };
   const location = await readLocation({ location: { ...place, username: 'alice' }, passwordFile });
   rmSync(both);
@@ -54,14 +64,14 @@ test('the library gets the certificates of etcd that the command has read', asyn
   assert.is(location.password, 'é');
 });
 
-test('the library gets the keystore that the command has read, also in UTF-16', async () => {
+test('the library gets the keystore that the command has read', async () => {
   const openssl = opensslProgram('a keystore that is read once');
   if (openssl === null) return;
   const certificates = makeCertificates(openssl);
   const cert = readFileSync(certificates.certFile, 'utf8');
   const pem = cert + readFileSync(certificates.keyFile, 'utf8');
   certificates.remove();
-  const store = file('store.pem', Buffer.from(`\ufeff${pem}`, 'utf16le'));
+  const store = file('store.pem', `\ufeff${pem}`);
   const set = Object.entries({ listeners: 'SSL://127.0.0.1:0', 'ssl.keystore.location': store });
   const { settings } = await readUpConfig({ set }, {}, false, () => undefined);
   rmSync(store);

@@ -12,100 +12,71 @@ test.after(() => rmSync(folder, { recursive: true }));
 
 let count = 0;
 
-function read(content: string | Uint8Array, warnings: string[] = []): Promise<unknown> {
-  const path = join(folder, `${(count += 1)}.users`);
+function read(ending: string, content: string | Uint8Array, warnings: string[] = []): Promise<unknown> {
+  const path = join(folder, `${(count += 1)}-users${ending}`);
   writeFileSync(path, content);
   return readUsers(path, (line) => warnings.push(line)).catch(String);
 }
 
-test('every form gives the same users', async () => {
-  const forms = [
-    '# format: NAME:PASSWORD\n  alice:a#=é \t\n \nbob:b\n',
-    'alice:a#=é\rbob : b\r',
-    '---\nalice: "a#=é"\nbob: b',
-    'alice: a#=é  # billing: "x"\nbob: b\t# b\n...\n',
-    '--- # users\n"alice": "a#=\\u00e9" # it\'s "a"\nbob: \'b\' # b',
-    'alice="a#=é" # billing\nbob=b',
-    "alice = 'a#=é'\nbob=b",
-    '{\n  "alice": "a#=é",\n  "bob": "b"\n}',
-    'KafkaServer {\n a.PlainLoginModule required\n username="x" password="y"\n user_alice="a#=é" // user_old="o"\n user_bob=\'b\';\n};\nServer {\n a.DigestLoginModule required user_keeper="z";\n};',
-    Buffer.from('alice:a#=é\r\nbob:b', 'latin1'),
-    Buffer.from('\ufeffalice:a#=é\r\nbob:b', 'utf16le'),
-  ];
+const JAAS =
+  'KafkaServer {\n a.PlainLoginModule required\n username="x" password="y"\n user_alice="a#=é" // user_old="o"\n user_bob=\'b\';\n};\nServer {\n a.DigestLoginModule required user_keeper="z";\n};';
+
+test('every format gives the same users', async () => {
   const warnings: string[] = [];
-  for (const form of forms) assert.equal(await read(form, warnings), { alice: 'a#=é', bob: 'b' }, String(form));
+  for (const [ending, text] of [
+    ['', '# format: NAME:PASSWORD\n  alice:a#=é \t\n \nbob:b\n'],
+    ['.txt', '\ufeffalice:a#=é\r\nbob:b\r'],
+    ['.yaml', '---\nalice: "a#=é"\rbob: b'],
+    ['.yml', 'alice: a#=é  # billing: "x"\nbob: b\t# b\n...\n'],
+    ['.YAML', '--- # users\n"alice": "a#=\\u00e9" # it\'s "a"\nbob: \'b\' # b'],
+    ['.json', '\ufeff{\r\n\t"alice":"a#=é",\r\n\t"bob": "b"\r\n}'],
+    ['.conf', JAAS],
+    ['.config', JAAS],
+  ] as const)
+    assert.equal(await read(ending, text, warnings), { alice: 'a#=é', bob: 'b' }, text);
   assert.equal(warnings, []);
 });
 
-test('passwords and names follow the rules of their form', async () => {
-  assert.equal(await read(`a: 'it''s # x'\nb: "\\"\\\\"\nc: @x: y\nd: 007`), {
-    a: "it's # x",
-    b: '"\\',
-    c: '@x: y',
-    d: '007',
-  });
-  assert.equal(await read('a = x:y\nb = c:\\dir'), { a: 'x:y', b: 'c:\\dir' });
-  assert.equal(await read('a.PlainLoginModule required user_jürgen="x" "user_a+b"=y;'), { jürgen: 'x', 'a+b': 'y' });
+test('every value is text', async () => {
+  assert.equal(await read('.yaml', `a: 'it''s # x'\nb: 007\nc: no\n1.0: 1e3`), { a: "it's # x", b: '007', c: 'no', '1.0': '1e3' });
+  assert.equal(await read('.json', '{ "a b": 1.10, "c": true, "d": " =:" }'), { 'a b': '1.10', c: 'true', d: ' =:' });
+  assert.equal(await read('.conf', 'a.PlainLoginModule required user_jürgen="x" "user_a+b"=y;'), { jürgen: 'x', 'a+b': 'y' });
 });
 
 test('a line that may be meant in another way keeps every character, with a warning', async () => {
-  for (const [line, name, password] of [
-    ['alice:"hidden"', 'alice', '"hidden"'],
-    ['alice: hidden', 'alice', ' hidden'],
-    ['alice:hidden # billing', 'alice', 'hidden # billing'],
-    ['alice=hidden # billing', 'alice', 'hidden # billing'],
-    ['alice:hidden\u200b', 'alice', 'hidden\u200b'],
-    ['alice=hidden:x', 'alice=hidden', 'x'],
-  ] as const) {
+  for (const password of ['"hidden"', 'hidden # billing', 'hidden\u200b']) {
     const warnings: string[] = [];
-    assert.equal(await read(`bob:b\n${line}`, warnings), { bob: 'b', [name]: password });
-    assert.match(warnings.join('\n'), /^.*users:2: the (?!.*hidden).*$/, line);
+    assert.equal(await read('', `bob:b\nalice:${password}`, warnings), { bob: 'b', alice: password });
+    assert.match(warnings.join('\n'), /^.*users:2: the (?!.*hidden).*$/, password);
   }
 });
 
-test('a line that cannot be understood is refused with its number', async () => {
-  const yaml = [
-    '|',
-    '>-',
-    '[hidden]',
-    '&a hidden',
-    '!!str hidden',
-    '# hidden',
-    '~',
-    '"hidden',
-    '"hidden\\q"',
-    '“hidden”',
-  ];
-  for (const form of [
-    ...yaml.map((value) => `bob: b\nalice: ${value}`),
-    ...['- alice: hidden', '// alice:hidden', 'export alice=hidden', '[users]', 'alice,hidden'].map(
-      (line) => `bob:b\n${line}`,
-    ),
-    ...['hidden\\:1', 'hidden\\', '"hidden";'].map((value) => `bob=b\nalice=${value}`),
+test('a line that cannot be understood is refused with its number, and without its password', async () => {
+  const values = ['|\n  hidden', '[hidden]', '*hidden', '!hidden a', '# hidden', '"hidden\\q"', '“hidden”', '@hidden'];
+  const lines = ['alice: hidden', 'alice=hidden', 'alice=hidden:1', '"alice":hidden', '{alice:hidden}', '- alice:hidden', ':hidden', 'alice:'];
+  for (const [ending, text] of [
+    ...values.map((value) => ['.yaml', `bob: b\nalice: ${value}`] as const),
+    ...[...lines, 'password:hidden', `alice:$2y$05$${'hidden'.repeat(9)}`].map((line) => ['', `bob:b\n${line}`] as const),
     ...['"hidden\n user_c="c"', '\\"hidden\\"', '“hidden”'].map(
-      (value) => `a.PlainLoginModule required\n user_a=${value};`,
+      (value) => ['.conf', `a.PlainLoginModule required\n user_a=${value};`] as const,
     ),
-    'username: alice\npassword: hidden',
-    '\nalice=hidden:1',
-    `bob:b\nalice:$2y$05$${'hidden'.repeat(9)}`,
-    '{ "bob": "b",\n"alice": 1 }',
-    '{ "alice": "b",\n"alice": "hidden" }',
-    '\n[{ "name": "alice" }]',
-  ]) {
-    assert.match(String(await read(form)), /users:2: (?!.*hidden)/, form);
-  }
+    ['.yaml', '\nalice:hidden'],
+    ['.json', '{ "alice": "b",\n"alice": "hidden" }'],
+    ['.json', '\n[{ "name": "hidden" }]'],
+  ] as const)
+    assert.match(String(await read(ending, text)), /users[.a-z]*:2: (?!.*hidden)/, text);
 });
 
 test('a file that cannot be understood is refused without its passwords', async () => {
-  for (const form of [
-    '{ "alice": hidden }',
-    'a.PlainLoginModule required password="hidden";',
-    ':hidden',
-    '# a:hidden',
-  ]) {
-    const message = String(await read(form));
-    assert.equal([/users.* must /.test(message), message.includes('hidden')], [true, false], form);
-  }
+  for (const [ending, text, advice] of [
+    ['.json', '{ // hidden\n"alice": "hidden" }', 'valid JSON'],
+    ['.conf', 'alice:hidden', 'name the file .txt'],
+    ['.txt', JAAS, 'named .conf'],
+    ['', '# a:hidden', 'at least one user'],
+    ['', Buffer.from('alice:hidden\n# für', 'latin1'), 'save it as UTF-8'],
+    ['', Buffer.from('alice:hidden', 'utf16le'), 'save it as UTF-8'],
+  ] as const)
+    assert.match(String(await read(ending, text)), new RegExp(`^(?!.*hidden).*users.*${advice}`));
 });
 
 test.run();

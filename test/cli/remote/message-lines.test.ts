@@ -30,12 +30,10 @@ function savedForms(...lines: string[]): (string | Buffer)[] {
   return [
     `${lines.join('\n')}\n\n`,
     windows,
-    Buffer.from(windows, 'utf16le'),
-    Buffer.from(windows, 'utf16le').swap16(),
   ];
 }
 
-test('JSON is the same with a mark, CRLF, UTF-16 and an empty last line', async () => {
+test('JSON is the same with a mark, CRLF and an empty last line', async () => {
   for (const [form, lines, messages] of [
     [{ readsJson: true }, ['{"key":"a","value":"é"}'], [['a', 'é']]],
     [

@@ -5,13 +5,11 @@
 import { once } from 'node:events';
 import http2, { type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EtcdClient } from '../../../src/etcd/etcd-client.js';
 import type { KvFailure } from '../../../src/etcd/log/kv.js';
 import { GrpcConnection, GrpcError, GrpcStatus } from '../../../src/etcd/grpc-connection.js';
-import { encodeMessage, Message } from '../../../src/etcd/protobuf.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
 
 const test = suite('gRPC');
@@ -165,22 +163,6 @@ test('if the server is not etcd or is silent, the transaction and the watch fail
       client.close();
     });
   }
-});
-
-test('a message is read as it was written', () => {
-  const number = fc.maxSafeNat();
-  fc.assert(
-    fc.property(number, fc.string(), fc.uint8Array(), fc.array(number), (whole, text, bytes, inner) => {
-      const repeated = inner.map((each) => [20, encodeMessage([1, each])] as const);
-      const message = new Message(encodeMessage([1, whole], [2, text], [3, undefined], [300, bytes], ...repeated));
-      assert.equal([message.number(1), message.text(2), message.has(3)], [whole, Buffer.from(text).toString(), false]);
-      assert.equal(new Uint8Array(message.bytes(300)), bytes);
-      assert.equal(
-        message.messages(20).map((each) => each.number(1)),
-        inner,
-      );
-    }),
-  );
 });
 
 test('a connection that is closed while it is being made throws nothing later', () =>

@@ -1,7 +1,7 @@
 /** What a topic file would lose is refused or gets a warning, with its line, and a file of another tool is named. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { detectFormat, readKafkaTopics, readKcatMetadata, readReassignment } from '../../../src/index.js';
+import { readKafkaTopics } from '../../../src/index.js';
 import type { ClusterError } from '../../../src/index.js';
 import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.js';
 import { warningsOf } from '../../support/warnings.js';
@@ -90,20 +90,5 @@ test('files of topicctl and Jikkou are named', () => {
   assert.throws(() => parseKafkaTopics(jikkou), /file of Jikkou/);
 });
 
-test('a comment or a Markdown fence around a file is skipped', () => {
-  for (const [before, after] of [
-    ['# prod\n', ''],
-    ['// prod\r\n\r\n', ''],
-    ['```json\n', '\n```\n'],
-  ] as const) {
-    const kcat = `${before}{"brokers": [], "topics": []}${after}`;
-    assert.equal([detectFormat(kcat), readKcatMetadata(kcat)], ['kcat', { brokers: [], topics: [] }]);
-    const moves = `${before}{"partitions": []}${after}`;
-    assert.equal([detectFormat(moves), readReassignment(moves)], ['reassignment', []]);
-    const topic = `${before}{"kind": "KafkaTopic", "metadata": {"name": "a", "labels": {"brokers": "b"}}}${after}`;
-    assert.equal([detectFormat(topic), parseKafkaTopics(topic).length], ['strimzi', 1]);
-  }
-  assert.match(warningsIn(`\`\`\`yaml\n${TOPIC}owner: 3\n\`\`\``).join(), /^5: /);
-});
 
 test.run();

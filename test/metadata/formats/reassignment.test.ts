@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import fc from 'fast-check';
-import { ClusterError, detectFormat, readReassignment, writeReassignment } from '../../../src/index.js';
+import { ClusterError, readReassignment, writeReassignment } from '../../../src/index.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 
 const test = suite('reassignment');
@@ -82,25 +82,12 @@ test('everything written is read back, sorted by topic and number', () => {
   );
 });
 
-test('formats are distinguished even if the text has errors further on', () => {
-  const kcat = '{"originating_broker":{"id":1,"name":"a:1/1"},"query":{"topic":"*"},"controllerid":1,"brokers":[';
-  assert.is(detectFormat(kcat), 'kcat');
-  assert.is(detectFormat(' \n{"brokers": [], "topics": []}'), 'kcat');
-  assert.is(detectFormat(SAMPLE), 'reassignment');
-  assert.is(detectFormat(SAMPLE.slice(0, 40)), 'reassignment');
-  assert.is(detectFormat(readFileSync(new URL('src/cli/sample-topics.yaml', repositoryRoot), 'utf8')), 'strimzi');
-  const json = '{"kind":"KafkaTopic","metadata":{"name":"a"},"spec":{"partitions":3}}';
-  assert.is(detectFormat(json), 'strimzi');
-  assert.is(detectFormat(''), 'strimzi');
-});
-
 test('a byte-order mark, and all that --generate prints, with the proposed assignment', () => {
   const json = (broker: number): string =>
     `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[${broker}]}]}`;
   const current = 'Current partition replica assignment';
   const proposed = 'Proposed partition reassignment configuration';
   const printed = `${current}\r\n${json(1)}\r\n\r\n${proposed}\r\n${json(2)}\r\n`;
-  assert.is(detectFormat(printed), 'reassignment');
   assert.equal(readReassignment(printed), [{ topic: 't', partition: 0, replicas: [2] }]);
   assert.equal(readReassignment(`\ufeff${json(3)}`), [{ topic: 't', partition: 0, replicas: [3] }]);
 });

@@ -17,7 +17,7 @@ export const price = { name: 'price', type: 'shop.Money' };
 export const note = { name: 'note', type: 'string' };
 export const PROJECT = {
   'avro/orders-value.avsc': `\ufeff${record('shop.Order', price).replaceAll('\n', '\r\n')}`,
-  'avro/types/money.avsc': Buffer.from(`\ufeff${record('shop.Money', { name: 'cents', type: 'long' })}`, 'utf16le'),
+  'avro/types/money.avsc': `\ufeff${record('shop.Money', { name: 'cents', type: 'long' })}`,
   'proto/bills-value.proto': 'syntax = "proto3"; import "shop/id.proto"; message Bill { Id id = 1; }',
   'proto/shop/id.proto': 'syntax = "proto3"; message Id { string text = 1; }',
   'json/users-value.json': '{"type":"object","properties":{"name":{"$ref":"name.json"}}}',

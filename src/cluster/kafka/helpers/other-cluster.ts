@@ -15,12 +15,13 @@ import { bytesToText } from '../../../metadata/groups/bytes-as-text.js';
 import { readAssignment, topicsInBytes } from '../../../metadata/groups/consumer-data.js';
 import { inputsOf } from '../../../metadata/groups/streams/model.js';
 import { partitionId } from '../../../metadata/model.js';
-import { performance, setTimeout } from '../../../base/time/real-time.js';
+import { performance } from '../../../base/time/real-time.js';
 import { endsBy, remainingMs, type Deadline } from '../../../consensus/client/waiting.js';
 import { codeOf } from '../../../base/errors/system-errors.js';
 import type { GroupFacts, PositionWatch, HelperContext } from './helper-client.js';
 import { askOtherRegistry } from './other-registry.js';
 import { asSentence } from '../../../base/text/words.js';
+import { sleep } from '../../../base/time/sleep.js';
 
 const BETWEEN_ATTEMPTS_MS = 50;
 /** The time allowed for a consumer to look up its offsets after its assignment. No broker reports that step. */
@@ -47,7 +48,7 @@ export async function connectOtherCluster(
     update: (brokers) => network.update(brokers),
     createPollDelay: (until) => async () => {
       if (network.isClosed) throw new ClusterError('Stopped', 'The connection to Kafka is closed.');
-      await new Promise((resolve) => setTimeout(resolve, Math.min(BETWEEN_ATTEMPTS_MS, remainingMs(until))));
+      await sleep(Math.min(BETWEEN_ATTEMPTS_MS, remainingMs(until)));
     },
     describeGroup: (client, groupId) => describeGroup(client, groupId, network, shareGroups),
     readOffsets: (client, groupId) => (shareGroups.has(groupId) ? readStartOffsets : readOffsets)(client, groupId),

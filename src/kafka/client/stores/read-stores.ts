@@ -56,10 +56,10 @@ function formatOf(file: Buffer): 'JKS' | 'PKCS12' | 'PEM' {
   const start = file.toString('hex', 0, 9);
   if (start.startsWith('feedfeed')) return 'JKS';
   if (PKCS12_START.test(start)) return 'PKCS12';
-  if (file.toString('latin1').replaceAll('\0', '').includes('-----BEGIN ')) return 'PEM';
+  if (file.includes('-----BEGIN ')) return 'PEM';
   if (file.length === 0) throw new UnreadableStore('is empty');
   const kind = start.startsWith('cececece') ? 'is JCEKS, and ' : '';
-  throw new UnreadableStore(`${kind}is not in one of the formats JKS, PKCS12 and PEM`);
+  throw new UnreadableStore(`${kind}is not in one of the formats JKS, PKCS12 and PEM; if it is PEM, save it as UTF-8`);
 }
 
 function readStore(file: Buffer, password: string | undefined): Store {

@@ -2,7 +2,7 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import { causeOf } from '../../../base/errors/system-errors.js';
+import { causeOf, codeOf } from '../../../base/errors/system-errors.js';
 import { decodeText, withLineFeeds } from '../../../base/input/text-input.js';
 import type { SendToRegistry } from '../host-messages.js';
 import { planFiles, type PlannedFile, type TextFile } from './plan.js';
@@ -22,8 +22,6 @@ const READABLE = /\.(avsc|avro|proto|json|jsonschema)$/i;
 const UNREADABLE = /\.(avdl|avpr)$|[.-]schema\.ya?ml$|-(key|value)(\.[^/]*)?$/i;
 /** Import paths that the registry mostly has built in. */
 const BUILT_IN = /^(google\/(protobuf|type)|confluent)\//;
-/** An Avro container file begins with this. It holds data. */
-const CONTAINER_START = 'Obj\x01';
 /** Paths that are not searched. They include copies of Protobuf's own files, which the registry has built in. */
 const SKIPPED = /(^|\/)(\.[^/]*|node_modules|google\/protobuf)$/;
 
@@ -167,17 +165,14 @@ async function findFiles(folder: string, onProgress?: () => void): Promise<strin
   return paths;
 }
 
-/** A file that is not Unicode is read as Latin-1, which older editors write. */
+/** A file that may as well hold data gives no text if it cannot be read as a schema. */
 async function readText(path: string): Promise<string> {
-  if ((await stat(path)).size > MAX_FILE_MIB * 2 ** 20) {
-    if (/(?<!schema)\.json$|\.avro$/i.test(path)) return '';
-    throw invalid(`${path} has more than ${MAX_FILE_MIB} MiB`);
-  }
-  const bytes = await readFile(path);
-  if (/\.avro$/i.test(path) && bytes.toString('latin1', 0, CONTAINER_START.length) === CONTAINER_START) return '';
   try {
-    return decodeText(bytes);
-  } catch {
-    return bytes.toString('latin1');
+    if ((await stat(path)).size > MAX_FILE_MIB * 2 ** 20) throw new Error(`it has more than ${MAX_FILE_MIB} MiB`);
+    return decodeText(await readFile(path));
+  } catch (error) {
+    if (codeOf(error) !== undefined) throw error;
+    if (/(?<!schema)\.json$|\.avro$/i.test(path)) return '';
+    throw invalid(`${path}: ${causeOf(error)}`);
   }
 }

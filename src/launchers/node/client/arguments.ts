@@ -1,6 +1,7 @@
 /** Refuses arguments that would have no effect, and converts the library's call signatures to the launchers'. */
 import { types } from 'node:util';
 import { invalid } from '../../../base/errors/errors.js';
+import { isObject } from '../../../base/input/objects.js';
 
 type Given = readonly unknown[];
 
@@ -39,7 +40,7 @@ function holds(collection: unknown, key: unknown, value: unknown): boolean {
 /** Vitest passes a function with the field `task`, and uvu an object with the field `__suite__`. */
 function isRunnerContext(value: unknown): boolean {
   if (typeof value === 'function') return 'task' in value;
-  if (!isRecord(value)) return false;
+  if (!isObject(value)) return false;
   return (
     '__suite__' in value || RUNNER_CONTEXTS.includes((value.constructor as { name: string } | undefined)?.name ?? '')
   );
@@ -52,7 +53,7 @@ export function checkArguments(form: string, given: ArrayLike<unknown>, kind?: '
   const surplus = all.findIndex((value, at) => at >= names.length && value !== undefined);
   if (surplus !== -1 && !isInBoundCall) throw invalid(`Argument ${surplus + 1} has no effect in ${form}. Remove it.`);
   const options = names.at(-1) === 'options' ? (all[names.length - 1] ?? {}) : {};
-  if (!isRecord(options)) throw invalid(`The options of ${form} must be an object with named fields.`);
+  if (!isObject(options)) throw invalid(`The options of ${form} must be an object with named fields.`);
   const unused = ['timeoutMs', 'signal'].find((name) => kind !== 'waits' && options[name] !== undefined);
   if (unused !== undefined) throw invalid(`${unused} has no effect in ${form}. Remove it.`);
 }
@@ -64,7 +65,7 @@ export function checkArguments(form: string, given: ArrayLike<unknown>, kind?: '
 export const fromLibrary = {
   moveLeader(given: Given): Given {
     const [place, broker, ...surplus] = given;
-    if (!isRecord(place)) return given;
+    if (!isObject(place)) return given;
     checkArguments('moveLeader(topicPartition, brokerId)', [place, broker, ...surplus]);
     // The partitions that `hold` gets also have these two fields.
     const { topic, partition, offset: _offset, count: _count, ...others } = place;
@@ -92,14 +93,10 @@ export const fromLibrary = {
   },
   electLeaders(given: Given): Given {
     const [kind, partitions, options, ...surplus] = given;
-    if (isRecord(partitions)) return given;
+    if (isObject(partitions)) return given;
     return [kind, joined(named('partitions', partitions ?? undefined), options), ...atTheirPlaces(surplus)];
   },
 };
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 function named(name: string, value: unknown): object {
   return value === undefined ? {} : { [name]: value };
@@ -108,7 +105,7 @@ function named(name: string, value: unknown): object {
 /** Merges two option objects. If one is not an object, returns it instead, so that the check refuses it. */
 function joined(one: unknown, other: unknown): unknown {
   const parts = [one ?? {}, other ?? {}];
-  return parts.find((part) => !isRecord(part)) ?? Object.assign({}, ...parts);
+  return parts.find((part) => !isObject(part)) ?? Object.assign({}, ...parts);
 }
 
 /**

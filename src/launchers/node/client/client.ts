@@ -4,8 +4,8 @@ import { explainRefusal } from '../../../cli/launch/older-command.js';
 import { ClusterError, invalid, messageOf, type ErrorValue } from '../../../base/errors/errors.js';
 import type { Cluster } from '../../../index.js';
 import type { SendToService, ServiceResponse, ServiceRequest } from '../../../service/direct-calls.js';
-import { setTimeout } from '../../../base/time/real-time.js';
 import { DEFAULT_WAITS_MS } from './default-waits.js';
+import { sleep } from '../../../base/time/sleep.js';
 
 interface Reached {
   /** Null if the cluster is borrowed from another process. */
@@ -56,7 +56,7 @@ export class Client {
         const { code, message, details } = (response as { error: ErrorValue }).error;
         throw new ClusterError(code, isBorrowed && isKnown ? explainRefusal(route, message) : message, details);
       }
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      await sleep(RETRY_MS);
     }
   }
 

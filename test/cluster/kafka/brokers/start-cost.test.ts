@@ -1,6 +1,9 @@
 /** What a test file loads before its first message. Each module costs every start time and memory. */
 import { isAscii } from 'node:buffer';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import crypto from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
+import { mock } from 'node:test';
 import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
@@ -20,6 +23,7 @@ const ALLOWED: Record<string, string[]> = {
   host: [
     'crc-32',
     'node:assert',
+    'node:crypto',
     'node:module',
     'node:net',
     'node:os',
@@ -87,10 +91,15 @@ test('the exports that are loaded at their first call are functions, and give th
   assert.instance(await bundled.readMetadata('').catch((error: unknown) => error), bundled.ClusterError);
 });
 
-test('random UUIDs have version 4, and differ', () => {
-  const uuids = new Set(Array.from({ length: 100 }, randomUuid));
-  assert.is(uuids.size, 100);
-  for (const uuid of uuids) assert.match(uuid, /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
+test("random UUIDs differ although a user's test has mocked Node's function", () => {
+  const mocked = mock.method(crypto, 'randomUUID', () => 'constant');
+  syncBuiltinESMExports();
+  try {
+    assert.is.not(randomUuid(), randomUuid());
+  } finally {
+    mocked.mock.restore();
+    syncBuiltinESMExports();
+  }
 });
 
 test.run();

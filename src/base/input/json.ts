@@ -1,0 +1,7 @@
+/** Parses text that may be no JSON. */
+import { attempt } from '../errors/attempt.js';
+
+/** Undefined if it is none. */
+export function parseJson(text: string): unknown {
+  return attempt(() => JSON.parse(text) as unknown);
+}

@@ -1,0 +1,18 @@
+/** A pause in real time, also while the user's test has installed fake timers. */
+import { ClusterError } from '../errors/errors.js';
+import { clearTimeout, setTimeout } from './real-time.js';
+
+/** Rejects with `Aborted`. */
+export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', end);
+      if (signal?.aborted === true) reject(new ClusterError('Aborted', 'The wait was aborted.'));
+      else resolve();
+    };
+    const timer = setTimeout(end, ms);
+    signal?.addEventListener('abort', end);
+    if (signal?.aborted === true) end();
+  });
+}
