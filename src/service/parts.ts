@@ -7,7 +7,7 @@ import type { Served, TestTrace } from './served.js';
 type Lend = (
   wanted: Readonly<Record<string, unknown>>,
   returned: AbortSignal,
-  borrower: string | null,
+  borrower: string,
 ) => Promise<object>;
 
 /**

@@ -228,6 +228,7 @@ for (const [name, enough] of Object.entries(REMOTE)) {
     const told =
       /^conclave: \S+ is conclave \d+\.\d+\.7, but this command is [\d.]+\. Use a command of the cluster's version\.$/m;
     assertTold('newer', await run(`${words} --url ${newer.url}`), 1, told);
+    assert.equal(newer.asked.filter((call) => !call.startsWith('GET ')), [], 'no change was sent');
     await using silent = await fakeService({}, () => true);
     const late = await run(`${words} --url ${silent.url} --timeout 50ms`);
     assertTold(
@@ -243,7 +244,7 @@ function nextMajor(): string {
   return `${Number.parseInt(packageVersion(), 10) + 1}.0.7`;
 }
 
-for (const version of ['0.1.0', '1.0.999', '1.12.0'])
+for (const version of ['0.999', '12.0'].map((rest) => `${Number.parseInt(packageVersion(), 10)}.${rest}`))
   test(`the command accepts a cluster of version ${version}`, async () => {
     await using other = await fakeService(cannedAnswers, (_call, response) => {
       response.setHeader('Conclave-Version', version);

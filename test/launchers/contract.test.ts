@@ -21,6 +21,7 @@ import { mainFile } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
 import { ask } from '../support/service/service.js';
 import { isInFull } from '../support/in-full.js';
+import { flagsOf } from '../../src/cli/launch/launch-command.js';
 
 const test = suite('the contract of the launchers');
 
@@ -36,7 +37,7 @@ async function withGiven(flags: string, whyAlone: string | null, body: (given: G
 
 /** Rejects with what the command said instead of its addresses. */
 async function launch(variables: NodeJS.ProcessEnv, options: LaunchOptions = {}) {
-  const words = [mainFile, 'launch', '--options', JSON.stringify(options)];
+  const words = [mainFile, 'launch', ...flagsOf(options)];
   const child = spawn(process.execPath, words, { env: { ...process.env, ...variables } });
   const closed = once(child, 'close');
   let said = '';
@@ -62,18 +63,18 @@ async function topicsAt(service: { url: string }): Promise<string[]> {
 }
 
 test('the default is three strict and eager brokers and one node, of which a given cluster needs none', () => {
-  const { cluster, wanted } = parse('launch', '--options', '{"arguments":["--prefer=a=1"]}') as LaunchRequest;
+  const { cluster, wanted } = parse('launch', ...flagsOf({"arguments":["--prefer=a=1"]})) as LaunchRequest;
   assert.equal([cluster.brokers, cluster.strict, cluster.nodes, cluster.kafka.set], [null, true, 1, [['a', '1']]]);
   assert.equal([cluster.eager, (parse('launch', '--no-eager') as LaunchRequest).cluster.eager], [true, undefined]);
   assert.is(JSON.stringify(wanted), '{"schemaRegistry":false,"topics":[],"settings":{}}');
-  assert.throws(() => parse('launch', '--options', '{"topics":"a"}'), /"topics" must be a list of strings/);
+  assert.throws(() => parse('launch', ...flagsOf({"topics":"a"})), /"topics" must be a list of strings/);
   assert.throws(
-    () => parse('launch', '--options', '{"quietMs":-1}'),
+    () => parse('launch', ...flagsOf({"quietMs":-1})),
     /"quietMs" must be a non-negative integer number of milliseconds/,
   );
-  assert.equal((parse('launch', '--options', '{"quietMs":0}') as LaunchRequest).wanted.testOptions, { quietMs: 0 });
-  assert.throws(() => parse('launch', '--options', '{"broker":1}'), /Unknown option "broker"/);
-  assert.throws(() => parse('launch', '--options', '{"arguments":["--data=x"]}'), /empties .*\. Remove --data/);
+  assert.equal((parse('launch', ...flagsOf({"quietMs":0})) as LaunchRequest).wanted.testOptions, { quietMs: 0 });
+  assert.throws(() => parse('launch', ...flagsOf({"broker":1})), /Unknown option "broker"/);
+  assert.throws(() => parse('launch', ...flagsOf({"arguments":["--data=x"]})), /empties .*\. Remove --data/);
 });
 
 test('CONCLAVE_URL alone is left alone; an own cluster outlives Ctrl-C, and ends when stdin closes', () =>

@@ -164,10 +164,11 @@ test('Node calls no proxy, neither for a loan nor for a helper', async () => {
 });
 
 if (isInFull)
-  testWith('go', 'Go works with a command that is older than --from-stdin', async () => {
-    const refusal = `[ "$2" = --from-stdin ] && echo "conclave: unknown option '$2'" >&2 && exit 2`;
-    writeProgram(at('older/conclave'), `${refusal}\necho '{"level":"info"}'\n${NODE} '${mainFile}' "$@"`);
-    assert.match(await run([at('start.exe')], { PATH: at('older') }), READ);
+  testWith('go', 'Go refuses a command of another major version', async () => {
+    const answer = `process.stdin.once('data', (line) => { const { port, secret } = JSON.parse(line); net.connect(port, '127.0.0.1').end(secret + '{"version":"0.9.0"}'); })`;
+    fs.writeFileSync(at('other.cjs'), `const net = require('node:net'); ${answer}`);
+    writeProgram(at('other/conclave'), `exec ${NODE} '${at('other.cjs')}'`);
+    assert.match(await run([at('start.exe')], { PATH: at('other') }).catch(String), 'does not have the major version');
   });
 
 if (isInFull)

@@ -116,9 +116,6 @@ function noLines(): string[] {
   return [];
 }
 
-/** Launchers of every release recognise an unknown route by this exact text, so it must not change. */
-export const NO_ROUTE = 'this path does not exist';
-
 /** The message of a logged result, so it must not change, and the error cannot gain the id as a detail. */
 export const alreadyRegistered = (brokerId: number): string => `Broker ${brokerId} is already registered.`;
 

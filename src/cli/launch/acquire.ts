@@ -6,7 +6,8 @@ import { messageOf } from '../../base/errors/errors.js';
 import type { SendToService, ServiceResponse } from '../../service/direct-calls.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
-import { explainRefusal } from './older-command.js';
+import { demandSameMajor } from '../same-major.js';
+import { packageVersion } from '../version.js';
 import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
 import type { Launched } from './cluster-pool.js';
 import { asSentence } from '../../base/text/words.js';
@@ -73,14 +74,11 @@ async function borrow(url: string, request: LaunchRequest, terminal: Terminal, b
   const requester = new Requester();
   try {
     const headers = headersWith(request.cluster.token, { 'conclave-borrower': borrower });
-    const loan = { method: 'POST', path: '/v1/loans', headers, body: JSON.stringify(request.wanted) };
-    const response = await requester.send(url, loan, terminal.interrupt).catch((error: unknown) => {
-      const problem = `The cluster in ${GIVEN_VARIABLE} cannot be reached: ${messageOf(error)}`;
-      throw new CommandError(
-        `${asSentence(problem)} Only conclave run and drill should set that variable.`,
-        ExitCode.failure,
-      );
-    });
+    const send = (method: string, path: string, body: string): ReturnType<typeof requester.send> =>
+      requester.send(url, { method, path, headers, body }, terminal.interrupt).catch(throwUnreachable);
+    const { version } = await send('GET', '/livez', '');
+    if (version !== undefined) demandSameMajor(url, version, packageVersion(), 'launcher');
+    const response = await send('POST', '/v1/loans', JSON.stringify(request.wanted));
     if (response.status !== 200) throw usageError(refusalOf(response));
     const launched = JSON.parse(response.text) as Launched;
     return {
@@ -98,11 +96,16 @@ async function borrow(url: string, request: LaunchRequest, terminal: Terminal, b
   }
 }
 
+function throwUnreachable(error: unknown): never {
+  const problem = `The cluster in ${GIVEN_VARIABLE} cannot be reached: ${messageOf(error)}`;
+  throw new CommandError(`${asSentence(problem)} Only conclave run and drill should set that variable.`, ExitCode.failure);
+}
+
 function headersWith(token: string | null, others: Readonly<Record<string, string>>): Record<string, string> {
   return { 'content-type': 'application/json', ...(token !== null && { authorization: `Bearer ${token}` }), ...others };
 }
 
 function refusalOf({ status, text, isJson }: ServiceResponse): string {
   if (!isJson) return `${GIVEN_VARIABLE} names a server that is not Conclave: it responds with status ${status}.`;
-  return explainRefusal('POST /v1/loans', (JSON.parse(text) as ErrorBody).error.message);
+  return (JSON.parse(text) as ErrorBody).error.message;
 }

@@ -12,6 +12,7 @@ import { isObject } from '../../base/input/objects.js';
 import { causeOf } from '../../base/errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Launched } from './cluster-pool.js';
+import { parseJson } from '../../base/input/json.js';
 
 /** The first line on stdin, as JSON in UTF-8. */
 export interface LauncherInput {
@@ -30,18 +31,10 @@ export async function readOrder(stdin: Readable, signal: AbortSignal): Promise<L
   lines.close();
   // A stream emits its end only in flowing mode.
   stdin.resume();
-  const order = parse(line);
+  const order = parseJson(line);
   if (!isOrder(order))
     throw usageError('--from-stdin requires one line of JSON with the fields options, port and secret.');
   return order;
-}
-
-function parse(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return null;
-  }
 }
 
 function isOrder(given: unknown): given is LauncherInput {

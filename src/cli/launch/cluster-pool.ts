@@ -23,9 +23,12 @@ import { wantedTopic } from '../up/up-filling.js';
 import { startServed, type ServedCluster } from '../up/up.js';
 import { GIVEN_VARIABLE, type ClusterRequirements } from './launch-command.js';
 import { asSentence } from '../../base/text/words.js';
+import { packageVersion } from '../version.js';
 
 /** What a launcher learns about its cluster. */
 export interface Launched {
+  /** That of the command. */
+  version: string;
   url: string;
   token: string | null;
   bootstrapServers: string;
@@ -57,8 +60,8 @@ type Naming = Pick<TestCommand, 'cluster' | 'variables'> & {
 };
 
 interface Loan {
-  /** The borrowing process or thread. Null for older launchers, which do not send it. */
-  readonly borrower: string | null;
+  /** The borrowing process or thread. */
+  readonly borrower: string;
   /** How many tests had begun on the cluster before this loan. */
   testsBefore: number;
   /** This loan's baseline, saved while a later loan has the cluster. */
@@ -88,6 +91,7 @@ export function launchedOf(served: ServedCluster, naming: Naming, isGiven: boole
   const { bootstrapServers, schemaRegistryUrl = null, caCertificate = null, topicDefaults } = served.cluster;
   const { partitions = 1 } = topicDefaults;
   return {
+    version: packageVersion(),
     url: served.url,
     token: naming.cluster.token,
     bootstrapServers: bootstrapServers.join(),
@@ -284,10 +288,10 @@ class ClusterPool {
 }
 
 /** Whether the borrower still holds the cluster although the tests that used it have ended. */
-function isLeftBy({ loans, tests }: PooledCluster, borrower: string | null): boolean {
+function isLeftBy({ loans, tests }: PooledCluster, borrower: string): boolean {
   const last = loans.at(-1);
   return (
-    borrower !== null && last?.borrower === borrower && tests.count > last.testsBefore && tests.running.length === 0
+    last?.borrower === borrower && tests.count > last.testsBefore && tests.running.length === 0
   );
 }
 

@@ -66,14 +66,12 @@ export interface ClusterRequirements {
   /** Topics in the form that `--topic` takes. */
   topics?: readonly string[];
   settings?: Readonly<Record<string, string>>;
-  /** This field and the next two are absent unless requested, since an older command refuses them. */
   partitions?: number;
   validateNewSchemas?: false;
   testOptions?: TestOptions;
 }
 
 interface ParsedLaunchOptions extends ParsedClusterOptions, ParsedTestOptions {
-  options?: string;
   fromStdin?: boolean;
   prefer?: (readonly [name: string, value: string])[];
   like?: string;
@@ -128,7 +126,6 @@ sends the secret and the addresses to that port of 127.0.0.1, instead of printin
 export function launchCommand(ask: (request: LaunchRequest) => void): Command {
   const command = addClusterOptions(new Command('launch'), LAUNCH_DEFAULTS)
     .description('start a cluster for the tests of the parent process, and end it with them')
-    .option('--options <json>', "a launcher's options, instead of flags")
     .option('--from-stdin', "read a launcher's options from stdin, and answer on its port")
     .option('--no-eager', 'let clients wait as long as Apache Kafka does')
     .option('--prefer <name=value>', 'a setting that a given cluster need not have', repeatable(parseSetting))
@@ -148,11 +145,6 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     if (REFUSED.includes(name)) option.hideHelp();
   }
   return command.action((options: ParsedLaunchOptions) => {
-    if (options.options !== undefined) {
-      if (typed.splice(0).length > 1) throw usageError('--options cannot be combined with other flags.');
-      command.parse(flagsOf(options.options), { from: 'user' });
-      return;
-    }
     const isFromStdin = options.fromStdin === true;
     if (isFromStdin && typed.length > 1) throw usageError('--from-stdin cannot be combined with other flags.');
     const refused = typed.find((name) => REFUSED.includes(name));
@@ -204,14 +196,15 @@ export function requestFor(options: LaunchOptions): LaunchRequest {
   const command = launchCommand((parsed) => (request = parsed));
   command.exitOverride().configureOutput({ writeErr: () => undefined });
   try {
-    command.parse(['--options', JSON.stringify(options)], { from: 'user' });
+    command.parse(flagsOf(options), { from: 'user' });
   } catch (error) {
     throw error instanceof CommanderError ? usageError(capitalized(error.message.replace(/^error: /, ''))) : error;
   }
   return must(request, 'the options were read');
 }
 
-function flagsOf(json: string): string[] {
+/** Throws a usage `CommandError` for a wrong option. */
+export function flagsOf(options: object): string[] {
   const {
     brokers,
     nodes,
@@ -222,7 +215,7 @@ function flagsOf(json: string): string[] {
     settings = {},
     arguments: words = [],
     ...others
-  } = readLaunchOptions(json);
+  } = readLaunchOptions(options);
   return [
     ...(brokers === undefined ? [] : [`--brokers=${brokers}`]),
     ...(nodes === undefined ? [] : [`--nodes=${nodes}`]),
@@ -254,15 +247,9 @@ const FORMS: Readonly<Record<keyof LaunchOptions, readonly [string, (value: unkn
   waitForCommits: ['a list of group ids, or of "*" for all connected groups', isTexts],
 };
 
-function readLaunchOptions(json: string): LaunchOptions {
-  let given: unknown;
-  try {
-    given = JSON.parse(json);
-  } catch {
-    given = null;
-  }
-  if (!isObject(given)) throw usageError('--options must be a JSON object.');
+function readLaunchOptions(given: object): LaunchOptions {
   for (const [name, value] of Object.entries(given)) {
+    if (value === undefined) continue;
     if (!Object.hasOwn(FORMS, name)) throw usageError(unknownName(name, Object.keys(FORMS), 'option'));
     const [form, fits] = FORMS[name as keyof LaunchOptions];
     if (!fits(value)) throw usageError(`Option "${name}" must be ${form}.`);

@@ -10,7 +10,7 @@ import { ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
 import { acquire } from './acquire.js';
 import { answer, readOrder, type LauncherInput } from './channel.js';
-import type { LaunchRequest } from './launch-command.js';
+import { flagsOf, type LaunchRequest } from './launch-command.js';
 
 const PARENT_CHECK_MS = 500;
 
@@ -39,7 +39,7 @@ export async function launch(request: LaunchRequest, terminal: Terminal): Promis
 }
 
 function requestOf({ options }: LauncherInput): LaunchRequest {
-  const words = ['launch', '--options', JSON.stringify(options)];
+  const words = ['launch', ...flagsOf(options)];
   const request = parseCommandLine(words, { stdout: () => undefined, columns: 80 });
   if (request?.command !== 'launch') throw usageError("A launcher's arguments must be cluster flags.");
   return request;

@@ -3,6 +3,7 @@ import { Agent, request, type IncomingMessage } from 'node:http';
 import { parentPort, type MessagePort } from 'node:worker_threads';
 import { causeOf } from '../../base/errors/system-errors.js';
 import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
+import { VERSION_HEADER } from '../same-major.js';
 
 export interface Posted extends Omit<ServiceRequest, 'callbacks'> {
   readonly url: string;
@@ -10,8 +11,13 @@ export interface Posted extends Omit<ServiceRequest, 'callbacks'> {
   readonly port: MessagePort;
 }
 
+export interface Received extends ServiceResponse {
+  /** That of the service. */
+  readonly version: string | undefined;
+}
+
 /** The response, or a string that says why there is none. */
-export type Outcome = ServiceResponse | string;
+export type Outcome = Received | string;
 
 parentPort?.on('message', ({ url, method, path, headers, body, port }: Posted) => {
   const fail = (error: unknown): void => {
@@ -36,8 +42,9 @@ function passOn(response: IncomingMessage, port: MessagePort): void {
   const type = response.headers['content-type'] ?? '';
   const staysOpen = type === 'application/x-ndjson';
   const isJson = type.startsWith('application/json');
+  const version = response.headers[VERSION_HEADER]?.toString();
   let text = '';
-  const post = (): void => port.postMessage({ status: response.statusCode ?? 0, text, isJson } satisfies Outcome);
+  const post = (): void => port.postMessage({ status: response.statusCode ?? 0, text, isJson, version } satisfies Outcome);
   response.setEncoding('utf8').on('data', (piece: string) => {
     text += piece;
     if (staysOpen && piece.includes('\n')) post();

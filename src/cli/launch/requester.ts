@@ -5,8 +5,8 @@
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { messageOf } from '../../base/errors/errors.js';
-import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
-import type { Outcome, Posted } from './request-thread.js';
+import type { ServiceRequest } from '../../service/direct-calls.js';
+import type { Outcome, Posted, Received } from './request-thread.js';
 
 const THREAD_FILE = new URL('../../../threads/request-thread.cjs', import.meta.url);
 
@@ -33,7 +33,7 @@ export class Requester {
     url: string,
     { method, path, headers, body }: ServiceRequest,
     signal: AbortSignal,
-  ): Promise<ServiceResponse & { readonly closed: Promise<void> }> {
+  ): Promise<Received & { readonly closed: Promise<void> }> {
     if (this.#hasEnded || signal.aborted) return Promise.reject(new Error(this.#reason));
     const { port1, port2: port } = new MessageChannel();
     const abort = (): void => port1.close();

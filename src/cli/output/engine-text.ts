@@ -5,13 +5,10 @@ import { formatBytes } from './tables.js';
 
 const SHOWN_LENGTH = 8;
 
-/** Older services do not report refusals. */
-export type ReportedRefusals = Partial<Pick<EtcdStatus, 'refused'>>;
-
 export function engineFacts(
-  status: Omit<EtcdStatus, 'refused'> & ReportedRefusals,
+  status: EtcdStatus,
 ): (readonly [name: string, value: string])[] {
-  const { endpoint, endpoints, prefix, etcd, head, appliedIndex, snapshotIndex, refused = [] } = status;
+  const { endpoint, endpoints, prefix, etcd, head, appliedIndex, snapshotIndex, refused } = status;
   const others = endpoints.length > 1 ? ` (of ${endpoints.length})` : '';
   const size = 'unknown' in etcd ? '' : `, ${formatBytes(etcd.databaseBytes)}`;
   const version = 'unknown' in etcd ? '' : ` ${etcd.version}`;

@@ -1,21 +1,20 @@
 /** The table of consumer groups, with the number of unread messages. */
 
-import type { ConsumerGroup, GroupListing } from '../../index.js';
+import type { ConsumerGroup } from '../../index.js';
 import { orDash, type Column } from './tables.js';
 
-/** Older services send neither members nor lag. */
-export type ListedGroup = GroupListing & Partial<Pick<ConsumerGroup, 'members' | 'lag' | 'waiting'>>;
+export type ListedGroup = Omit<ConsumerGroup, 'offsets' | 'partitions'>;
 
 export const GROUP_COLUMNS: readonly Column<ListedGroup>[] = [
   { heading: 'GROUP', text: ({ groupId }) => groupId },
   { heading: 'STATE', text: ({ state }) => state, colour: ({ state }) => (state === 'Stable' ? 'green' : undefined) },
   { heading: 'PROTOCOL TYPE', text: ({ protocolType }) => orDash(protocolType) },
-  { heading: 'MEMBERS', text: ({ members }) => members ?? '-', align: 'right' },
+  { heading: 'MEMBERS', text: ({ members }) => members, align: 'right' },
   { heading: 'LAG', text: ({ lag }) => lagText(lag), align: 'right' },
   { heading: 'WAITING', text: ({ waiting }) => lagText(waiting), align: 'right' },
 ];
 
 /** An unknown lag is shown as a dash. */
-export function lagText(lag: number | null | undefined): string {
+export function lagText(lag: number | null): string {
   return String(lag ?? '-');
 }

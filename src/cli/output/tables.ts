@@ -60,7 +60,7 @@ export const ROLE_COLUMN: Column<NodeStatus> = { heading: 'ROLE', text: roleText
 /** Settings that have their own column. */
 const SHOWN = new Set(['retention.ms', 'retention.bytes', 'min.insync.replicas']);
 
-/** Stored data and older services have no `settings`. Then only the topic's own are known. */
+/** Stored data has no `settings`. Then only the topic's own are known. */
 export type ShownTopic = TopicInfo & { readonly settings?: readonly EffectiveSetting[] };
 
 /** The settings that the topic or the brokers set. */

@@ -53,8 +53,7 @@ interface UpdateOptions extends ParsedRemoteOptions {
   resource?: Resource[];
 }
 
-/** Older services send no state. */
-type DescribedBroker = BrokerInfo & Partial<RunningState>;
+type DescribedBroker = BrokerInfo & RunningState;
 
 const COLUMNS: readonly Column<DescribedBroker>[] = [
   { heading: 'BROKER', text: ({ id }) => id },

@@ -2,11 +2,9 @@
 
 import type { Command } from 'commander';
 import type {
-  CommittedOffset,
   DecodedMember,
   GroupDescription,
   GroupMemberDescription,
-  GroupOffset,
   GroupPartition,
   Rebalance,
 } from '../../index.js';
@@ -28,27 +26,20 @@ const EXAMPLES = [
   'group delete billing',
 ];
 
-/** Older services send no lag. */
-type Offset = Omit<CommittedOffset, 'committedAt'> & Partial<Pick<GroupOffset, 'endOffset' | 'lag'>>;
-type Partition = Pick<GroupPartition, 'topic' | 'partition' | 'offset' | 'metadata'> &
-  Partial<Pick<GroupPartition, 'endOffset' | 'unread'>>;
-
-type Member = GroupMemberDescription & Partial<DecodedMember>;
+type Member = GroupMemberDescription & DecodedMember;
 
 interface Described {
   group: Omit<GroupDescription, 'members'> & { members: Member[] };
-  offsets: Offset[];
-  /** Older services send only partitions with a committed offset. */
-  partitions?: Partition[];
-  lag?: number | null;
-  waiting?: number | null;
-  rebalances?: Rebalance[];
-  earlierRebalances?: number;
+  partitions: GroupPartition[];
+  lag: number | null;
+  waiting: number | null;
+  rebalances: Rebalance[];
+  earlierRebalances: number;
 }
 
 /** Such as `orders: 0, 1; bills: 2`. */
 function assignmentOf({ partitions, assignment }: Member): string {
-  if (partitions === undefined || partitions === null) return undecoded(assignment);
+  if (partitions === null) return undecoded(assignment);
   const read = Object.entries(partitions).filter(([, numbers]) => numbers.length > 0);
   return read.map(([topic, numbers]) => `${topic}: ${numbers.toSorted((a, b) => a - b).join(', ')}`).join('; ');
 }
@@ -70,7 +61,7 @@ const MEMBER_COLUMNS: readonly Column<Member>[] = [
   { heading: 'SUBSCRIPTION', text: (member) => orDash(subscriptionOf(member)), wide: true },
 ];
 
-const PARTITION_COLUMNS: readonly Column<Partition>[] = [
+const PARTITION_COLUMNS: readonly Column<GroupPartition>[] = [
   { heading: 'TOPIC', text: ({ topic }) => topic },
   { heading: 'PARTITION', text: ({ partition }) => partition, align: 'right' },
   { heading: 'OFFSET', text: ({ offset }) => offset ?? '-', align: 'right' },
@@ -121,7 +112,7 @@ export function groupCommands(ask: AskRemote): Command {
         const path = `/groups/${segment(id)}`;
         ask(options, async (remote) => {
           const described = (await remote.get(path)) as Described;
-          if (options.output !== 'wide' || (described.earlierRebalances ?? 0) === 0) return description(described);
+          if (options.output !== 'wide' || described.earlierRebalances === 0) return description(described);
           const rebalances = (await remote.get(`${path}/rebalances`)) as Rebalance[];
           return description({ ...described, rebalances, earlierRebalances: 0 });
         });
@@ -144,8 +135,7 @@ export function groupCommands(ask: AskRemote): Command {
 }
 
 function description(described: Described): VerbResult {
-  const { group, offsets, lag, waiting, rebalances = [], earlierRebalances: earlier = 0 } = described;
-  const partitions = described.partitions ?? offsets.map((each) => ({ ...each, unread: each.lag ?? null }));
+  const { group, partitions, lag, waiting, rebalances, earlierRebalances: earlier } = described;
   // Members of a share group never have to give up partitions.
   const columns = MEMBER_COLUMNS.filter(({ heading }) => group.type !== 'share' || heading !== 'REBALANCE');
   return {

@@ -13,7 +13,7 @@ import { CommandError, ExitCode, usageError } from '../errors.js';
 import { formatDuration } from '../output/tables.js';
 import { asSentence } from '../../base/text/words.js';
 import { inCommandTerms } from '../rewording.js';
-import { NO_ROUTE } from '../../base/errors/errors.js';
+import { demandSameMajor, VERSION_HEADER } from '../same-major.js';
 import { parseJson } from '../../base/input/json.js';
 
 export interface Remote {
@@ -32,8 +32,6 @@ export interface Remote {
   stream(path: string): AsyncIterable<Uint8Array>;
   /** Throws if the time limit ends first. That error names the `reason` of the pause. */
   pause(durationMs: number, reason?: string): Promise<void>;
-  /** Throws unless major and minor version are the same. */
-  demandVersion(theirs: string): void;
 }
 
 export interface RemoteTarget {
@@ -50,8 +48,6 @@ const CALL_TIMEOUT_MS = 60_000;
 const SILENCE_MS = 300_000;
 /** Time allowed for the response to arrive. */
 const RESPONSE_MS = 200;
-/** Every response of a service has this header. */
-const VERSION_HEADER = 'conclave-version';
 
 /** Nothing has responded, as happens before a cluster has started. */
 export class Unreachable extends CommandError {
@@ -151,13 +147,13 @@ class Client implements Remote {
   }
 
   /** Resolves once the headers have arrived. Wrap reads of the body in `explained`. */
-  async #request({
-    method,
-    path,
-    body,
-    accept = 'application/json',
-    endless = false,
-  }: Call): Promise<ReceivedResponse> {
+  async #request(call: Call): Promise<ReceivedResponse> {
+    // The response has the version, which must be checked before a change is sent.
+    if (call.method !== 'GET' && !this.#hasResponded) (await this.#exchange({ method: 'GET', path: '/livez' }, '')).response.resume();
+    return this.#exchange(call, '/v1');
+  }
+
+  async #exchange({ method, path, body, accept = 'application/json', endless = false }: Call, base: string): Promise<ReceivedResponse> {
     const { url, token, interrupt, timeoutMs } = this.#target;
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
     // A file is downloaded with POST.
@@ -178,7 +174,7 @@ class Client implements Remote {
       ...(endless ? {} : this.#timeoutHeader()),
     };
     const signal = limit === null ? interrupt : AbortSignal.any([interrupt, limit]);
-    const response = await explained(sendRequest(`${url}/v1${path}`, { method, headers, signal, body: text }));
+    const response = await explained(sendRequest(url + base + path, { method, headers, signal, body: text }));
     this.#hasResponded = true;
     this.#checkVersion(response);
     return { response, explained };
@@ -187,7 +183,7 @@ class Client implements Remote {
   #checkVersion(response: IncomingMessage): void {
     const version = response.headers[VERSION_HEADER];
     try {
-      if (typeof version === 'string') this.demandVersion(version);
+      if (typeof version === 'string') demandSameMajor(this.url, version, this.#target.version, 'command');
     } catch (error) {
       // Discard the response, which would otherwise keep the process alive.
       response.destroy();
@@ -219,13 +215,6 @@ class Client implements Remote {
     interrupt.throwIfAborted();
     if (signal.aborted) throw timedOut(timeoutMs, reason === undefined ? 'while waiting.' : `while waiting. ${reason}`);
   }
-
-  demandVersion(theirs: string): void {
-    const { version } = this.#target;
-    if (seriesOf(theirs) === seriesOf(version)) return;
-    const advice = `but this command is ${version}. Use a command of the cluster's version.`;
-    throw new CommandError(`${this.url} is conclave ${theirs}, ${advice}`, ExitCode.failure);
-  }
 }
 
 interface Call {
@@ -251,11 +240,6 @@ function timedOut(timeoutMs: number | null, what: string): CommandError {
   return new CommandError(`Timed out after ${formatDuration(timeoutMs ?? CALL_TIMEOUT_MS)} ${what}`, ExitCode.timeout);
 }
 
-/** Releases with the same major version only add routes and fields. So did 1.0.0, compared with 0.1. */
-function seriesOf(version: string): string {
-  return version.replace(/^0\.1\./, '1.').replace(/\..*/, '');
-}
-
 /** Advice to append to an error, by its `details.reason`, or else by its code. */
 const ADVICE = new Map<unknown, string>([
   ['noSubject', 'To see the subjects, run: conclave schema list'],
@@ -272,10 +256,7 @@ export function refusalIn(value: unknown): CommandError | undefined {
   if (typeof code !== 'string' || typeof message !== 'string') return undefined;
   const details = fieldsOf(given);
   const text = inCommandTerms({ code, message, details });
-  const advice =
-    code === 'NotFound' && message === NO_ROUTE
-      ? 'The cluster may run another version of Conclave.'
-      : (ADVICE.get(details['reason']) ?? ADVICE.get(code));
+  const advice = ADVICE.get(details['reason']) ?? ADVICE.get(code);
   return new ServiceError(code, advice === undefined ? text : `${asSentence(text)} ${advice}`, details);
 }
 

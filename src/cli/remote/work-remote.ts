@@ -7,7 +7,7 @@ import { resultText } from './verb-result.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { blockPainter } from '../output/painters.js';
 import { createProgress } from '../output/progress.js';
-import { connect, NotConclave, ServiceError, type Remote } from './remote.js';
+import { connect, NotConclave, type Remote } from './remote.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
 import type { RemoteOptions, RemoteRequest } from './verbs.js';
@@ -58,23 +58,11 @@ async function poll({ options, work }: RemoteRequest, remote: Remote, terminal: 
     };
     return { text: resultText(response, options.output, style), exitCode: response.exitCode ?? ExitCode.ok };
   } catch (error) {
-    throw await explained(error, remote);
+    throw error instanceof CommandError ? error : new NotConclave(remote.url);
   } finally {
     clearTimeout(timer);
     progress.stop();
   }
-}
-
-/**
- * An unexpected response may come from a service of another version. In that case, the version mismatch is reported.
- */
-async function explained(error: unknown, remote: Remote): Promise<unknown> {
-  const isUnexpected = error instanceof NotConclave || (error instanceof ServiceError && error.code === 'NotFound');
-  if (error instanceof CommandError && !isUnexpected) return error;
-  const response = await remote.get('/status').catch(() => null);
-  if (typeof response === 'object' && response !== null && 'version' in response)
-    remote.demandVersion(String(response.version));
-  return error instanceof CommandError ? error : new NotConclave(remote.url);
 }
 
 /** Prints output unless it equals the previous output, which it replaces on a terminal and follows elsewhere. */

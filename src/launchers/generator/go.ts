@@ -1,6 +1,8 @@
 /** Writes the calls for Go. `gofmt` lays them out. */
 import type { Fields, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
+import { majorOf } from '../../cli/same-major.js';
+import { packageVersion } from '../../cli/version.js';
 
 const PLAIN = {
   string: 'string',
@@ -16,6 +18,7 @@ const PLAIN = {
 
 export function goCalls(handles: readonly Handle[]): string {
   const declarations = [
+    `const majorVersion = "${majorOf(packageVersion())}"`,
     ...listResults(handles).map((shape) => struct(shape, 'is a result of a call', '')),
     ...listOptions(handles).map((shape) => struct(shape, 'holds the options of a call', ',omitempty')),
     ...handles.filter(({ name }) => name !== 'cluster').map(handleType),

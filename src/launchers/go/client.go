@@ -33,11 +33,6 @@ type request struct {
 	options any
 }
 
-// Every release refuses an unknown route with these words.
-const noRoute = "this path does not exist"
-
-const olderCommandAdvice = "If the command conclave is older than this launcher, install the same release of both."
-
 // The transport is our own, so it takes no proxy from the environment, and mocks of the default one do not see it.
 // Each call has its own connection, since one that crosses the border of a synctest bubble ends the process.
 // DisableKeepAlives would let the service close first, and its refusal of a large body could be lost.
@@ -59,9 +54,6 @@ func call[Result any](c *client, r request) (result Result, err error) {
 	var failure struct{ Error Error }
 	if err := decode(text, &failure); err != nil {
 		return result, err
-	}
-	if failure.Error.Message == noRoute {
-		failure.Error.Message = fmt.Sprintf("%s: %s. %s", noRoute, r.route, olderCommandAdvice)
 	}
 	return result, &failure.Error
 }

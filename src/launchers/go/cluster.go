@@ -72,11 +72,16 @@ func launch(wanted string) (*Cluster, error) {
 	cluster := &Cluster{wanted: wanted, stop: stop}
 	launched := struct {
 		*Cluster
-		Token, BootstrapServers string
+		Token, BootstrapServers, Version string
 	}{Cluster: cluster}
 	if err := json.Unmarshal(answer, &launched); err != nil {
 		stop()
 		return nil, err
+	}
+	if !strings.HasPrefix(launched.Version, majorVersion+".") {
+		stop()
+		problem := "The command conclave on PATH does not have the major version " + majorVersion + " of this module."
+		return nil, &Error{"DependencyMissing", problem + " Install the same release of both."}
 	}
 	cluster.BootstrapServers = strings.Split(launched.BootstrapServers, ",")
 	cluster.client = &client{cluster.URL, launched.Token}

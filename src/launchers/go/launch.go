@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"crypto/rand"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net"
@@ -49,7 +48,7 @@ func runLaunch(options string) ([]byte, func(), error) {
 		return nil, nil, err
 	}
 	defer listener.Close()
-	started, err := startProcess(func([]byte) bool { return false }, "--from-stdin")
+	started, err := startProcess()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -58,27 +57,11 @@ func runLaunch(options string) ([]byte, func(), error) {
 	// If the process has ended, its output says why.
 	_, _ = fmt.Fprintf(started.input, `{"options":%s,"port":%d,"secret":%q}`+"\n", options, port, secret)
 	answer, err := started.waitForAnswer()
-	if err != nil && strings.Contains(err.Error(), "unknown option '--from-stdin'") {
-		return runOlderLaunch(options)
-	}
 	return answer, started.stop, err
 }
 
-// runOlderLaunch is for a command on PATH that is older than this module. That one responds on its output.
-func runOlderLaunch(options string) ([]byte, func(), error) {
-	started, err := startProcess(func(line []byte) bool {
-		var launched struct{ URL, BootstrapServers string }
-		return json.Unmarshal(line, &launched) == nil && launched.URL != "" && launched.BootstrapServers != ""
-	}, "--options", options)
-	if err != nil {
-		return nil, nil, err
-	}
-	answer, err := started.waitForAnswer()
-	return answer, started.stop, err
-}
-
-func startProcess(isAnswer func(line []byte) bool, flags ...string) (*process, error) {
-	command := exec.Command("conclave", append([]string{"launch"}, flags...)...)
+func startProcess() (*process, error) {
+	command := exec.Command("conclave", "launch", "--from-stdin")
 	command.Env = environment()
 	stdin, input, err := os.Pipe()
 	if err != nil {
@@ -103,7 +86,7 @@ func startProcess(isAnswer func(line []byte) bool, flags ...string) (*process, e
 		_ = input.Close()
 		_ = command.Wait()
 	})
-	go p.read(bufio.NewReader(pipe), isAnswer)
+	go p.read(bufio.NewReader(pipe))
 	return p, nil
 }
 
@@ -116,15 +99,11 @@ func environment() []string {
 }
 
 // read also keeps the input from the garbage collector, which would close it and end the cluster.
-func (p *process) read(output *bufio.Reader, isAnswer func(line []byte) bool) {
+func (p *process) read(output *bufio.Reader) {
 	defer close(p.ended)
 	defer p.stop()
 	for {
 		line, err := output.ReadBytes('\n')
-		if isAnswer(line) {
-			p.offer(line)
-			continue
-		}
 		p.mutex.Lock()
 		_, _ = p.output.Write(line)
 		p.mutex.Unlock()

@@ -108,11 +108,11 @@ func (h *Cluster) follow(t testing.TB, others []*begunTest) {
 	h.reportFailure(t, test)
 }
 
-// beginSetUp returns the call that adds the changes since now to the baseline. An older command lacks the route.
+// beginSetUp returns the call that adds the changes since now to the baseline, or that reports why it cannot.
 func (h *Cluster) beginSetUp() func() error {
 	setUp, err := call[struct{ ID int }](h.client, request{"POST /v1/set-ups", nil, nil, nil})
 	if err != nil {
-		return h.SetBaseline
+		return func() error { return err }
 	}
 	return func() error {
 		_, err := call[any](h.client, request{"POST /v1/set-ups/{}/end", []any{setUp.ID}, nil, nil})
@@ -133,7 +133,7 @@ func (h *Cluster) begin(betweenTests string) error {
 	return err
 }
 
-// mark tells conclave run or drill when the test begins and ends. An older command lacks the route.
+// mark tells conclave run or drill when the test begins and ends.
 func (h *Cluster) mark(t testing.TB) {
 	if !h.IsGiven {
 		return

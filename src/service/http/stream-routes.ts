@@ -5,6 +5,7 @@ import { invalid, Refusal } from '../requests/error-response.js';
 import { topics, type EventStreams, type Topic } from '../live/event-streams.js';
 import type { CommonParts } from '../parts.js';
 import type { App, Context } from './web.js';
+import { randomUUID } from 'node:crypto';
 
 export function addStreamRoutes(app: App, parts: CommonParts, streams: EventStreams): void {
   addLoanRoutes(app, parts);
@@ -19,7 +20,7 @@ function addLoanRoutes(app: App, { options: { lend } }: CommonParts): void {
     const returned = new AbortController();
     outgoing.on('close', () => returned.abort());
     if (outgoing.destroyed) return RESPONSE_ALREADY_SENT;
-    const lent = await lend(context.var.body, returned.signal, context.req.header('Conclave-Borrower') ?? null);
+    const lent = await lend(context.var.body, returned.signal, context.req.header('Conclave-Borrower') ?? randomUUID());
     outgoing.writeHead(200, { 'Content-Type': 'application/x-ndjson' }).write(`${JSON.stringify(lent)}\n`);
     return RESPONSE_ALREADY_SENT;
   });

@@ -4,7 +4,6 @@
  */
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { ClusterError, type ErrorCode } from '../../index.js';
-import { NO_ROUTE } from '../../base/errors/errors.js';
 
 type RefusalCode =
   | 'InvalidArgument'
@@ -123,7 +122,7 @@ export function notForMachine(name: string): Refusal {
 
 /** `allowed`: the methods that the path has. */
 export function noRoute(allowed: readonly string[]): Refusal {
-  if (allowed.length === 0) return new Refusal('NotFound', NO_ROUTE);
+  if (allowed.length === 0) return new Refusal('NotFound', 'This path does not exist. /v1/openapi.json lists the routes of this release.');
   const Allow = allowed.join(', ');
   return new Refusal('MethodNotAllowed', `This path allows only ${Allow}.`, { headers: { Allow } });
 }

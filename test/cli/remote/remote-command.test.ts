@@ -100,13 +100,8 @@ test('the token is sent unchanged', async () => {
 });
 
 test('another version and another program each cause a single line', async () => {
-  const newer = { ...cannedAnswers, 'GET /status': { version: '9.1.0', status: {} }, 'GET /topics': { items: [] } };
-  await using service = await fakeService(newer);
   const told =
     /^conclave: http:\S+ is conclave 9\.1\.0, but this command is \S+\. Use a command of the cluster's version\.$/m;
-  for (const words of ['status', 'topic list', 'group describe none']) {
-    assertFailure(await runInProcess(words.split(' '), at(service)), 1, told);
-  }
   await using versioned = await fakeService(cannedAnswers, (_call, response) => {
     response.setHeader('conclave-version', '9.1.0');
     return false;

@@ -29,11 +29,10 @@ test('a folder that is missing or has no schemas is a mistake of the command lin
 
 test('a launcher borrows the cluster of run only if that has its schemas', async () => {
   const schemas = folderOf(root, PROJECT);
-  const options = JSON.stringify({ schemas: root });
   const words = ['run', ...SMALL, '--schemas', schemas, '--', process.execPath, '-e'];
   const script = `const { spawn } = require('node:child_process');
     const launch = (...flags) => spawn(process.execPath, [${JSON.stringify(mainFile)}, 'launch', ...flags]);
-    launch('--options', ${JSON.stringify(options)}).stderr.on('end', () => {
+    launch('--schemas', ${JSON.stringify(root)}).stderr.on('end', () => {
       const child = launch('--schemas', ${JSON.stringify(schemas)});
       child.stderr.pipe(process.stderr);
       child.stdout.once('data', async (line) => {

@@ -16,8 +16,3 @@ func TestHelpersWorkInsideAndAfterABubble(t *testing.T) {
 	synctest.Test(t, func(*testing.T) { must(topic.Send("tea")) })
 	same(t, len(must(topic.Messages())), 1)
 }
-
-func TestAMissingRouteIsNamedWithWhatToDo(t *testing.T) {
-	_, err := conclavetest.Start(t, options).Call("GET /v1/newer", nil)
-	same(t, strings.Contains(err.Error(), "GET /v1/newer. If the command conclave is older"), true)
-}

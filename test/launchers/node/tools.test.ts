@@ -1,4 +1,4 @@
-/** Node's launcher among the tools of a test: mocks, frozen clocks, a debugger, and a command of an older release. */
+/** Node's launcher among the tools of a test: mocks, frozen clocks, a debugger, and a cluster of another release. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -47,17 +47,11 @@ test('a cluster starts after one continue under --inspect-brk', async () => {
   }
 });
 
-test('a command that lacks a route is called older, and gets its cluster back', async () => {
-  let returned: Promise<unknown> | undefined;
+test('a cluster of another major version is refused before it is borrowed', async () => {
+  const asked: unknown[] = [];
   const server = createServer(({ url: path }, response) => {
-    if (path === '/v1/loans') {
-      returned = once(response, 'close');
-      response.writeHead(200, { 'Content-Type': 'application/x-ndjson' });
-      response.write(`${JSON.stringify({ url, token: null, variables: {} })}\n`);
-    } else {
-      response.writeHead(404, { 'Content-Type': 'application/json' });
-      response.end(JSON.stringify({ error: { code: 'NotFound', message: 'this path does not exist' } }));
-    }
+    asked.push(path);
+    response.writeHead(200, { 'Conclave-Version': '99.0.0' }).end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -66,10 +60,10 @@ test('a command that lacks a route is called older, and gets its cluster back', 
     const fixture = new Fixture({}, () => undefined);
     assert.match(
       await fixture.start().then(() => '', String),
-      /older than their launcher.*POST \/v1\/tests.*npx conclave/,
+      /is conclave 99\.0\.0, but this launcher is/,
     );
     await fixture.stop();
-    await withDeadline('the end of the loan', 30_000, returned ?? Promise.reject(new Error('nothing was lent')));
+    assert.equal(asked, ['/livez']);
   } finally {
     delete process.env['CONCLAVE_TEST_CLUSTER'];
     server.close();

@@ -88,7 +88,7 @@ def test_each_test_begins_with_the_baseline(kafka_cluster, turn):
     assert {topic.name: topic.num_partitions for topic in kafka_cluster.list_topics()} == {"kept": 2, "_schemas": 1}
     assert kafka_cluster.topic("kept").messages() == []
     assert kafka_cluster.call("GET /v1/faults") == []
-    with pytest.raises(ConclaveError, match="GET /v1/newer. If the command conclave is older"):
+    with pytest.raises(ConclaveError, match="This path does not exist"):
         kafka_cluster.call("GET /v1/newer")
     assert os.environ["KAFKA_BOOTSTRAP_SERVERS"] == kafka_cluster.bootstrap_servers
     kafka_cluster.topic("kept").send("left over")

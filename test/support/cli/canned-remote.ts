@@ -46,7 +46,6 @@ export async function runVerb(
     download: () => unasked('a file'),
     stream: () => unasked('a stream'),
     pause: () => unasked('a pause'),
-    demandVersion: () => undefined,
   };
   const given = await work(
     remote,

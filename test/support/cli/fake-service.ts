@@ -19,10 +19,10 @@ export async function fakeService(
   const asked: string[] = [];
   const server = createServer((request, response) => {
     const call = `${request.method ?? ''} ${(request.url ?? '').replace(/^\/v1/, '')}`;
-    asked.push(call);
+    if (call !== 'GET /livez') asked.push(call);
     if (answering(call, response, request)) return;
     if (!(call in answers)) {
-      tellError(response, 404, { code: 'NotFound', message: 'this path does not exist' });
+      tellError(response, 404, { code: 'NotFound', message: 'This path does not exist.' });
       return;
     }
     const body = answers[call];

@@ -1,6 +1,5 @@
 /** Turns calls into requests to the service, and its responses into results and errors. */
 import { types } from 'node:util';
-import { explainRefusal } from '../../../cli/launch/older-command.js';
 import { ClusterError, invalid, messageOf, type ErrorValue } from '../../../base/errors/errors.js';
 import type { Cluster } from '../../../index.js';
 import type { SendToService, ServiceResponse, ServiceRequest } from '../../../service/direct-calls.js';
@@ -29,24 +28,13 @@ export class Client {
     this.#longestWaitMs = longestWaitMs;
   }
 
-  /** Calls a route that the launcher knows. `gaps` fill its `{}` placeholders. */
-  call<Result>(route: string, gaps: Gaps, fields: object): Promise<Result> {
-    // An empty name gives a path that no release serves, so a missing route then does not indicate an older command.
-    return this.#call(route, gaps, fields, !gaps.includes(''));
-  }
-
-  /** Calls a route that the test names itself, which may not exist. */
-  callAny<Result>(route: string, fields: object): Promise<Result> {
-    return this.#call(route, [], fields, false);
-  }
-
-  async #call<Result>(route: string, gaps: Gaps, fields: object, isKnown: boolean): Promise<Result> {
+  /** `gaps` fill the `{}` placeholders of the route. */
+  async call<Result>(route: string, gaps: Gaps, fields: object): Promise<Result> {
     const { signal, ...others } = fields as { signal?: unknown };
     if (signal !== undefined && !(signal instanceof AbortSignal)) throw invalid('signal must be an AbortSignal.');
     const request = this.#prepare(route, gaps, others);
     const reached = await this.#reach();
-    const isBorrowed = reached.cluster === null;
-    if (isBorrowed) refuseCallbacks(request);
+    if (reached.cluster === null) refuseCallbacks(request);
     for (;;) {
       const { status, text, isJson } = await exchange(reached, request, signal);
       const response: unknown = isJson ? JSON.parse(text) : text;
@@ -54,7 +42,7 @@ export class Client {
       if (!isJson) throw new ClusterError('Stopped', `The cluster responded with status ${status}: ${text}`);
       if (status !== TOO_MANY_REQUESTS) {
         const { code, message, details } = (response as { error: ErrorValue }).error;
-        throw new ClusterError(code, isBorrowed && isKnown ? explainRefusal(route, message) : message, details);
+        throw new ClusterError(code, message, details);
       }
       await sleep(RETRY_MS);
     }

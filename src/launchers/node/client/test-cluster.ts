@@ -104,6 +104,6 @@ export class TestCluster extends ClusterCalls {
 
   /** Calls any route of the HTTP service, such as 'GET /v1/metadata', and resolves with its JSON. */
   call<Result = unknown>(route: string, fields: object = {}): Promise<Result> {
-    return this.client.callAny(route, fields);
+    return this.client.call(route, [], fields);
   }
 }

@@ -25,10 +25,6 @@ __tracebackhide__ = True
 
 Result = TypeVar("Result")
 
-# Every release refuses an unknown route with these words.
-NO_ROUTE = "this path does not exist"
-NO_ROUTE_ADVICE = "If the command conclave is older than this launcher, install the same release of both."
-
 
 class ConclaveError(Exception):
     """Conclave has refused a call, or has not started. `code` is one such as "Timeout" or "TopicNotFound"."""
@@ -74,8 +70,6 @@ class Client:
         if status < http.client.BAD_REQUEST:
             return json.loads(text or "null")
         error = json.loads(text)["error"]
-        if error["message"] == NO_ROUTE:
-            raise ConclaveError(f"{NO_ROUTE}: {route}. {NO_ROUTE_ADVICE}", error["code"])
         advice = blocking_advice(caller) if error["code"] == "Timeout" else None
         raise ConclaveError(f"{error['message']}\n{advice}" if advice else error["message"], error["code"])
 

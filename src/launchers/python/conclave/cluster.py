@@ -109,7 +109,7 @@ class KafkaCluster(ClusterCalls):
         return cast("list[str]", begun["notes"])
 
     def _mark(self, test: str, *, has_ended: bool) -> None:
-        """Tells conclave run or drill of a test. An older command lacks the route."""
+        """Tells conclave run or drill of a test. The test's own calls report a broken cluster."""
         if self._is_given:
             with contextlib.suppress(ConclaveError):
                 self.call("POST /v1/tests/marks", name=test, has_ended=has_ended)

@@ -164,11 +164,7 @@ def _serves_overrides(cluster: KafkaCluster) -> bool:
 
 def _begin_set_up(cluster: KafkaCluster) -> Callable[[], object]:
     """Returns the call that adds the changes since now to the baseline."""
-    try:
-        return functools.partial(cluster.call, f"POST /v1/set-ups/{cluster.call('POST /v1/set-ups')['id']}/end")
-    except ConclaveError:
-        # An older conclave run lacks the route.
-        return cluster.set_baseline
+    return functools.partial(cluster.call, f"POST /v1/set-ups/{cluster.call('POST /v1/set-ups')['id']}/end")
 
 
 def _show(note: str, test: pytest.Item) -> None:

@@ -36,12 +36,6 @@ class HelpersTest {
   }
 
   @Test
-  void aMissingRouteIsNamedWithWhatToDo() {
-    String message = assertThrows(ConclaveException.class, () -> cluster.call("GET /v1/newer", Map.of())).getMessage();
-    assertTrue(message.contains("GET /v1/newer. If the command conclave is older"), message);
-  }
-
-  @Test
   void bytesAndLongNumbersArriveWhole() {
     byte[] bytes = {0, -1};
     String text = "\"\\\n\u0001é😀,:]}";

@@ -18,10 +18,6 @@ record Client(String url, String token) {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY).build();
   private static final Map<Client, Future<?>> INTERRUPTED = new ConcurrentHashMap<>();
-  /** Every release refuses an unknown route with these words. */
-  private static final String NO_ROUTE = "this path does not exist";
-  private static final String NO_ROUTE_ADVICE =
-      "If the command conclave is older than this launcher, install the same release of both.";
 
   /** Loads this class, which takes about as long as the start of a cluster and can happen meanwhile. */
   static void prepare() {}
@@ -44,9 +40,7 @@ record Client(String url, String token) {
         Object body = response.body().isEmpty() ? null : Json.parse(response.body());
         if (response.statusCode() < 400) return body;
         Map<?, ?> error = Json.pick(Map.class, body, "error");
-        String message = (String) error.get("message");
-        if (NO_ROUTE.equals(message)) message += ": " + route + ". " + NO_ROUTE_ADVICE;
-        throw new ConclaveException((String) error.get("code"), message, null);
+        throw new ConclaveException((String) error.get("code"), (String) error.get("message"), null);
       }
     } catch (ExecutionException error) {
       throw new ConclaveException("Stopped", "The cluster does not respond: " + error.getCause(), error.getCause());

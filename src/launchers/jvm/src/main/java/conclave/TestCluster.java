@@ -118,13 +118,8 @@ final class TestCluster {
   }
 
   private void noteState() {
-    try {
-      long id = Json.pick(Long.class, cluster.call("POST /v1/set-ups", Map.of()), "id");
-      endSetUp = () -> cluster.call("POST /v1/set-ups/" + id + "/end", Map.of());
-    } catch (ConclaveException error) {
-      // An older command lacks the route.
-      endSetUp = cluster::setBaseline;
-    }
+    long id = Json.pick(Long.class, cluster.call("POST /v1/set-ups", Map.of()), "id");
+    endSetUp = () -> cluster.call("POST /v1/set-ups/" + id + "/end", Map.of());
   }
 
   private void empty(TestReport next) {

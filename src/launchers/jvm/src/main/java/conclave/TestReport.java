@@ -43,7 +43,7 @@ final class TestReport {
     try {
       cluster.call("POST /v1/tests/marks", Map.of("name", testName, "hasEnded", hasEnded));
     } catch (ConclaveException error) {
-      // An older command lacks the route, and the test's own calls report a cluster that is broken.
+      // The test's own calls report a cluster that is broken.
     } finally {
       if (wasInterrupted) Thread.currentThread().interrupt();
     }
@@ -66,7 +66,7 @@ final class TestReport {
     }
   }
 
-  /** False only if the cluster says that it has seen nothing of the test. An older command never does. */
+  /** False only if the cluster says that it has seen nothing of the test. */
   synchronized boolean showsUse() {
     fetch();
     return !isUnused;
