@@ -11,17 +11,13 @@ export interface EngineStatus {
   readonly reasons: readonly HealthProblem[];
 }
 
-/**
- * Every handle from Conclave has all of these members. `events` and `ended` are optional only so that your own
- * implementations, such as fakes, need not have them.
- */
 export interface EngineHandle<Status extends EngineStatus = EngineStatus> extends AsyncDisposable {
   /** Resolves with the error that has ended this handle, or with null after a clean stop. Never rejects. */
-  readonly ended?: Promise<ClusterError | null>;
+  readonly ended: Promise<ClusterError | null>;
   /** Resolves even while your state machine is blocked. */
   status(): Promise<Status>;
   /** `metadata: false` leaves out the health of the metadata. */
   metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics>;
   /** Changes of the leader and of the health. The iterable ends with the handle. */
-  events?(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent>;
+  events(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent>;
 }

@@ -3,7 +3,7 @@
  * message, so each format keeps the behaviour of the releases that wrote it.
  */
 
-/** The format in force decides how commands behave, and how a snapshot is encoded. */
+/** The format in force decides how commands behave. */
 export type FormatVersion = 1 | 2 | 3;
 
 export const NEWEST_FORMAT = 3;
@@ -33,8 +33,6 @@ export interface FormatRules {
   readonly hasDetailedFailures: boolean;
   /** An entry can switch the version. */
   readonly hasUpgrades: boolean;
-  /** Otherwise a snapshot is one string, if it fits into one. */
-  readonly hasChunkedSnapshots: boolean;
   /** `Date` and `Math.random()` come from the entry, and `crypto` gives no random ids. Otherwise all are real. */
   readonly hasDeterministicInputs: boolean;
   /** A write that the state cannot keep fails its command. Otherwise it gets a warning. */
@@ -57,7 +55,6 @@ const FORMAT_1: FormatRules = {
   hasJsonResults: false,
   hasDetailedFailures: false,
   hasUpgrades: false,
-  hasChunkedSnapshots: false,
   hasDeterministicInputs: false,
   refusesLostWrites: false,
   hashesWrites: false,
@@ -77,7 +74,6 @@ const FORMAT_2: FormatRules = {
   hasJsonResults: true,
   hasDetailedFailures: true,
   hasUpgrades: true,
-  hasChunkedSnapshots: true,
 };
 
 const FORMAT_3: FormatRules = {

@@ -81,7 +81,7 @@ export function encodeResult(value: unknown): string {
 }
 
 /** Null if a string or a collection gets larger than V8 allows. */
-export function unlessTooLong<Result>(encode: () => Result): Result | null {
+function unlessTooLong<Result>(encode: () => Result): Result | null {
   try {
     return encode();
   } catch (error) {
@@ -122,10 +122,6 @@ function withoutHtmlEscapes(text: string): string {
 /** The entry that starts a new log at the definition's version, in the newest format. */
 export function encodeFirstEntry(definition: AnyDefinition): Uint8Array {
   return encodeCall(BuiltInCommand.upgrade, [firstUpgrade(definition)]);
-}
-
-export function encodeRecord(values: readonly unknown[], now: number, version: FormatVersion): Uint8Array {
-  return toRecord(encodeValue(values), now, version);
 }
 
 function toRecord(text: string, now: number, version: FormatVersion): Uint8Array {

@@ -7,7 +7,7 @@ import { readFlag, readOptions, readSignal } from '../consensus/client/options.j
 import type { EtcdHost } from './etcd-host.js';
 import { checkStore, type EtcdStatus } from './etcd-status.js';
 
-export type EtcdHandle = Required<EngineHandle<EtcdStatus>>;
+export type EtcdHandle = EngineHandle<EtcdStatus>;
 
 /** `metadataHealth`: absent for a user's state machine. The status is polled only while the events have a reader. */
 export function createEtcdHandle(host: EtcdHost, metadataHealth?: () => Promise<MetadataHealth | null>): EtcdHandle {

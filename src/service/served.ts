@@ -36,7 +36,7 @@ export type Servable =
   | { readonly engine: 'etcd'; readonly handle: ConnectedStore; readonly machine?: undefined }
   | { readonly engine: 'etcd'; readonly handle: ConnectedStateMachine; readonly machine: LoadedMachine };
 
-export type ServedHandle = Required<EngineHandle<ServedStatus>>;
+export type ServedHandle = EngineHandle<ServedStatus>;
 
 export interface Served {
   readonly handle: ServedHandle;

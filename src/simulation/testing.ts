@@ -16,7 +16,7 @@ import { simulate as simulateOne, type SimulationOptions, type SimulationResult 
 import { addResult, checksRun, createTotals, type Totals } from './totals.js';
 import type { CommandCounts } from './workloads/call-outcomes.js';
 import { explainCalls, explainFailure, type ExplainedFailure } from './workloads/definition-failures.js';
-import type { DefinitionWorkloadOptions, GeneratedCallsOptions } from './workloads/definition-options.js';
+import type { DefinitionWorkloadOptions } from './workloads/definition-options.js';
 import { describeWeakCalls, readCalls } from './workloads/given-calls.js';
 import { runCalls, searchOneReplica } from './workloads/one-replica.js';
 import type { SimulatedCall } from './workloads/user-calls.js';
@@ -31,7 +31,6 @@ export type {
   CommittedCall,
   DefinitionWorkloadOptions,
   Draw,
-  GeneratedCallsOptions,
   SimulatedCall,
   StateMachine,
 };
@@ -39,24 +38,8 @@ export type {
 export interface SimulateOptions<Machine extends StateMachine = StateMachine>
   extends UserOptions<Machine>, RunOptions {}
 
-/** The simulator passes one state. As a rest parameter it is never undefined, yet a user's own call may omit it. */
 export interface SimulateDefinitionOptions<State = object, Commands = object, Queries = object>
-  extends DefinitionWorkloadOptions<State, Commands, Queries, Readonly<State>[]>, RunOptions {}
-
-/* oxlint-disable typescript/no-explicit-any -- a state machine of the type `any` can be of either kind */
-export interface UntypedSimulateOptions
-  extends
-    RunOptions,
-    Pick<SimulateOptions, 'compareSnapshots'>,
-    Pick<SimulateDefinitionOptions, 'fromPrevious' | 'stableQueries' | 'calls'> {
-  /** Only `any` is assignable to this, as from an `import()` of a URL. */
-  readonly stateMachine: { readonly [Symbol.species]: never };
-  readonly operations: (random: Draw, commands: any) => Uint8Array;
-  readonly queries?: (random: Draw, queries: any) => Uint8Array;
-  readonly invariants?: Readonly<Record<string, (machineOrState: any) => boolean>>;
-  readonly postconditions?: Readonly<Record<string, (call: any) => boolean>>;
-}
-/* oxlint-enable typescript/no-explicit-any */
+  extends DefinitionWorkloadOptions<State, Commands, Queries>, RunOptions {}
 
 export interface RunOptions {
   /** The number of seeds. Default: 100. The run stops at the first failure. */
@@ -133,20 +116,8 @@ const HINTS: Readonly<Record<string, string>> = {
     'SQLite, pass compareSnapshots: false, and queries that read the whole state.',
 };
 
-/* oxlint-disable typescript/unified-signatures -- the signatures that require `operations` are released */
-export function simulate(options: UntypedSimulateOptions): SimulateReport;
-export function simulate<State, Commands, Queries>(
-  options: DefinitionWorkloadOptions<State, Commands, Queries> & RunOptions,
-): SimulateReport;
-export function simulate(
-  options: Omit<UntypedSimulateOptions, 'operations'> &
-    Pick<SimulateDefinitionOptions, 'maxClockStepMs' | 'clockTickMs'>,
-): SimulateReport;
-export function simulate<State, Commands, Queries>(
-  options: GeneratedCallsOptions<State, Commands, Queries> & RunOptions,
-): SimulateReport;
+export function simulate<State, Commands, Queries>(options: SimulateDefinitionOptions<State, Commands, Queries>): SimulateReport;
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
-/* oxlint-enable typescript/unified-signatures */
 export function simulate(given: object): SimulateReport {
   const options = given as SimulateOptions | SimulateDefinitionOptions;
   checkOptions(options);

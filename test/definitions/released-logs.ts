@@ -4,7 +4,8 @@
  */
 import type { defineStateMachine } from '../../src/definitions/state-machine.js';
 import { digestOf } from '../../src/consensus/state-machine/digest.js';
-import { encodeCall, type FormatVersion } from '../../src/definitions/format.js';
+import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.js';
+import { encodeCall, encodeValue, type FormatVersion } from '../../src/definitions/format.js';
 import { change, initial, type MoreSteps } from './random-commands.js';
 
 /** For each format, the digest of each log as that format's first release applies it: f8f6ac33, e3119a39 and 2.0.0. */
@@ -27,7 +28,10 @@ function applyLog(define: typeof defineStateMachine, format: FormatVersion, log:
     const entry = encodeCall('change', [log * 100 + position], 0, format);
     return JSON.stringify(replica.apply(entry, { index: position + 1, term: 1 }));
   });
-  return [...results, Buffer.from(replica.snapshot()).toString()];
+  if (format > 1) return [...results, Buffer.from(replica.snapshot()).toString()];
+  // As its first release has encoded it.
+  const { declared, state } = decodeSnapshot(replica.snapshot());
+  return [...results, `conclave/1 0\n${encodeValue([declared, state])}`];
 }
 
 /** The engine words some errors, and differently in each version of Node. */

@@ -59,7 +59,7 @@ function hasReason({ reasons }: Record<string, unknown>, expected: string | null
 }
 
 async function readEvents(handle: EngineHandle, reason?: string | null): Promise<'found' | 'ended'> {
-  for await (const event of must(handle.events?.(), 'events()'))
+  for await (const event of handle.events())
     if (reason !== undefined && event.kind === 'health' && hasReason(event, reason)) return 'found';
   return 'ended';
 }

@@ -1,6 +1,6 @@
 /**
- * Processes of earlier releases share a prefix with this build, and are killed at any moment of their uploads.
- * @proof It builds the releases from the git history.
+ * Processes of 1.4.0 share a prefix with this build, and are killed at any moment of their uploads.
+ * @proof It builds that release from the git history.
  */
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -13,19 +13,12 @@ import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 import { runsOf } from '../support/in-full.js';
 import { buildRelease } from '../support/project/releases.js';
 
-const test = suite('earlier releases in one prefix');
-const onCluster = onEtcd(test, 'earlier releases in one prefix', { size: 1 });
+const test = suite('1.4.0 in the same prefix');
+const onCluster = onEtcd(test, '1.4.0 in the same prefix', { size: 1 });
 
-/** The oldest comes first, since it can only follow a prefix in its own format. */
-const RELEASES = ['f8f6ac33', 'e3119a39', '8f973b3e'];
-
-/** Resolves with the path of that release's writing program. */
-async function build(release: string): Promise<string> {
-  return join(await buildRelease(release), 'dist/test/support/etcd/bank-program.js');
-}
-
-onCluster('no acknowledged command is lost or repeated, and every release can start', async (etcd) => {
-  const programs = [...(await Promise.all(RELEASES.map(build))), undefined, undefined];
+onCluster('no acknowledged command is lost or repeated, and both releases can start', async (etcd) => {
+  // The release comes first, since it can only follow a prefix in its own format.
+  const programs = [join(await buildRelease('b917b637'), 'dist/test/support/etcd/bank-program.js'), undefined];
   const positions = new Map<string, number>();
   const options = optionsAt(etcd, 0, { prefix: '/mixed', snapshotEntries: 50, trailingEntries: 10 });
   const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);

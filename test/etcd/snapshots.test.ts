@@ -46,17 +46,16 @@ onCluster('processes that close together upload one snapshot', async (etcd) => {
   assert.not.ok((await keysOf(etcd, '/together/')).includes('/together/upload-claim'));
 });
 
-onCluster("a stored claim is taken over once it stalls, and an earlier release's upload stays", async (etcd) => {
+onCluster("a stored claim is taken over once it stalls", async (etcd) => {
   await using replica = await connect(etcd, '/stalled');
   const stored = {
     'upload-claim': '{"index":900,"name":"killed.1","chunks":1}',
     'snapshots/0000000000000900/killed.1/0000000000000000': 'claimed',
-    'snapshots/0000000000000900/released.1/0000000000000000': 'not claimed',
     'snapshots/0000000000000001/released.2/0000000000000000': 'below the next snapshot',
   };
   for (const [key, value] of Object.entries(stored)) await putInEtcd(etcd.endpoints[0] ?? '', `/stalled/${key}`, value);
   await replica.takeSnapshot();
-  assert.equal(await snapshotsIn(etcd, '/stalled'), [`${(await replica.status()).writer}.1`, 'released.1']);
+  assert.equal(await snapshotsIn(etcd, '/stalled'), [`${(await replica.status()).writer}.1`]);
 });
 
 onCluster("a process of a deleted prefix saves nothing there, nor in the prefix's next log", async (etcd) => {

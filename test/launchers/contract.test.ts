@@ -14,14 +14,13 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../src/cli/command-line.js';
-import type { LaunchOptions, LaunchRequest } from '../../src/cli/launch/launch-command.js';
+import { flagsOf, type LaunchOptions, type LaunchRequest } from '../../src/cli/launch/launch-command.js';
 import { startGiven, type GivenCluster, type Launched } from '../../src/cli/launch/cluster-pool.js';
 import type { RunRequest } from '../../src/cli/run/run-command.js';
 import { mainFile } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
 import { ask } from '../support/service/service.js';
 import { isInFull } from '../support/in-full.js';
-import { flagsOf } from '../../src/cli/launch/launch-command.js';
 
 const test = suite('the contract of the launchers');
 

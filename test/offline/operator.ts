@@ -27,7 +27,7 @@ export class Operator {
   readonly #root: string;
   readonly #random: Draw;
   #dataDir: string;
-  #cluster: Required<Cluster> | null = null;
+  #cluster: Cluster | null = null;
   /** What the next start must serve. */
   #required: readonly number[] = [];
   /** A node without an entry was wiped, or emptied by a recovery. */
@@ -69,7 +69,7 @@ export class Operator {
     }
   }
 
-  #whileRunning(cluster: Required<Cluster>): Steps {
+  #whileRunning(cluster: Cluster): Steps {
     return {
       write: () => this.#write(cluster),
       kill: async (id) => {
@@ -167,12 +167,12 @@ export class Operator {
     assert.is(status, onWindows ? 1 : null, String(stderr));
   }
 
-  async #open(parameters: string): Promise<Required<Cluster>> {
+  async #open(parameters: string): Promise<Cluster> {
     return (await startCluster({
       ...OPTIONS,
       stateMachine: ledgerAt(parameters),
       dataDir: this.#dataDir,
-    })) as Required<Cluster>;
+    }));
   }
 
   async #start(): Promise<void> {

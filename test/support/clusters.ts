@@ -14,12 +14,12 @@ export const startTestCluster = ((options?: ClusterOptions) =>
 export async function withCluster<T>(
   name: string,
   options: ClusterOptions,
-  body: (cluster: Required<Cluster>) => Promise<T>,
+  body: (cluster: Cluster) => Promise<T>,
   deadlineMs = DEADLINE_MS,
 ): Promise<T> {
   const cluster = await withDeadline(`${name}: start`, deadlineMs, startTestCluster(options)).catch(rethrowPrintable);
   try {
-    return await withDeadline(name, deadlineMs, body(cluster as Required<Cluster>)).catch(rethrowPrintable);
+    return await withDeadline(name, deadlineMs, body(cluster)).catch(rethrowPrintable);
   } finally {
     await withDeadline(`${name}: stop`, deadlineMs, cluster.stop());
   }

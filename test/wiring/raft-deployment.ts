@@ -42,7 +42,7 @@ export class RaftDeployment implements Deployment {
     return must(this.#running, 'the cluster has started');
   }
 
-  get #cluster(): Required<Cluster> {
+  get #cluster(): Cluster {
     return this.#served.cluster;
   }
 

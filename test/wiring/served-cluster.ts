@@ -30,7 +30,7 @@ function namesVoters(event: ClusterEvent | undefined, ids: readonly number[]): b
 }
 
 export class ServedCluster {
-  readonly cluster: Required<Cluster>;
+  readonly cluster: Cluster;
   readonly service: Service;
   /** Two, so that the metadata has two sessions. */
   readonly writers: readonly Endpoint[];
@@ -44,13 +44,13 @@ export class ServedCluster {
   /** `version`: that of the definition, or null for the metadata. */
   static async start(dataDir: string, version: number | null): Promise<ServedCluster> {
     const machine = version === null ? {} : { stateMachine: moduleOf(version) };
-    const cluster = (await startCluster({ ...OPTIONS, dataDir, ...machine })) as Required<Cluster>;
+    const cluster = await startCluster({ ...OPTIONS, dataDir, ...machine });
     const definition = accountsOf(version ?? 1);
     const service = await serve(version === null ? cluster : { name: 'accounts', definition, runner: cluster });
     return new ServedCluster(cluster, service, definition);
   }
 
-  constructor(cluster: Required<Cluster>, service: Service, definition: Accounts) {
+  constructor(cluster: Cluster, service: Service, definition: Accounts) {
     this.cluster = cluster;
     this.service = service;
     this.#definition = definition;

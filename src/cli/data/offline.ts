@@ -5,7 +5,8 @@
 
 import { fileURLToPath } from 'node:url';
 import { readMachine } from '../../cluster/machine-name.js';
-import { ClusterError, dumpLog, inspectSnapshot, recover, repair, restoreSnapshot } from '../../index.js';
+import { ClusterError, inspectSnapshot, recover, repair, restoreSnapshot } from '../../index.js';
+import { dumpLog } from '../../offline/dump-log.js';
 import type { LostEntries, RepairReport, SnapshotInspection } from '../../index.js';
 import { printable, printableJson } from '../../base/text/printable.js';
 import { counted } from '../../base/text/words.js';

@@ -3,7 +3,8 @@
  * first run on a separate state machine, so that refusals are known before anything changes.
  */
 
-import { ClusterError, createMetadataStateMachine, partitionId } from '../../index.js';
+import { ClusterError, partitionId } from '../../index.js';
+import { createMetadataStateMachine } from '../../metadata/metadata-state-machine.js';
 import type { BrokerInfo, ClusterMetadata, ErrorCode, MetadataStore } from '../../index.js';
 import type { NewBroker, NewPartition, NewTopic, Wait } from '../../index.js';
 import type { GivenPlace } from '../../metadata/model.js';

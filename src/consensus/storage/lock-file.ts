@@ -40,8 +40,6 @@ interface LockContent extends ProcessIdentity {
 export function writeLockFile(path: string, token: string): void {
   const file = fs.openSync(path, 'wx', 0o600);
   try {
-    // Earlier releases look for `pid`. Without it they would refuse the folder instead of checking whether its owner
-    // runs.
     const { pid: process, ...identity } = ownIdentity();
     const owner = { token, process, ...identity, host: hostname(), file: fileId(fs.fstatSync(file)) };
     fs.writeFileSync(file, `${JSON.stringify({ beat: beat(), ...owner })}\n`);
@@ -138,23 +136,10 @@ function lost(path: string, reason: string): ClusterError {
 function parse(text: string): LockContent | null {
   try {
     const { process, ...owner } = JSON.parse(text) as LockContent & { process?: number };
-    return process === undefined ? parseOld(owner) : { ...owner, pid: process };
+    return process === undefined ? null : { ...owner, pid: process };
   } catch {
     return null;
   }
-}
-
-interface OldOwner {
-  readonly pid: unknown;
-  readonly processStartTime: string | null;
-  readonly bootId: string | null;
-}
-
-/** Reads the format of releases that recorded neither a namespace nor a host. */
-function parseOld(owner: object): LockContent | null {
-  const { pid, processStartTime, bootId } = owner as OldOwner;
-  if (typeof pid !== 'number') return null;
-  return { pid, startTime: processStartTime, boot: bootId, pidNamespace: null, host: null, file: null };
 }
 
 function fileId({ dev, ino }: fs.Stats): string {

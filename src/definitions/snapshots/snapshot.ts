@@ -1,16 +1,11 @@
 /**
- * The snapshot of a definition, in one of two encodings:
- *
- * - one record of format 1 with `[declared fields, state]`, which a process that knows only format 1 can read;
- * - the line `conclave/<format> snapshot`, from format 2 on, and then `[in force, declared fields, state]` as the
- *   lines of `chunks.ts`.
+ * The snapshot of a definition: the line `conclave/<format> snapshot`, and then `[in force, declared fields, state]` as
+ * the lines of `chunks.ts`. One that was written under format 1 may instead be a record with `[declared fields, state]`.
  */
-import { constants } from 'node:buffer';
 import type { DeclaredFields } from '../versions/added-fields.js';
 import { decodeLines, encodeLines, linesIn } from './chunks.js';
 import { findDifference } from '../values/difference.js';
-import { FORMAT_RULES } from '../format-rules.js';
-import { decodeRecord, decodeValue, encodeRecord, unlessTooLong } from '../format.js';
+import { decodeRecord, decodeValue } from '../format.js';
 import type { Moment } from './history.js';
 import { rootPath } from '../values/values.js';
 import { FIRST_IN_FORCE, type InForce } from '../versions/versions.js';
@@ -31,22 +26,10 @@ const CHUNKED_HEADERS = { 2: Buffer.from('conclave/2 snapshot\n'), 3: Buffer.fro
 /** Makes each slice on demand. All of them show the state at `moment`. */
 export function* encodeSnapshot(snapshot: Snapshot, moment: Moment): Generator<Uint8Array, void, void> {
   const { inForce, declared, state } = snapshot;
-  const isChunked = FORMAT_RULES[inForce.format].hasChunkedSnapshots || state === null;
-  const record = isChunked ? null : encodeInOneString([declared, moment.read(state)]);
-  if (record !== null) {
-    yield record;
-    return;
-  }
   const { format, version, commands } = inForce;
   yield CHUNKED_HEADERS[format === 1 ? 2 : format];
   for (const line of encodeLines([{ format, version, commands }, declared, state], moment))
     yield Buffer.from(`${line}\n`);
-}
-
-/** Null if the values are too large for that, so that no release could read them in format 1. */
-function encodeInOneString(values: readonly unknown[]): Uint8Array | null {
-  const record = unlessTooLong(() => encodeRecord(values, 0, 1));
-  return record !== null && record.length <= constants.MAX_STRING_LENGTH ? record : null;
 }
 
 export function decodeSnapshot(bytes: Uint8Array): Snapshot {

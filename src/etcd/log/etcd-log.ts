@@ -85,8 +85,7 @@ export class EtcdLog {
     this.#forced = forced;
     this.#leadership = new LeadershipEvents(outbox, delivery);
     this.#failureTracker = new FailureTracker(shared);
-    const trimmedIndex = (): number => (saving.record?.index ?? 0) - config.trailingEntries;
-    this.#hashes = new HashPublishing({ ...shared, trimmedIndex });
+    this.#hashes = new HashPublishing(shared);
     const isForcing = (): boolean => controller.takeover === 'waiting';
     this.#appender = new Appender({ ...shared, hashes: this.#hashes, turns, isForcing });
     this.#barrier = new ReadBarrier({ ...shared, confirmed: (batches, head) => this.#confirm(batches, head) });

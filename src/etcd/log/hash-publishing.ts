@@ -25,8 +25,6 @@ export interface HashPublishingOptions {
   readonly outbox: Outbox;
   readonly tail: LogTail;
   readonly now: () => number;
-  /** The entries up to this index are trimmed, or may be. */
-  readonly trimmedIndex: () => number;
   readonly failed: (failure: KvFailure) => void;
 }
 
@@ -36,7 +34,6 @@ export class HashPublishing {
   #oldestAt = 0;
   #newestAt = 0;
   #inFlight: ResultHashes | null = null;
-  #trimmedIndex = 0;
 
   constructor(options: HashPublishingOptions) {
     this.#options = options;
@@ -90,21 +87,12 @@ export class HashPublishing {
     const puts = migrations.map((each) => put(migrationKey(each[0]), encodeHashes([each])));
     const lastIndex = results.at(-1)?.[0];
     if (lastIndex !== undefined) puts.push(put(hashesKey(lastIndex), encodeHashes(results)));
-    const firstPutIndex = Math.min(lastIndex ?? Number.POSITIVE_INFINITY, ...migrations.map(([index]) => index));
     this.#inFlight = hashes;
     const settle = (isStored: boolean): void => {
       if (this.#inFlight !== hashes) return;
       if (isStored) this.#inFlight = null;
       else this.abandon();
     };
-    return { operations: [...this.#trim(firstPutIndex), ...puts], settle };
-  }
-
-  /** A controller of an earlier release trims only the entries. etcd refuses to put and delete one key at once. */
-  #trim(putIndex: number): KvOperation[] {
-    const index = Math.min(this.#options.trimmedIndex(), putIndex - 1);
-    if (index <= this.#trimmedIndex) return [];
-    this.#trimmedIndex = index;
-    return [{ kind: 'delete', key: hashesKey(0), to: hashesKey(index + 1) }];
+    return { operations: puts, settle };
   }
 }

@@ -19,8 +19,8 @@
  * | `trailing-bytes`               | the size of the entries that were kept before the newest snapshot           |
  * | `upload-claim`                 | the snapshot that one process is uploading: index, name, chunks so far      |
  *
- * Processes watch the first five as one range, the hashes, and `snapshot`. Earlier releases ignore the keys with a
- * hyphen. These only help, so a value of another form counts as absent.
+ * Processes watch the first five as one range, the hashes, and `snapshot`. The keys with a hyphen
+ * only help, so a value of another form counts as absent.
  *
  * The line of a batch that changes the rules (`src/base/versions/rules.ts`) has another form. Programs that know no
  * versions of rules would skip such an entry, but they refuse this form and stop.
@@ -85,7 +85,7 @@ export interface LogBatch extends PackedPayloads {
   readonly writer: string;
   /** Whether the batch contains a change of rules. */
   readonly changesRules: boolean;
-  /** Set if the batch claims the term of a forced snapshot. Earlier releases ignore it. */
+  /** Set if the batch claims the term of a forced snapshot. */
   readonly isForced?: true | undefined;
 }
 
@@ -178,7 +178,6 @@ export function hashesKey(lastIndex: number): string {
   return keys.hashes + numberInKey(lastIndex);
 }
 
-/** Earlier releases read this key with the other hashes, and skip it for its form. */
 export function migrationKey(index: number): string {
   return `${hashesKey(index)}-migration`;
 }

@@ -172,12 +172,10 @@ export class SnapshotUpload {
     });
   }
 
-  /** Earlier releases publish without a claim. If theirs is an older snapshot, it has left these chunks alone. */
   #publish(): void {
-    const { outbox, published, learn, cut, ended, stateMachine } = this.#options;
+    const { outbox, learn, cut, ended, stateMachine } = this.#options;
     const { index, name } = this;
     const record = { index, term: this.#term, name, chunks: this.#chunks, bytes: this.#bytes };
-    const before = published();
     const { firstKept, bytes: trailingBytes } = cut(index);
     const then: KvOperation[] = [
       put(keys.snapshot, encodeSnapshotRecord(record)),
@@ -188,15 +186,13 @@ export class SnapshotUpload {
       { kind: 'delete', key: hashesKey(0), to: hashesKey(firstKept) },
     ];
     outbox.request(
-      { compare: [this.#isClaimed(), isPublished(before)], then, else: [get(keys.snapshot)] },
+      { compare: [this.#isClaimed()], then, else: [get(keys.snapshot)] },
       {
         // The watch may have reported this very snapshot, which has ended the attempt.
         answered: ({ succeeded, found }) => {
           learn(succeeded ? record : decodeSnapshotRecord(found[0]));
           if (succeeded && stateMachine === undefined) deleteOwnKeys(outbox, keys.answers);
-          if (this.#isAbandoned) return;
-          if (published() === before) ended(null);
-          else this.#publish();
+          if (!this.#isAbandoned) ended(null);
         },
         failed: (failure) => this.#isAbandoned || ended(failure),
       },
@@ -212,10 +208,7 @@ export class SnapshotUpload {
   }
 }
 
-/**
- * Deletes a claim that still has this value, and only the chunks that it names. Any others may belong to an upload of
- * an earlier release, which would publish them unchecked. It puts nothing, so a full etcd performs it too.
- */
+/** Deletes a claim that still has this value, with its chunks. It puts nothing, so a full etcd performs it too. */
 export function releaseClaim(value: Uint8Array, claim: UploadClaim | null): Txn {
   const then: KvOperation[] = [{ kind: 'delete', key: keys.upload }];
   if (claim !== null) then.push({ kind: 'delete', key: chunksOf(claim), to: afterAll(chunksOf(claim)) });

@@ -21,11 +21,10 @@ import type {
   TestStoreOptions,
 } from './clusters/machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
-import type { EitherCluster, UntypedCluster, UntypedOptions } from './clusters/untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.
-export type { EitherCluster, StartingCluster, StartingMachineCluster, UntypedCluster };
+export type { StartingCluster, StartingMachineCluster };
 export type * from './public-types.js';
 
 type Globals = Record<
@@ -44,8 +43,6 @@ interface EnclosedTests {
 
 const globals = globalThis as unknown as Globals;
 
-/** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
-export function testCluster(options: UntypedOptions): UntypedCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */

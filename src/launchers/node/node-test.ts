@@ -23,11 +23,10 @@ import {
 } from './runners/node-test-state.js';
 import { warnOfOtherRunner } from './runners/other-runner.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
-import type { EitherCluster, UntypedCluster, UntypedOptions } from './clusters/untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.
-export type { EitherCluster, StartingCluster, StartingMachineCluster, UntypedCluster };
+export type { StartingCluster, StartingMachineCluster };
 export type * from './public-types.js';
 
 type Test = TestContext & { readonly passed: boolean };
@@ -40,8 +39,6 @@ type WasMissed = (context: unknown) => boolean;
 const ENDED_EARLY =
   ' node:test ends a file once its declared tests have ended, so await other work in a hook, not between tests.';
 
-/** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
-export function testCluster(options: UntypedOptions): UntypedCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */

@@ -73,4 +73,3 @@ export type {
 } from './client/api.js';
 export type { Client as TestClient } from './client/client.js';
 export type { Topic as TestTopic } from './client/topic.js';
-export type { UntypedOptions } from './clusters/untyped-options.js';

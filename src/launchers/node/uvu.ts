@@ -13,11 +13,10 @@ import type {
 import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
 import { printableError } from './runners/uvu-errors.js';
 import { hasRunBegun, runGuarded } from './runners/uvu-failures.js';
-import type { EitherCluster, UntypedCluster, UntypedOptions } from './clusters/untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.
-export type { EitherCluster, StartingCluster, StartingMachineCluster, UntypedCluster };
+export type { StartingCluster, StartingMachineCluster };
 export type * from './public-types.js';
 
 /** What uvu passes to each hook and test of a suite. */
@@ -42,8 +41,6 @@ const inUse = new WeakSet<Fixture>();
 /** The fixtures for which `run()` of a suite has been called. */
 const queued = new WeakSet<Fixture>();
 
-/** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
-export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: UntypedOptions): UntypedCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(
   suites: UvuSuite | readonly UvuSuite[],

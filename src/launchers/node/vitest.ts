@@ -14,11 +14,10 @@ import type {
 import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
 import { check, checkEndedTasks, expectEnd, expectEvent, hasCustomRunner, noteEvent } from './vitest-events.js';
 import { checkScopedFixtures, watchScopedFixtures, type Collector } from './vitest-fixtures.js';
-import type { EitherCluster, UntypedCluster, UntypedOptions } from './clusters/untyped-options.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.
-export type { EitherCluster, StartingCluster, StartingMachineCluster, UntypedCluster };
+export type { StartingCluster, StartingMachineCluster };
 export type * from './public-types.js';
 
 type Suite = vitest.RunnerTestSuite;
@@ -52,8 +51,6 @@ const heard = new WeakSet<Runner>();
 
 listen(prototype, 'onBeforeRunSuite', beginSuite);
 
-/** Gives the tests a cluster, whose kind depends on whether the options have a `stateMachine`. */
-export function testCluster(options: UntypedOptions): UntypedCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */

@@ -17,13 +17,6 @@ export class ArgumentSchemas {
   readonly #references = new Map<string, string>();
   readonly #typeNames = new Set<string>();
 
-  readonly #marksDoubles: boolean;
-
-  /** `marksDoubles`: numbers without a format get `double`, since Go's generator would give them 32 bits. */
-  constructor({ marksDoubles = false } = {}) {
-    this.#marksDoubles = marksDoubles;
-  }
-
   /** `id`: the call's operation id, with which the names of its components begin. */
   asTuple(id: string, declared: Declared): object {
     const prefixItems = Object.entries(declared).map(([title, standard], position) => {
@@ -79,7 +72,8 @@ export class ArgumentSchemas {
       delete schema['$id'];
     }
     // Only now, since `simplify` and the names of components depend on the schema as its library gave it.
-    if (this.#marksDoubles) markDoubles(schemas);
+    // Go's generator would give a number without a format 32 bits.
+    markDoubles(schemas);
     return moved.has('#') ? { $ref: moved.get('#') } : root;
   }
 

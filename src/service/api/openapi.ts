@@ -59,8 +59,7 @@ const PLAIN = {
   any: {},
 };
 
-/** Each call in the definition's `args` also gets a path of its own. */
-export function openApiDocument(version: string, definition?: StateMachineDefinition | null): object {
+export function openApiDocument(version: string): object {
   const paths: Record<string, Record<string, object>> = {};
   for (const [subject, operations] of Object.entries(SUBJECTS)) {
     for (const [route, operation] of Object.entries(operations)) {
@@ -76,21 +75,13 @@ export function openApiDocument(version: string, definition?: StateMachineDefini
       };
     }
   }
-  const schemas = new ArgumentSchemas();
-  if (definition?.args !== undefined) {
-    const { args: all } = describeArguments(definition);
-    for (const [name, declared] of Object.entries(definition.args)) {
-      const args = schemas.asTuple(callId(name), declared);
-      Object.assign(paths, callPath(name, definition, all, { args, headers: CALL_HEADERS }));
-    }
-  }
-  return documentOf({ title: 'Conclave', version }, paths, [...OPERATIONS.values()], schemas);
+  return documentOf({ title: 'Conclave', version }, paths, [...OPERATIONS.values()], {});
 }
 
 /** Only the calls of the version in force, with their arguments by name wherever the service takes names. */
 export function callsDocument(definition: StateMachineDefinition, inForce: StateMachineDefinition): object {
   const paths = {};
-  const schemas = new ArgumentSchemas({ marksDoubles: true });
+  const schemas = new ArgumentSchemas();
   const { args: all } = describeArguments(inForce);
   // All arguments come first, so that no result takes the name of their components.
   const calls = callNamesOf(inForce).map((name) => {
@@ -105,10 +96,10 @@ export function callsDocument(definition: StateMachineDefinition, inForce: State
     const headers = isQuery ? {} : CALL_HEADERS;
     Object.assign(paths, callPath(name, inForce, all, { args, headers, response }));
   }
-  return documentOf({ title: inForce.name, version: `${inForce.version ?? 1}` }, paths, [CALL], schemas);
+  return documentOf({ title: inForce.name, version: `${inForce.version ?? 1}` }, paths, [CALL], schemas.components);
 }
 
-function documentOf(info: object, paths: object, operations: Operation[], { components }: ArgumentSchemas): object {
+function documentOf(info: object, paths: object, operations: Operation[], components: object): object {
   const shapes = operations.flatMap(({ body = {}, gives }) => [
     ...Object.values(body),
     ...(typeof gives === 'object' ? [gives] : []),

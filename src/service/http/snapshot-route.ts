@@ -25,7 +25,7 @@ const ON_ETCD =
 export function addSnapshotRoute(app: App, { served: { cluster }, limits }: CommonParts): void {
   let running = 0;
   app.post('/v1/snapshot', async (context) => {
-    if (cluster?.saveSnapshot === undefined) throw new Refusal('OtherEngine', ON_ETCD);
+    if (cluster === null) throw new Refusal('OtherEngine', ON_ETCD);
     if (running >= limits.longAnswers)
       throw new ClusterError('Overloaded', `${running} snapshots are being sent already. Try again later.`);
     const wait = { ...waitOf(context), signal: context.req.raw.signal };

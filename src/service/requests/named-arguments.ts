@@ -53,8 +53,6 @@ export function findMovedArguments(
   call: string,
   names = namesOf(inForce, call),
 ): string[] {
-  // Released programs may send a name that a later version only renames or drops.
-  if (!hasReorderedArguments(definition, call)) return [];
   const versions = versionsOf(definition);
   const candidates = versions
     .slice(0, versions.indexOf(inForce) + 1)
@@ -93,16 +91,4 @@ export function describeChangedArguments(definition: StateMachineDefinition, ver
 
 function namesOf(version: StateMachineDefinition, call: string): string[] {
   return Object.keys(schemasOf(version, call) ?? {});
-}
-
-/** Whether any name has different positions in two versions. */
-function hasReorderedArguments(definition: StateMachineDefinition, call: string): boolean {
-  const positions = new Map<string, number>();
-  for (const version of versionsOf(definition)) {
-    for (const [position, name] of namesOf(version, call).entries()) {
-      if ((positions.get(name) ?? position) !== position) return true;
-      positions.set(name, position);
-    }
-  }
-  return false;
 }

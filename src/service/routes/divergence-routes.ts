@@ -11,9 +11,8 @@ const NO_FORCE =
 
 export function addDivergenceRoutes(app: RouteTable, { served: { cluster, replica }, limits }: CommonParts): void {
   app.get('/v1/verify', (context) => {
-    const verify = cluster?.verify?.bind(cluster);
-    if (verify === undefined) throw new Refusal('OtherEngine', NO_VERIFY);
-    return context.longJson(() => verify(longWaitOf(context)));
+    if (cluster === null) throw new Refusal('OtherEngine', NO_VERIFY);
+    return context.longJson(() => cluster.verify(longWaitOf(context)));
   });
   app.post('/v1/snapshot/force', async (context) => {
     if (replica === null) throw new Refusal('OtherEngine', NO_FORCE);

@@ -50,9 +50,9 @@ export function addStatusRoutes(app: RouteTable, { served, options, startedAtMs 
     const faults = faultsInForce(served, status, metrics);
     return context.json(isGrouped ? withPartitionAsOne(faults, metrics) : faults);
   });
-  app.get('/v1/events/recent', (context) => context.json(served.cluster?.recentEvents?.() ?? []));
+  app.get('/v1/events/recent', (context) => context.json(served.cluster?.recentEvents() ?? []));
   app.get('/v1/openapi.json', async (context) => {
     const { openApiDocument } = await import('../api/openapi.js');
-    return context.json(openApiDocument(options.version, served.machine?.definition));
+    return context.json(openApiDocument(options.version));
   });
 }

@@ -7,22 +7,17 @@ import type { CommittedCall } from './user-postconditions.js';
 /** Each method describes a call, which the simulator makes later. */
 type Calls<All> = { readonly [Name in keyof All]: (...args: ArgumentsOf<All[Name]>) => Uint8Array };
 
-/** `Recent`: the parameters that take the state. */
-export interface DefinitionWorkloadOptions<
-  State,
-  Commands,
-  Queries,
-  Recent extends unknown[] = [state: Readonly<State>],
-> {
+export interface DefinitionWorkloadOptions<State, Commands, Queries> {
   /** The result of `defineStateMachine()`. */
   readonly stateMachine: StateMachineDefinition<State, Commands, Queries>;
   /**
    * Returns a client's next command, as in `(random, bank) => bank.deposit('ann', random.integer(1, 9))`. `state` is
-   * recent and read-only, so that the command can name a valid id or token.
+   * recent and read-only, so that the command can name a valid id or token. Without it, the calls are generated from
+   * the definition's `args`.
    */
-  readonly operations: (random: Draw, commands: Calls<Commands>, ...state: Recent) => Uint8Array;
+  readonly operations?: (random: Draw, commands: Calls<Commands>, state: Readonly<State>) => Uint8Array;
   /** Returns the next query, which must have the same result on all nodes and after a restore. */
-  readonly queries?: (random: Draw, queries: Calls<Queries>, ...state: Recent) => Uint8Array;
+  readonly queries?: (random: Draw, queries: Calls<Queries>, state: Readonly<State>) => Uint8Array;
   /** Conditions that must always hold, by name. Checked after each command and after a snapshot is restored. */
   readonly invariants?: Readonly<Record<string, (state: State) => boolean>>;
   /** Conditions that must hold for each committed call of a command, by name. */
@@ -40,12 +35,4 @@ export interface DefinitionWorkloadOptions<
   readonly stableQueries?: readonly string[] | undefined;
   /** Runs only these calls, on one replica. Take them from a failure, to keep it as a regression test. */
   readonly calls?: readonly Partial<SimulatedCall>[] | undefined;
-}
-
-/** Without `operations`, the commands are generated from the definition's `args`, and so are the queries by default. */
-export interface GeneratedCallsOptions<State, Commands, Queries> extends Omit<
-  DefinitionWorkloadOptions<State, Commands, Queries>,
-  'operations'
-> {
-  readonly operations?: undefined;
 }

@@ -25,7 +25,7 @@ const OPTIONS = { proposalTimeoutMs: 60_000, electionTimeoutMs: 10_000 };
 const leaderOf = async (cluster: Cluster): Promise<number> => (await cluster.waitForLeader()).id;
 const waitToLead = (cluster: Cluster, id: number): Promise<boolean> =>
   eventually(async () => (await leaderOf(cluster)) === id, `node ${id} to lead`);
-const lastLeaderEvent = (cluster: Required<Cluster>): ClusterEvent =>
+const lastLeaderEvent = (cluster: Cluster): ClusterEvent =>
   cluster.recentEvents().findLast(({ kind }) => kind === 'leader') as ClusterEvent;
 
 async function blockedNodesOf(cluster: Cluster): Promise<readonly string[] | undefined> {

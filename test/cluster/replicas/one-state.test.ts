@@ -19,7 +19,7 @@ const test = suite('one state and one code');
 const OPTIONS = { stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 };
 
 /** Resolves with a line for each warning. */
-async function run(options: ClusterOptions, body?: (cluster: Required<Cluster>) => Promise<unknown>): Promise<string> {
+async function run(options: ClusterOptions, body?: (cluster: Cluster) => Promise<unknown>): Promise<string> {
   const warnings = await warningsOf(() =>
     withCluster('one state', { ...OPTIONS, ...options }, async (cluster) => body?.(cluster)),
   );
@@ -149,7 +149,7 @@ async function diverge(dataDir: string, leader: number): Promise<void> {
   });
 }
 
-const allHave = (page: string) => async (cluster: Required<Cluster>) => {
+const allHave = (page: string) => async (cluster: Cluster) => {
   for (const node of cluster.nodeIds) assert.is(await cluster.client(ledger, { node }).page(7), page);
   assert.is((await cluster.status()).stateWarnings, undefined);
 };

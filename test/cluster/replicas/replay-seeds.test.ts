@@ -62,7 +62,7 @@ class History {
     await this.#write(cluster, start);
     if (end === 'kill') await Promise.all(cluster.nodeIds.map((id) => cluster.node(id).kill()));
     if (end !== 'restore' || start !== startPresent) return;
-    await cluster.saveSnapshot?.(`${dataDir}.snapshot`);
+    await cluster.saveSnapshot(`${dataDir}.snapshot`);
     // The hashes of these lost commands stay behind, for log indexes that other commands will get.
     for (let count = 0; count < 8; count += 1) await cluster.client(ledger).add(-1);
     await cluster.stop();

@@ -79,12 +79,6 @@ test('an owner of an earlier release keeps others out, as a process on this mach
   assert.is((await refusal).code, 'DataDirInUse');
 });
 
-test('an earlier release finds no process id in the lock that it could consider dead', async ({ folder }) => {
-  const lock = await lockFolder(folder);
-  assert.is(ownerIn(folder)['pid'], undefined, 'it then refuses the folder');
-  lock.release();
-});
-
 test('a disk without hard links is supported', async ({ folder }) => {
   const { linkSync } = fs;
   const unsupported: typeof linkSync = () => {

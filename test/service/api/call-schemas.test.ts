@@ -49,9 +49,10 @@ test('both documents agree with the check, and refer only to whole components', 
   ];
   for (const [row, schema] of schemas.entries()) {
     const definition = definitionWith({ value: schema });
+    const moved = { ...definition, version: 2, previous: definition, args: { add: { first: z.null(), value: schema } } };
     const forms = [
       [callsDocument(definition, definition), (value: unknown) => ({ value })],
-      [openApiDocument('1', definition), (value: unknown) => [value]],
+      [callsDocument(Object.assign(() => definition(), moved), definition), (value: unknown) => [value]],
     ] as const;
     for (const [document, toArgs] of forms) {
       const text = JSON.stringify(document);
@@ -87,7 +88,7 @@ test('the document of the calls has only them, and one component for each named 
     assert.not.ok(validator.validate(body).valid, JSON.stringify(body));
 });
 
-test('in the document of the calls alone, a number without a format is a double', () => {
+test('in the document of the calls, a number without a format is a double', () => {
   const single = z.number().meta({ format: 'float' });
   const definition = definitionWith({
     a: price,
@@ -105,7 +106,6 @@ test('in the document of the calls alone, a number without a format is a double'
     return formats;
   };
   assert.equal(formatsIn(callsDocument(definition, definition)), ['double', 'double', 'float']);
-  assert.not.ok(formatsIn(openApiDocument('1', definition)).includes('double'));
 });
 
 test('a call offers only the parameters that the service obeys for it', () => {
@@ -117,8 +117,7 @@ test('a call offers only the parameters that the service obeys for it', () => {
   const withKey = callsDocument(definition, definition);
   assert.is(namesIn(withKey, 'add'), 'consistency,Conclave-Timeout-Ms,Idempotency-Key');
   assert.is(namesIn(withKey, 'count'), 'consistency,waitMs,after,Conclave-Timeout-Ms');
-  for (const call of ['add', '{name}'])
-    assert.match(namesIn(openApiDocument('1', definition), call), 'Idempotency-Key');
+  assert.match(namesIn(openApiDocument('1'), '{name}'), 'Idempotency-Key');
 });
 
 test('declared results are described as they are checked, and rename no component', () => {

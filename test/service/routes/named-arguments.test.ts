@@ -89,14 +89,14 @@ withEtcd('the version in force orders the names until the upgrade', async ({ end
   }).finally(() => Promise.all([older.close(), runner.close()]));
 });
 
-test('a name that a later version only drops is still accepted, and a start names those that are refused', () => {
-  assert.equal(findMovedArguments(seats2, seats, 'note'), []);
+test('a name that a later version drops or moves is refused until the upgrade, and a start names those', () => {
+  assert.equal(findMovedArguments(seats2, seats, 'note'), ['author']);
   const listed = (version: number) =>
     describeChangedArguments(seats2, version).map((warning) => warning.match(/(?<=")\w+/g));
   const dropped = ['fee', 'author', 'payload'];
   assert.equal(
     [listed(1), listed(2), describeChangedArguments(seats, 1)],
-    [[['from', 'to', 'fee'], dropped, ['from', 'to']], [dropped, ['from', 'to']], []],
+    [[['from', 'to', ...dropped], dropped, ['from', 'to']], [dropped, ['from', 'to']], []],
   );
   const third = defineStateMachine({ ...seats2, queries: {}, version: 3, previous: seats2 });
   assert.equal(describeChangedArguments(third, 3).length, 2, 'a folder may have skipped version 2');

@@ -1,16 +1,15 @@
 /**
- * Snapshots of several processes in one prefix. They write, upload, close and are killed, beside the uploads of an
- * earlier release, while the prefix is deleted and etcd is restored. `snapshot-witness.ts` checks the keys after each
+ * Snapshots of several processes in one prefix. They write, upload, close and are killed,
+ * while the prefix is deleted and etcd is restored. `snapshot-witness.ts` checks the keys after each
  * write. In the end, a new process must have every acknowledged write that was not deleted, and save a snapshot.
  */
-import { put, unconditional, type KvOperation } from '../../../src/etcd/log/kv.js';
-import * as layout from '../../../src/etcd/log/layout.js';
+import { unconditional, type KvOperation } from '../../../src/etcd/log/kv.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
 import type { NetworkFaults } from './etcd/connection.js';
 import { EtcdModel } from './etcd/etcd-model.js';
 import { writerOf } from './etcd/log-process.js';
 import { ReplicaProcess } from './etcd/replica-process.js';
-import { contentOf, RELEASED, SnapshotWitness } from './etcd/snapshot-witness.js';
+import { SnapshotWitness } from './etcd/snapshot-witness.js';
 import { VirtualTime } from './etcd/virtual-time.js';
 import { demand } from './finding.js';
 
@@ -97,8 +96,7 @@ class SnapshotRun {
     const any = all[drawInteger(random, 0, all.length)] as ReplicaProcess;
     const harms: Record<string, readonly [weight: number, happens: () => void]> = {
       writes: [44, () => [0, 1, 2].forEach(() => time.after(time.delay(STEP_MS), () => any.write()))],
-      uploads: [18, () => any.takeSnapshot()],
-      releasedUploads: [8, () => this.#uploadAsReleased()],
+      uploads: [26, () => any.takeSnapshot()],
       closes: [4, () => any.close(time.delay(1_000))],
       allClose: [1, () => all.forEach((each) => each.close(time.delay(2_000)))],
       kills: [3, () => any.kill()],
@@ -151,33 +149,6 @@ class SnapshotRun {
     replace();
     for (const [place, entry] of before.entries())
       if (this.#witness.entries[place] !== entry) this.#removed.add(entry.text);
-  }
-
-  /** As e3119a39 does: without a claim, and without checking its chunks. It would ruin a replaced log, so it ends. */
-  #uploadAsReleased(): void {
-    const replacements = this.#replacements;
-    const { entries } = this.#witness;
-    const index = entries.length;
-    const content = contentOf(this.#witness.stateAt(index));
-    const name = `${RELEASED}.${this.#time.now}`;
-    const record = { index, term: entries.at(-1)?.term ?? 0, name, chunks: 2, bytes: content.length };
-    const steps: KvOperation[][] = [
-      [put(layout.chunkKey(record, 0), content.subarray(0, 1))],
-      [put(layout.chunkKey(record, 1), content.subarray(1))],
-      [
-        put(layout.keys.snapshot, layout.encodeSnapshotRecord(record)),
-        { kind: 'delete', key: layout.chunksFrom(0), to: layout.chunksFrom(index) },
-        { kind: 'delete', key: layout.logKey(0), to: layout.logKey(index + 1) },
-      ],
-    ];
-    const next = (): void => {
-      const savedIndex = layout.decodeSnapshotRecord(this.#etcd.read(layout.keys.snapshot))?.index ?? 0;
-      const step = steps.shift();
-      if (step === undefined || savedIndex >= index || this.#etcd.isFull || this.#replacements > replacements) return;
-      this.#write(...step);
-      this.#time.after(this.#time.delay(4 * STEP_MS), next);
-    };
-    next();
   }
 
   #write(...operations: KvOperation[]): void {

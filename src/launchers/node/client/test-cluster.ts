@@ -13,11 +13,6 @@ import { Topic } from './topic.js';
 export interface TestClusterOptions extends Omit<ClusterOptions, 'betweenTests' | 'settings'> {
   /** The number of Raft nodes. With `brokers: 0`, the cluster has only these. Default: 1. */
   nodes?: number;
-  /**
-   * With `brokers: 0`. If false, each test begins with only the brokers that a set-up has registered. By default the
-   * brokers of earlier tests stay, with a warning. For tests of the store, `testStore()` is simpler.
-   */
-  keepRegisteredBrokers?: boolean;
   /** Broker settings, under Kafka's names. */
   settings?: Readonly<Record<string, string | number | boolean>>;
   /** With reset, offsets begin at 0 in each test. With keep, messages and faults stay. Default: clear. */

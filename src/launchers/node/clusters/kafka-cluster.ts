@@ -11,7 +11,6 @@ import { Client } from '../client/client.js';
 import type { Hooks } from '../isolation/isolation.js';
 import { launchHere } from '../client/launch.js';
 import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
-import { needsTracking, RegisteredBrokers } from './registered-brokers.js';
 import { TestCluster, type TestClusterOptions } from '../client/test-cluster.js';
 
 const REPORT_TIMEOUT_MS = 20_000;
@@ -40,7 +39,6 @@ export class KafkaCluster implements ManagedCluster {
   #acquiring: Promise<Acquired> | null = null;
   #acquired: Acquired | null = null;
   #store: MetadataStore | null = null;
-  #registered: RegisteredBrokers | null = null;
   /** Whether a test has made a call, or has accessed `inProcess`. */
   #wasUsed = false;
   #formerVariables: NodeJS.ProcessEnv = {};
@@ -69,7 +67,7 @@ export class KafkaCluster implements ManagedCluster {
   }
 
   async empty(): Promise<void> {
-    await this.#removeLeftovers();
+    await this.#mark(this.#isUntouched() ? 'keep' : (this.#options.betweenTests ?? 'clear'));
     // Without a clear, a fault may keep the store from responding.
     if (this.#wasUsed && this.#options.betweenTests !== 'keep')
       await this.#adviseOnKeptBrokers().catch(() => undefined);
@@ -88,30 +86,12 @@ export class KafkaCluster implements ManagedCluster {
       );
   }
 
-  async #removeLeftovers(): Promise<void> {
-    const { betweenTests = 'clear', keepRegisteredBrokers } = this.#options;
-    if (this.#isUntouched()) return this.#mark('keep');
-    const emptied = this.#mark(betweenTests);
-    if (this.#registered !== null && keepRegisteredBrokers === false) {
-      // The first round brings the Raft nodes back. The set-up's topics may need their brokers, and so a second one.
-      await emptied.catch(() => undefined);
-      if (await this.#registered.restore()) return this.#mark(betweenTests);
-    }
-    await emptied;
-    if (keepRegisteredBrokers === undefined) await this.#registered?.warnOfLeftovers();
-  }
-
   async watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
     if (this.#options.betweenTests === 'keep') return () => Promise.resolve();
-    const keepBrokers = await this.#registered?.watchChanges(hooks).catch(() => undefined);
-    const begun = await this.#ownClient.call<{ id: number }>('POST /v1/set-ups', [], {}).catch(() => null);
+    const { id } = await this.#ownClient.call<{ id: number }>('POST /v1/set-ups', [], {});
     const end = async (): Promise<void> => {
       if (this.#isUntouched()) return;
-      await keepBrokers?.();
-      if (begun !== null)
-        await this.#ownClient.call('POST /v1/set-ups/{}/end', [begun.id], { isTeardown: hooks === 'teardown' });
-      // An older command lacks the route.
-      else if (hooks === 'set-up') await this.#ownClient.call('POST /v1/baseline', [], {});
+      await this.#ownClient.call('POST /v1/set-ups/{}/end', [id], { isTeardown: hooks === 'teardown' });
     };
     return hooks === 'set-up' ? end : () => end().catch(() => undefined);
   }
@@ -154,15 +134,13 @@ export class KafkaCluster implements ManagedCluster {
   }
 
   async #launch(): Promise<Acquired> {
-    const { betweenTests = 'clear', keepRegisteredBrokers: _, ...options } = this.#options;
-    const tracksBrokers = needsTracking(this.#options);
+    const { betweenTests = 'clear', ...options } = this.#options;
     checkBetweenTests(betweenTests);
     if (betweenTests === 'reset' && (options.keptTopics?.length ?? 0) > 0)
       throw invalid("A reset also empties keptTopics. Set betweenTests to 'clear', or pass them to waitForIdle().");
     const acquired = await launchHere(options);
     this.#formerVariables = setVariables(acquired.launched.variables);
     this.#acquired = acquired;
-    if (tracksBrokers && acquired.cluster !== null) this.#registered = new RegisteredBrokers(acquired.cluster.store());
     // A failed `beforeAll` gets a report too.
     await this.#mark('keep');
     this.#owner.noteStart(await this.watchChanges('set-up'));
@@ -176,7 +154,7 @@ export class KafkaCluster implements ManagedCluster {
     for (const note of notes) process.stderr.write(`${note}\n`);
   }
 
-  /** Errors are ignored: an older command lacks the route, and the test's own calls report a broken cluster. */
+  /** Errors are ignored, since the test's own calls report a broken cluster. */
   async #announce(mark: { name: string; hasEnded?: boolean }): Promise<void> {
     await this.#ownClient.call('POST /v1/tests/marks', [], mark).catch(() => undefined);
   }

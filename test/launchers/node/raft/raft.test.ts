@@ -7,7 +7,6 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Fixture } from '../../../../src/launchers/node/fixture.js';
 import type { StartingMachineCluster } from '../../../../src/launchers/node/clusters/machine-cluster.js';
-import { warningsOf } from '../../../support/warnings.js';
 import { inRepository } from '../../programs.js';
 import { checkRaftScenarios } from '../expected-output.js';
 
@@ -64,43 +63,6 @@ test('the members of a set-up return, even if a test has replaced them all', asy
   } finally {
     await fixture.stop();
   }
-});
-
-/** The brokers and the replicas of the set-up's topic, after two tests that have changed both. */
-async function leftBy(options: object) {
-  const fixture = new Fixture({ brokers: 0, ...options }, () => undefined);
-  try {
-    const store = (await fixture.cluster).inProcess.store();
-    await store.registerBroker({ id: 9, addr: 'localhost:9', rack: 'a' });
-    await store.createTopic('orders', { partitions: 1, replicationFactor: 1 });
-    for (const id of [1, 2]) {
-      await fixture.beginTest(test, 'a test', null, Infinity);
-      await store.registerBroker({ id, addr: `localhost:${id}` });
-      if (id === 2) await store.unregisterBroker(9);
-      await fixture.cluster.node(1).kill();
-      await fixture.endTest(test);
-    }
-    const [{ leader, replicas } = {}] = await store.listPartitions('orders');
-    return { brokers: (await store.listBrokers()).map(({ id, rack }) => `${id}${rack}`), leader, replicas };
-  } finally {
-    await fixture.stop();
-  }
-}
-
-for (const betweenTests of ['clear', 'reset'])
-  test(`with ${betweenTests}, keepRegisteredBrokers: false leaves only the brokers of the set-up`, async () => {
-    assert.equal(await leftBy({ betweenTests, keepRegisteredBrokers: false }), {
-      brokers: ['9a'],
-      leader: 9,
-      replicas: [9],
-    });
-  });
-
-test('registered brokers stay by default, with one warning unless that was asked for', async () => {
-  const warningsWith = (options: object) =>
-    warningsOf(async () => assert.equal((await leftBy(options)).brokers, ['1', '2']));
-  assert.match((await warningsWith({})).join('\n'), /^A test has registered broker 1.*keepRegisteredBrokers.*$/);
-  assert.equal(await warningsWith({ keepRegisteredBrokers: true }), []);
 });
 
 test.run();

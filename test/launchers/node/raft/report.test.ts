@@ -41,7 +41,7 @@ test('it has the last twenty events with their times, one line for a partition o
     await follower.kill();
     await follower.restart();
     await cluster.waitForHealthy({ timeoutMs: 60_000 });
-    assert.ok(cluster.recentEvents?.().some(({ change }) => change === 'connected'));
+    assert.ok(cluster.recentEvents().some(({ change }) => change === 'connected'));
     assert.not.match((await fixture.explain()).join('\n'), /link +link .*connected/);
   } finally {
     await fixture.stop(new Error('The test has ended.'));

@@ -89,7 +89,7 @@ test('the store of a file has every method', () =>
   }));
 
 test('only the error for a broker of an earlier test leads to testStore()', async () => {
-  const fixture = new Fixture({ brokers: 0, keepRegisteredBrokers: true }, () => undefined);
+  const fixture = new Fixture({ brokers: 0 }, () => undefined);
   const { cluster } = fixture;
   try {
     const store = (await cluster).inProcess.store();

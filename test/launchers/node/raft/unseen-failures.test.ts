@@ -131,7 +131,7 @@ test('a difference of states that verify() has shown passes', async () => {
   };
   await asOneTest(options, async (cluster) => {
     await cluster.client(stamps).add('a', false);
-    assert.is((await cluster.verify?.())?.equal, false);
+    assert.is((await cluster.verify()).equal, false);
   });
 });
 

@@ -8,9 +8,6 @@ import { demand } from '../finding.js';
 import type { EtcdModel } from './etcd-model.js';
 import { unpackTexts } from './store-double.js';
 
-/** The names of an earlier release's snapshots begin with this. */
-export const RELEASED = 'released';
-
 /** A digest of all entries so far, which stands for a state. */
 export function nextState(state: string, text: string): string {
   let hash = 0;
@@ -41,7 +38,7 @@ export class SnapshotWitness {
       demand(claim.index > (record?.index ?? 0), 'a state is uploaded once', () => `${claim.index} is saved already`);
     const chunks = etcd.read(keys.chunks, 'snapshots0').map(({ key, value }) => ({ name: key.split('/')[2], value }));
     const stray = chunks.find(
-      ({ name = '' }) => ![record?.name, claim?.name].includes(name) && !name.startsWith(RELEASED),
+      ({ name = '' }) => ![record?.name, claim?.name].includes(name),
     );
     demand(
       stray === undefined,
