@@ -284,7 +284,7 @@ const folders = [
   }),
   {
     name: 'raft-cluster-knows-no-broker',
-    comment: 'The brokers plug in as a HostExtension. Only the start, and one file of public types, name both halves.',
+    comment: 'Kafka plugs in as an Application. Only the start, and one file of public types, name both halves.',
     from: { path: '^src/cluster/', pathNot: '^src/cluster/(kafka/|(start-cluster|kafka-types)\\.ts$)' },
     to: { path: '^src/(cluster/)?kafka/' },
   },

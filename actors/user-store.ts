@@ -3,8 +3,7 @@
  * bundle without the metadata's code, which starts sooner.
  */
 import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.js';
-import { MachineRecord, withRecord } from '../src/consensus/state-machine/machine-record.js';
-import { withTimes } from '../src/consensus/state-machine/handler-times.js';
+import { MachineRecord } from '../src/consensus/state-machine/machine-record.js';
 import { processNow } from '../src/base/time/real-time.js';
 import { must } from '../src/base/errors/assert.js';
 import { warnOfFullHeap } from '../src/consensus/metrics/heap-warning.js';
@@ -16,6 +15,7 @@ import { setCurrentNodeId } from '../src/definitions/node-id.js';
 import { wrapGlobals } from '../src/definitions/entry-globals.js';
 import { StateStore } from './state-store.js';
 import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
+import { observeMachine } from '../src/consensus/state-machine/observed-machine.js';
 
 /** How often an idle thread shows the host that it is not blocked. */
 const PROGRESS_INTERVAL_MS = 1_000;
@@ -40,7 +40,7 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
       context,
       {
         // On a shared log, the store compares the results itself.
-        machine: withRecord(withTimes(machine, times), record, files !== null),
+        machine: observeMachine(machine, record, times, files !== null),
         controller: null,
         pendingRules: () => null,
         publish: () => null,

@@ -14,7 +14,7 @@ export async function onRevivedNodes<Result>(
 ): Promise<Result> {
   for (;;) {
     try {
-      await host.extension.endFaults();
+      await host.application.endFaults?.();
       await cluster.heal();
       await Promise.all(Array.from(host.nodes.values(), (node) => revive(node, cluster.node(node.id))));
       // A damaged log is given up only once it is known that a majority can replace it.

@@ -16,6 +16,7 @@ import type { EtcdStatus } from './etcd-status.js';
 import type { EngineHandle } from '../cluster/engine-handle.js';
 import { createEtcdHandle } from './etcd-handle.js';
 import { setReplicaInternals } from './replica-internals.js';
+import { createMachineRouter } from '../consensus/client/machine-router.js';
 
 export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
   /** Resolves with the error that has ended this replica, or with null after `close()`. Never rejects. */
@@ -55,7 +56,7 @@ export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
  * the prefix belongs to another state machine, or if the replay differs from what was acknowledged.
  */
 export async function connectStateMachine(options: ConnectStateMachineOptions): Promise<ConnectedStateMachine> {
-  const host = await startEtcdHost(resolveMachineOptions(options));
+  const host = await startEtcdHost(resolveMachineOptions(options), createMachineRouter);
   const proposer = createProposer(host.router);
   // An entry of format 3 would end the processes of release 1.4.0, so only `upgrade()` puts that format in force.
   const clients = new MachineClients(proposer, 2);

@@ -14,6 +14,8 @@ import { startEtcdHost, type EtcdHost } from './etcd-host.js';
 import type { EtcdStatus } from './etcd-status.js';
 import type { EngineHandle } from '../cluster/engine-handle.js';
 import { createEtcdHandle, type EtcdHandle } from './etcd-handle.js';
+import { refuseMalformed } from '../metadata/apply.js';
+import { createMetadataRouter, type MetadataRouter } from '../metadata/store/metadata-router.js';
 
 const HEALTH_TIMEOUT_MS = 1_000;
 
@@ -43,14 +45,15 @@ export interface ConnectedStore extends MetadataStore, EngineHandle<EtcdStatus> 
  * prefix contains other data.
  */
 export async function connectStore(options: ConnectOptions): Promise<ConnectedStore> {
-  return new StoreInEtcd(await startEtcdHost(resolveConnectOptions(options)));
+  const host = await startEtcdHost(resolveConnectOptions(options), (router) => createMetadataRouter({ ...router, refuseMalformed }));
+  return new StoreInEtcd(host);
 }
 
 class StoreInEtcd extends RoutedStore implements ConnectedStore {
   readonly #host: EtcdHost;
   readonly #handle: EtcdHandle;
 
-  constructor(host: EtcdHost) {
+  constructor(host: EtcdHost<MetadataRouter>) {
     super(host.router, null);
     this.#host = host;
     this.#handle = createEtcdHandle(host, () => this.#metadataHealth());

@@ -7,8 +7,6 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { median } from '../../bench/report/figure.js';
 import { must } from '../../src/base/errors/assert.js';
-import { createMetadataStore } from '../../src/metadata/store/routed-store.js';
-import { RunningCluster } from '../../src/cluster/kafka/running-cluster.js';
 import { startHost } from '../../src/cluster/start-cluster.js';
 import { ClusterError, type MetadataStore } from '../../src/index.js';
 import { equalState, leaderAndFollowers, registerBrokers } from '../support/clusters.js';
@@ -67,10 +65,9 @@ async function residentMemory(done: () => number, writes: number): Promise<numbe
 const test = suite('back-pressure');
 
 test('a paused follower and a paused metadata-store cost a bounded amount of memory, and catch up', async () => {
-  const host = await startHost({ nodes: 5 });
-  const cluster = new RunningCluster(host);
+  const { host, cluster } = await startHost({ nodes: 5 });
   try {
-    const store = createMetadataStore(host.router);
+    const store = cluster.store();
     await registerBrokers(store, 3);
     await store.createTopic('load', { partitions: CLIENTS, replicationFactor: 3 });
     const { followers } = await leaderAndFollowers(cluster);

@@ -118,7 +118,7 @@ test('beyond the limit, the oldest idle thread ends', () => {
 test('a start waits for all links, which the followers need to replace a killed leader at once', async () => {
   // Three nodes and their links get used threads. They are a majority long before the others have started.
   await startedFor({ nodes: 3 });
-  const host = await startHost({ nodes: 5, reuseThreads: true });
+  const { host } = await startHost({ nodes: 5, reuseThreads: true });
   const areAllConnected = host.membership.areAllConnected();
   const { links } = await host.status().finally(() => host.stop());
   assert.ok(areAllConnected && links.every(({ state }) => state === 'connected'));

@@ -15,7 +15,7 @@ import { readOptions, type ReadOptions, type Wait } from '../../consensus/client
 import { MAX_DELAY_MS, timeoutOption } from '../../consensus/client/start-options.js';
 import { callerDeadline, checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import { RunningRaftCluster } from '../running-cluster.js';
-import type { KafkaExtension, KafkaHost } from './hosts/kafka-extension.js';
+import type { KafkaApplication, KafkaHost } from './hosts/kafka-application.js';
 import type { Cluster } from '../cluster.js';
 import type {
   AddedBroker,
@@ -53,6 +53,7 @@ import { CLIENT_WAIT_TIMEOUT_MS, fitTimeoutMs } from '../../base/time/default-ti
 import { fits } from '../../base/text/wildcards.js';
 import { readTestDefaults, readTestOptions, TEST_OPTION_NAMES } from './isolation/test-options.js';
 import { COMMITS_TIMEOUT_MS, RETRY_TIMEOUT_MS } from '../../kafka/broker/wait-durations.js';
+import { createMetadataStore } from '../../metadata/store/routed-store.js';
 
 /** Tells Conclave's own tests what each poll of a wait or a clear has waited for. */
 const BUSY_CHANNEL = channel('conclave:busy');
@@ -61,7 +62,7 @@ const ERROR_GRACE_MS = 100;
 
 export class RunningCluster extends RunningRaftCluster implements Cluster {
   readonly #host: KafkaHost;
-  readonly #kafka: KafkaExtension;
+  readonly #kafka: KafkaApplication;
   readonly #reached: HelperContext;
   /** Resets and changes of the baseline run one after the other. Never rejects. */
   #lastTurn: Promise<unknown> = Promise.resolve();
@@ -73,8 +74,8 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   constructor(host: KafkaHost) {
     super(host);
     this.#host = host;
-    this.#kafka = host.extension;
-    const { registry, isolation } = host.extension;
+    this.#kafka = host.application;
+    const { registry, isolation } = host.application;
     kafkaInternals.set(this, {
       registry,
       baseline: () => isolation.baseline?.handle ?? null,
@@ -87,6 +88,24 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
       note: this.#calls.note,
       explain: (awaited, waiting) => this.#reports.explain(awaited, waiting),
     };
+  }
+
+  store(options?: { node?: number }): MetadataStore {
+    const { node, ...others } = readOptions(options, ['node']) as { node?: number };
+    const [ignored] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
+    if (ignored !== undefined)
+      throw invalid(`store() does not take the option ${ignored}. Pass it to each call instead.`);
+    if (node === undefined) return createMetadataStore(this.#kafka.router);
+    this.node(node);
+    return createMetadataStore(this.#kafka.router, { node });
+  }
+
+  client(): never {
+    throw invalid('client() needs a cluster that runs your definition. Pass its module as the option stateMachine.');
+  }
+
+  watch(): never {
+    throw invalid('watch() needs a cluster that runs your definition. For the metadata, use store().watch().');
   }
 
   get brokerIds(): readonly number[] {
@@ -132,7 +151,6 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
 
   addBroker(options?: AddedBroker): Promise<BrokerHandle> {
     this.#host.checkRuns();
-    this.#host.checkMetadata();
     return this.#kafka.brokers.add(options);
   }
 
@@ -264,13 +282,11 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     };
   }
 
-  /** Created late, since a cluster with another state machine has no store. */
   #sharedStore(): MetadataStore {
     return (this.#helperStore ??= this.store());
   }
 
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    this.#host.checkMetadata();
     const done = this.#lastTurn.then(work);
     this.#lastTurn = done.catch(() => undefined);
     return done;

@@ -15,7 +15,7 @@ export async function handOver(host: ClusterHost, node: NodeHost): Promise<void>
   const raft = node.running().raft.within(host.options.electionTimeoutMs * 2);
   const { committedBefore } = host.keeper;
   try {
-    const needsResponses = host.replicas === null || host.options.preferredLeaders.length > 0;
+    const needsResponses = !host.application.mayBeBusy || host.options.preferredLeaders.length > 0;
     const { nodes } = await gatherCandidates(host, node, needsResponses ? undefined : BUSY_AFTER_MS);
     const status = await raft.status();
     const followers = status.followers

@@ -112,7 +112,7 @@ export class LeaderKeeper {
   /** The deadline of the slow query that the leader runs. Null if there is none, or its caller has gone. */
   #findQueryDeadline(leader: NodeHost): number | null {
     const read = leader.instance?.record?.runningRead ?? null;
-    if (read === null || this.#host.replicas?.stallOf(leader)?.method !== 'query') return null;
+    if (read === null || this.#host.replicas.stallOf(leader)?.method !== 'query') return null;
     return this.#host.router.deadlineOfSentRead(leader.id, read);
   }
 

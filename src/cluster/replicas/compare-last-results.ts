@@ -17,7 +17,7 @@ const POLLS_PER_ROUND_TRIP = 20;
 export async function compareLastResults(host: StatusSources, changes: Changes, leaderId: number): Promise<void> {
   const { replicas } = host;
   const leader = host.nodes.get(leaderId);
-  if (replicas === null || leader === undefined) return;
+  if (leader?.instance?.record === undefined) return;
   const links = host.links.of(leaderId).filter(({ isDisturbed }) => !isDisturbed);
   const roundTripMs = Math.max(0, ...links.map((link) => link.roundTripMs));
   const deadline = deadlineIn(TIMEOUT_MS + ROUND_TRIPS * roundTripMs, null, 'the followers to apply the last entries');

@@ -40,7 +40,7 @@ export class Verification {
     this.#host = host;
     this.#options = options;
     for (const node of options.nodes) {
-      if (host.replicas !== null && !host.runsDefinition) this.#skipped.set(node.id, 'notComparable');
+      if (!host.application.isComparable) this.#skipped.set(node.id, 'notComparable');
       else if (node.instance === null) this.#skipped.set(node.id, 'stopped');
       else if (node.paused) this.#skipped.set(node.id, 'paused');
       else this.#captures.push(new NodeCapture(node, host.options.proposalTimeoutMs, options.deadline));

@@ -2,7 +2,6 @@
  * The time that one replica spends in the user's commands and queries. The replica's thread writes it, and the host
  * reads it to recognise an overload. It is in shared memory, since a busy thread would send its figures too late.
  */
-import type { HostedStateMachine } from './state-machine.js';
 
 export type CallKind = 'command' | 'query';
 
@@ -148,35 +147,6 @@ export class HandlerTimes {
   #get(position: number): number {
     return this.#fields[position] ?? 0;
   }
-}
-
-/** Wraps a user's machine, so that its commands and queries are timed. */
-export function withTimes(machine: HostedStateMachine, times: HandlerTimes): HostedStateMachine {
-  const namesCalls = machine.definition !== undefined;
-  machine.definition?.onCall((name) => times.name(name));
-  return {
-    ...machine,
-    begin() {
-      machine.begin();
-      times.begin('command');
-    },
-    apply(command, context) {
-      if (!namesCalls) times.name('');
-      // A throw ends the node, so it needs no `finally`.
-      const result = machine.apply(command, context);
-      times.end();
-      return result;
-    },
-    query(request, isWatched) {
-      times.begin(isWatched === true ? 'watch' : 'query');
-      if (!namesCalls) times.name('');
-      try {
-        return machine.query(request, isWatched);
-      } finally {
-        times.end();
-      }
-    },
-  };
 }
 
 function writeName(stored: Uint16Array, name: string): void {

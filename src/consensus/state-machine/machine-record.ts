@@ -5,9 +5,6 @@
  */
 import { ABANDONED_READS_BYTES, AbandonedReads } from './abandoned-reads.js';
 import { HANDLER_TIMES_BYTES, HandlerTimes } from './handler-times.js';
-import { withoutErrorFields } from './outcome.js';
-import { hashResult } from './result-hash.js';
-import type { HostedStateMachine } from './state-machine.js';
 import type { ParkedRead } from '../engine.js';
 
 /** A power of two, so that the count of results may overflow. */
@@ -17,7 +14,7 @@ const METHODS = [null, 'apply', 'query', 'snapshot', 'restore', 'migrate'] as co
 /** `migrate`: a definition's upgrade, in its trials and in the log. */
 export type RecordedMethod = NonNullable<(typeof METHODS)[number]>;
 /** Positions in `METHODS`. */
-const Method = { none: 0, apply: 1, query: 2, snapshot: 3, restore: 4, migrate: 5 } as const;
+export const Method = { none: 0, apply: 1, query: 2, snapshot: 3, restore: 4, migrate: 5 } as const;
 const Header = { results: 0, progress: 1, method: 2, isDefinition: 3, length: 4 } as const;
 /** The entry that is being applied, and the read that is being answered. */
 const Running = { index: 0, batch: 1, position: 2, length: 3 } as const;
@@ -151,48 +148,4 @@ export class MachineRecord {
 /** The place of a count or a log index in a ring buffer of results. */
 export function slotOf(position: number): number {
   return position & (RECORDED_RESULTS - 1);
-}
-
-/** Wraps a user's machine, so that its calls are written to `record`, and their hashes too if a host reads them. */
-export function withRecord(machine: HostedStateMachine, record: MachineRecord, withResults = true): HostedStateMachine {
-  function run<Result>(method: number, call: () => Result): Result {
-    record.noteProgress(method);
-    try {
-      return call();
-    } finally {
-      record.noteProgress();
-    }
-  }
-  const { definition } = machine;
-  function hashEffect(index: number): number {
-    const migration = definition?.lastMigration();
-    return migration?.index === index ? migration.hash : (definition?.writeHashAt(index) ?? 0);
-  }
-  record.isDefinition = definition !== undefined;
-  definition?.onUpgrade(() => record.noteProgress(Method.migrate));
-  return {
-    ...machine,
-    ...(definition !== undefined && {
-      definition: {
-        ...definition,
-        prepareUpgrade: (...given) => run(Method.migrate, () => definition.prepareUpgrade(...given)),
-      },
-    }),
-    apply(command, context) {
-      // The hot path needs no `finally`, since a throw ends the node.
-      record.runningIndex = context.index;
-      record.noteProgress(Method.apply);
-      const result = machine.apply(command, context);
-      record.noteProgress();
-      if (withResults)
-        record.addResult(context.index, hashResult(withoutErrorFields(result)) ^ hashEffect(context.index));
-      return result;
-    },
-    noteRead: (batch, position) => record.noteRead(batch, position),
-    query: (request, isWatched) => run(Method.query, () => machine.query(request, isWatched)),
-    capture: () => run(Method.snapshot, () => machine.capture()),
-    restore: (bytes) => run(Method.restore, () => machine.restore(bytes)),
-    dump: () => run(Method.snapshot, () => machine.dump()),
-    digest: () => run(Method.snapshot, () => machine.digest()),
-  };
 }

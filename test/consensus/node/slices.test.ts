@@ -3,11 +3,13 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ListedResults } from '../../../src/consensus/ports/messages.js';
 import { AbandonedReads } from '../../../src/consensus/state-machine/abandoned-reads.js';
-import { HandlerTimes, withTimes } from '../../../src/consensus/state-machine/handler-times.js';
+import { HandlerTimes } from '../../../src/consensus/state-machine/handler-times.js';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { BuiltInQuery, encodeCall } from '../../../src/definitions/format.js';
 import { createListMachine, sessionOf } from '../state-machine/replicated-tester.js';
 import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.js';
+import { MachineRecord } from '../../../src/consensus/state-machine/machine-record.js';
+import { observeMachine } from '../../../src/consensus/state-machine/observed-machine.js';
 
 const test = suite('slices of work');
 
@@ -66,7 +68,7 @@ test('only abandoned reads are skipped', () => {
 test("the user's calls are timed, but neither watches nor Conclave's own count as queries", () => {
   let nowMs = 0;
   const times = new HandlerTimes(() => (nowMs += 1));
-  const machine = withTimes(hostUserMachine(defineText()()), times);
+  const machine = observeMachine(hostUserMachine(defineText()()), new MachineRecord(), times, false);
   machine.query(encodeCall(BuiltInQuery.describe, []));
   assert.is(times.read().ms, 0);
   machine.query(READ_TEXT, true);
@@ -79,7 +81,7 @@ test("the user's calls are timed, but neither watches nor Conclave's own count a
   assert.ok(ms > command.ms + query.ms);
 
   const ofBytes = new HandlerTimes(() => 0);
-  withTimes(hostUserMachine(createListMachine()), ofBytes).apply(Uint8Array.of(1), { index: 1, term: 1 });
+  observeMachine(hostUserMachine(createListMachine()), new MachineRecord(), ofBytes, false).apply(Uint8Array.of(1), { index: 1, term: 1 });
   assert.equal([ofBytes.read().command.calls, ofBytes.costliest()], [1, '']);
 });
 

@@ -3,18 +3,18 @@ import { ClusterError } from '../../../base/errors/errors.js';
 import { isSettled, readersOf, subscriptionOf } from '../../../metadata/groups/readers.js';
 import type { GroupApi } from '../../../metadata/store/group-calls.js';
 import { REAL_CLOCK } from '../../../base/time/clock.js';
-import type { KafkaHost } from '../hosts/kafka-extension.js';
+import type { KafkaHost } from '../hosts/kafka-application.js';
 import type { HelperContext } from './helper-client.js';
 import { createPollDelay } from '../waits/poll-delay.js';
 
 /** `groups` is called only when needed, since a cluster with another state machine has none. */
 export function connectOwnCluster(host: KafkaHost, groups: () => GroupApi, clock = REAL_CLOCK): HelperContext {
   const { changes, options } = host;
-  const { brokers } = host.extension;
+  const { brokers } = host.application;
   return {
     timeoutMs: options.proposalTimeoutMs,
     exchange: (broker, request) => brokers.exchange(broker, request),
-    reachRegistry: () => host.extension.registry.reach(),
+    reachRegistry: () => host.application.registry.reach(),
     createPollDelay(deadline) {
       const sleep = async (ms: number): Promise<void> => {
         host.checkRuns();
@@ -34,7 +34,7 @@ export function connectOwnCluster(host: KafkaHost, groups: () => GroupApi, clock
     readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
     async watchPositions(groupId) {
       const { createRebalancer, watchFetches } = await import('../waits/consumer-positions.js');
-      const cluster = { brokers, state: host.extension.isolation, groups: groups(), clock };
+      const cluster = { brokers, state: host.application.isolation, groups: groups(), clock };
       const rebalance = createRebalancer(cluster.groups);
       return () => {
         const findMissing = watchFetches(cluster, groupId, rebalance);

@@ -6,7 +6,7 @@ import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import { retryAfterStall } from '../../../consensus/client/waiting.js';
 import type { Baseline } from '../cluster.js';
 import type { BaselineContent } from './isolation-state.js';
-import type { KafkaHost } from '../hosts/kafka-extension.js';
+import type { KafkaHost } from '../hosts/kafka-application.js';
 
 /** The size limit of a baseline, which leaves room in the operation for the list of brokers. */
 const MAX_BYTES = clientLimits.maxOperationBytes - 8 * 1024;
@@ -16,7 +16,7 @@ const contents = new WeakMap<Baseline, BaselineContent>();
 export async function takeBaseline(host: KafkaHost, store: MetadataStore): Promise<Baseline> {
   const ask = (timeoutMs: number): Promise<{ value: unknown }> => store.query({ type: 'baseline' }, { timeoutMs });
   const { value } = await retryAfterStall(host.options.proposalTimeoutMs, ask).finally(() => store.close());
-  return makeBaseline({ metadata: value as MetadataBaseline, schemas: await host.extension.registry.describe() });
+  return makeBaseline({ metadata: value as MetadataBaseline, schemas: await host.application.registry.describe() });
 }
 
 export function makeBaseline({ metadata, schemas }: BaselineContent): Baseline {

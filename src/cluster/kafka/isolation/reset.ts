@@ -1,15 +1,15 @@
 /** `cluster.reset()`: once the nodes are back, restarts the brokers and returns to the baseline. */
 import { deadlineIn } from '../../../consensus/client/waiting.js';
-import type { KafkaHost } from '../hosts/kafka-extension.js';
+import type { KafkaHost } from '../hosts/kafka-application.js';
 import type { Cluster } from '../../cluster.js';
 import { onRevivedNodes } from '../../revive-nodes.js';
 import { fitTimeoutMs } from '../../../base/time/default-timeouts.js';
 import { RETRY_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
 
 export async function resetCluster(cluster: Cluster, host: KafkaHost): Promise<void> {
-  const { baseline } = host.extension.isolation;
+  const { baseline } = host.application.isolation;
   const timeoutMs = fitTimeoutMs(RETRY_TIMEOUT_MS, host.options.linkDelayMs);
   await onRevivedNodes(cluster, host, deadlineIn(timeoutMs, null, 'the cluster to be reset'), () =>
-    host.extension.registry.resetWith(() => host.extension.brokers.reset(baseline?.metadata), baseline?.schemas ?? []),
+    host.application.registry.resetWith(() => host.application.brokers.reset(baseline?.metadata), baseline?.schemas ?? []),
   );
 }

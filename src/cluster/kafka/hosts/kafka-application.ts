@@ -1,4 +1,4 @@
-/** Plugs the brokers, the schema registry and the isolation of tests into the host of a Raft cluster. */
+/** Kafka in the host of a Raft cluster: its metadata, the brokers, the schema registry and the isolation of tests. */
 import { ReservedPorts } from '../../../base/platform/reserved-ports.js';
 import type { StartDeadline } from '../../../consensus/client/waiting.js';
 import type { HeldLock } from '../../../consensus/storage/lock-file.js';
@@ -8,10 +8,9 @@ import { createHostStore } from '../../../metadata/store/routed-store.js';
 import type { ActorSystem } from '../../../runtime/actor-system.js';
 import type { ClusterActors } from '../../hosts/cluster-actors.js';
 import type { ClusterHost } from '../../hosts/cluster-host.js';
-import type { ExtensionStatus, HostExtension } from '../../hosts/host-extension.js';
+import type { Application, ApplicationStatus, StartSteps } from '../../hosts/application.js';
 import type { NodeHost } from '../../hosts/node-host.js';
-import { readLocally } from '../../metrics/gather.js';
-import type { BrokerMetrics } from '../cluster.js';
+import { STATUS_TIMEOUT_MS } from '../../metrics/gather.js';
 import type { ClusterStatus } from '../../status.js';
 import { findBrokerProblems } from '../broker-health.js';
 import { IsolationState } from '../isolation/isolation-state.js';
@@ -20,23 +19,31 @@ import type { KafkaActors } from './kafka-actors.js';
 import { RegistryHost } from './registry-host.js';
 import { RunningBrokers } from './running-brokers.js';
 import { storeStaticSettings } from './static-settings.js';
+import type { RouterOptions } from '../../../consensus/client/router.js';
+import { refuseMalformed } from '../../../metadata/apply.js';
+import type { MetadataHealth } from '../../../metadata/queries/health.js';
+import { createMetadataRouter, type MetadataRouter } from '../../../metadata/store/metadata-router.js';
 
-export type KafkaHost = ClusterHost<KafkaExtension>;
+export type KafkaHost = ClusterHost<KafkaApplication>;
 
-export class KafkaExtension implements HostExtension {
+export class KafkaApplication implements Application {
+  readonly router: MetadataRouter;
+  readonly isComparable = true;
+  readonly mayBeBusy = false;
   readonly options: ResolvedKafkaOptions;
   readonly brokers: RunningBrokers;
   readonly registry: RegistryHost;
   readonly isolation: IsolationState;
-  readonly storeConfig: HostExtension['storeConfig'];
+  readonly storeConfig: Application['storeConfig'];
   readonly #host: ClusterHost;
   readonly #reservedPorts = new ReservedPorts();
   /** The ended brokers that had no registration at this log index. Each status updates it. */
   readonly #unregistered: { index: number; ids: readonly number[] } = { index: 0, ids: [] };
 
-  constructor(host: ClusterHost, options: ResolvedKafkaOptions, lock: HeldLock | null) {
+  constructor(host: ClusterHost, router: RouterOptions, options: ResolvedKafkaOptions, lock: HeldLock | null) {
     const system = host.system as ActorSystem<ClusterActors & KafkaActors>;
-    const store = createHostStore(host.router);
+    this.router = createMetadataRouter({ ...router, refuseMalformed });
+    const store = createHostStore(this.router);
     const offsetVersions = new OffsetVersions().memory;
     this.#host = host;
     this.options = options;
@@ -62,24 +69,21 @@ export class KafkaExtension implements HostExtension {
     });
   }
 
-  /** Spawns the threads, which load while the nodes start. Call the result once the leader has applied the log. */
-  start(isNew: boolean, deadline: StartDeadline): () => Promise<void> {
+  /** Spawns the threads, which load while the nodes start. */
+  start(isNew: boolean, deadline: StartDeadline): StartSteps {
     const listening = this.brokers.start();
     listening.catch(() => undefined); // awaited below, if the start gets that far
     const { schemaRegistry } = this.options;
     const openRegistry = schemaRegistry === null ? null : this.registry.spawn(schemaRegistry);
-    return async () => {
-      await storeStaticSettings(this.options, this.#host.router, isNew);
+    const open = async (): Promise<void> => {
+      await storeStaticSettings(this.options, this.router, isNew);
       await listening;
       deadline.advance('the brokers to read their messages');
       await this.brokers.register();
       deadline.advance('the schema registry to read its topic');
       await openRegistry?.(() => deadline.advance('the schema registry to load its folder'));
     };
-  }
-
-  defaultMinIsr(): number {
-    return Number(this.brokers.topicDefaults.settings['min.insync.replicas'] ?? 1);
+    return { open };
   }
 
   nodeStarted(node: NodeHost): void {
@@ -94,25 +98,41 @@ export class KafkaExtension implements HostExtension {
     await this.brokers.healLinks();
   }
 
-  async status(nodes: Promise<ClusterStatus['nodes']>, withMetadata: boolean): Promise<ExtensionStatus> {
-    const [brokers, ofBrokers] = await Promise.all([
+  async status(nodes: Promise<ClusterStatus['nodes']>, withMetadata: boolean): Promise<ApplicationStatus> {
+    const [metadata, brokers, ofBrokers] = await Promise.all([
+      withMetadata ? this.#metadataHealth() : null,
       nodes.then((statuses) => this.#listBrokers(statuses, withMetadata)),
       withMetadata ? this.brokers.problems() : [],
     ]);
     const brokerProblems = [...ofBrokers, ...this.registry.problems];
-    return { ...(brokerProblems.length > 0 && { brokerProblems }), ...(brokers.started.length > 0 && { brokers }) };
+    return { metadata, ...(brokerProblems.length > 0 && { brokerProblems }), ...(brokers.started.length > 0 && { brokers }) };
   }
 
-  findProblems(status: ClusterStatus): string[] {
-    return findBrokerProblems(status).map(({ detail }) => detail);
+  brokerCheck(): (status: ClusterStatus) => string[] {
+    return (status) => findBrokerProblems(status).map(({ detail }) => detail);
   }
 
-  metrics(): Promise<readonly BrokerMetrics[]> {
-    return this.brokers.metrics();
+  async metrics(withMetadata: boolean): ReturnType<Application['metrics']> {
+    const [brokers, metadata] = await Promise.all([this.brokers.metrics(), withMetadata ? this.#metadataHealth() : null]);
+    return { brokers, metadata };
   }
 
   close(): void {
     this.#reservedPorts.close();
+  }
+
+  /** Asks the leader, unless it is known to be unresponsive. If it ends in the meantime, any other node is asked. */
+  async #metadataHealth(): Promise<MetadataHealth | null> {
+    const leader = this.router.leader();
+    if (leader === null || this.#host.nodes.get(leader.id)?.paused === true) return null;
+    const defaultMinIsr = Number(this.brokers.topicDefaults.settings['min.insync.replicas'] ?? 1);
+    return this.#readLocally(null, 'health', { defaultMinIsr });
+  }
+
+  /** Null if the node does not respond in time. */
+  #readLocally<Value>(node: number | null, type: 'health' | 'list_brokers', fields = {}): Promise<Value | null> {
+    const options = { consistency: 'local', timeoutMs: STATUS_TIMEOUT_MS };
+    return new MetadataCalls(this.router, node).read<Value>(type, () => fields, options).catch(() => null);
   }
 
   /**
@@ -131,10 +151,7 @@ export class KafkaExtension implements HostExtension {
       .sort((one, other) => other.appliedIndex - one.appliedIndex);
     unregistered.ids = unregistered.ids.filter((id) => ended.includes(id));
     if (withMetadata && node !== undefined && ended.length > 0) {
-      const records = await readLocally<{ id: number }[]>(
-        new MetadataCalls(this.#host.router, node.id),
-        'list_brokers',
-      );
+      const records = await this.#readLocally<{ id: number }[]>(node.id, 'list_brokers');
       if (records !== null) {
         unregistered.index = node.appliedIndex;
         unregistered.ids = ended.filter((id) => !records.some((record) => record.id === id));

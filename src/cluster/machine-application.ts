@@ -1,0 +1,74 @@
+/** A user's state machine in the host of a Raft cluster. */
+import { invalid } from '../base/errors/errors.js';
+import { createProposer } from '../consensus/client/proposer.js';
+import { createMachineRouter } from '../consensus/client/machine-router.js';
+import type { Router, RouterOptions } from '../consensus/client/router.js';
+import { MAX_DELAY_MS } from '../consensus/client/start-options.js';
+import type { StartDeadline } from '../consensus/client/waiting.js';
+import type { Application, ApplicationStatus, StartSteps } from './hosts/application.js';
+import type { ClusterHost } from './hosts/cluster-host.js';
+import type { NodeHost } from './hosts/node-host.js';
+import { ModuleCheck } from './replicas/module-check.js';
+import { backUpBeforeVersion } from './upgrade-backup.js';
+import { upgradeAtStart } from './upgrade-definition.js';
+
+/** Called when the backup before an upgrade begins. `saved` resolves with its file, or null, and never rejects. */
+export type OnUpgradeBackup = (version: number, saved: Promise<string | null>) => void;
+
+export class MachineApplication implements Application {
+  readonly router: Router;
+  readonly storeConfig = {};
+  readonly mayBeBusy = true;
+  readonly #host: ClusterHost;
+  readonly #moduleCheck: ModuleCheck | null;
+  readonly #onBackup: OnUpgradeBackup | undefined;
+
+  constructor(host: ClusterHost, router: RouterOptions, module: string, onBackup?: OnUpgradeBackup) {
+    this.router = createMachineRouter(router);
+    this.#host = host;
+    this.#moduleCheck = host.options.compareResults ? new ModuleCheck(module) : null;
+    this.#onBackup = onBackup;
+  }
+
+  get isComparable(): boolean {
+    return this.#host.runsDefinition;
+  }
+
+  start(_isNew: boolean, deadline: StartDeadline): StartSteps {
+    return { upgrade: (leader) => this.#upgrade(leader, deadline) };
+  }
+
+  checkNodeStart(): void {
+    const { nodes, runsDefinition } = this.#host;
+    const isAnyRunning = [...nodes.values()].some((node) => node.instance !== null || node.preparation !== null);
+    if (runsDefinition) this.#moduleCheck?.checkStart(isAnyRunning);
+  }
+
+  status(): Promise<ApplicationStatus> {
+    const { version } = this.#host.replicas;
+    return Promise.resolve({ metadata: null, ...(version !== null && { version }) });
+  }
+
+  metrics(): ReturnType<Application['metrics']> {
+    return Promise.resolve({ metadata: null, brokers: [] });
+  }
+
+  brokerCheck(): never {
+    throw invalid('The brokers option does not apply: this cluster runs a custom state machine and has no brokers.');
+  }
+
+  async #upgrade(leader: NodeHost, deadline: StartDeadline): Promise<void> {
+    const host = this.#host;
+    const { store } = leader.running();
+    const { files } = host.options;
+    const backUp =
+      files &&
+      ((version: number): Promise<unknown> => {
+        const saved = backUpBeforeVersion(host, files.dataDir, version);
+        this.#onBackup?.(version, saved);
+        return saved;
+      });
+    await upgradeAtStart(store, createProposer(this.router), deadline, backUp);
+    host.replicas.version = await store.within(MAX_DELAY_MS).version();
+  }
+}

@@ -1,0 +1,47 @@
+/** The `Cluster` of a user's state machine. It has typed clients, but no store and no brokers. */
+import { invalid } from '../base/errors/errors.js';
+import { MachineClients } from '../definitions/client/machine-clients.js';
+import type { Cluster } from './cluster.js';
+import type { ClusterHost } from './hosts/cluster-host.js';
+import type { KafkaFeatures } from './kafka-types.js';
+import { RunningRaftCluster } from './running-cluster.js';
+import { createProposer } from '../consensus/client/proposer.js';
+
+function refuse(): never {
+  throw invalid('This cluster runs a custom state machine. Use client(), or propose() and query().');
+}
+
+const reject = (): Promise<never> => Promise.resolve().then(refuse);
+
+/** Lists are empty, and every other call is refused. */
+const WITHOUT_KAFKA: KafkaFeatures & Pick<Cluster, 'store'> = {
+  brokerIds: [],
+  bootstrapServers: [],
+  caCertificate: undefined,
+  schemaRegistryUrl: undefined,
+  topicDefaults: { settings: {} },
+  disturbances: () => [],
+  registryDisturbances: () => [],
+  findings: () => [],
+  clients: () => Promise.resolve([]),
+  hasHadClients: () => false,
+  ...each(['store', 'broker', 'brokerLink', 'topic', 'setTestOptions', 'watchTest'], refuse),
+  ...each(['addBroker', 'startSchemaRegistry', 'acls', 'countMessages', 'consumerGroups', 'rebalances'], reject),
+  ...each(['disturbRequests', 'disturbRegistry', 'recordRequests', 'moveCoordinator', 'moveLeader'], reject),
+  ...each(['evictMember', 'rebalanceGroup', 'expireTransaction', 'resetOffsets', 'age'], reject),
+  ...each(['reset', 'clear', 'setBaseline', 'waitForIdle', 'waitForGroup', 'waitForConsumers'], reject),
+};
+
+function each<Name extends string, Method>(names: readonly Name[], method: Method): Record<Name, Method> {
+  return Object.fromEntries(names.map((name) => [name, method])) as Record<Name, Method>;
+}
+
+export function createMachineCluster(host: ClusterHost): Cluster {
+  const cluster = new RunningRaftCluster(host);
+  const clients = new MachineClients(createProposer(host.router, (id) => cluster.node(id)));
+  const typed: Pick<Cluster, 'client' | 'watch'> = {
+    client: (definition, options) => clients.create(definition, options),
+    watch: (definition, options) => clients.watch(definition, options),
+  };
+  return Object.assign(cluster, WITHOUT_KAFKA, typed);
+}

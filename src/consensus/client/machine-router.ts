@@ -1,0 +1,23 @@
+/** The router of a user's state machine. It has no controller or subscriptions, and its results arrive whole. */
+import { AssertionError } from '../../base/errors/assert.js';
+import type { RouterExtension } from './router-extension.js';
+import { Router, type RouterOptions } from './router.js';
+
+function unexpected(): never {
+  throw new AssertionError("a user's state machine sends only whole results");
+}
+
+const NO_EXTENSION: RouterExtension = {
+  isControllerRequest: () => false,
+  collectResult: unexpected,
+  unpack: unexpected,
+  received: unexpected,
+  reroute: () => undefined,
+  endDue: () => Number.POSITIVE_INFINITY,
+  failAll: () => undefined,
+  stop: () => undefined,
+};
+
+export function createMachineRouter(options: RouterOptions): Router {
+  return new Router(options, () => NO_EXTENSION);
+}

@@ -1,0 +1,72 @@
+/** Wraps a user's machine, so that the host can see what it runs, how long that takes, and the hash of each result. */
+import type { HandlerTimes } from './handler-times.js';
+import { Method, type MachineRecord } from './machine-record.js';
+import { withoutErrorFields } from './outcome.js';
+import { hashResult } from './result-hash.js';
+import type { HostedStateMachine } from './state-machine.js';
+
+/** `withResults`: whether a host reads the hashes. */
+export function observeMachine(
+  machine: HostedStateMachine,
+  record: MachineRecord,
+  times: HandlerTimes,
+  withResults: boolean,
+): HostedStateMachine {
+  function run<Result>(method: number, call: () => Result): Result {
+    record.noteProgress(method);
+    try {
+      return call();
+    } finally {
+      record.noteProgress();
+    }
+  }
+  const { definition } = machine;
+  function hashEffect(index: number): number {
+    const migration = definition?.lastMigration();
+    return migration?.index === index ? migration.hash : (definition?.writeHashAt(index) ?? 0);
+  }
+  record.isDefinition = definition !== undefined;
+  definition?.onUpgrade(() => record.noteProgress(Method.migrate));
+  definition?.onCall((name) => times.name(name));
+  return {
+    ...machine,
+    ...(definition !== undefined && {
+      definition: {
+        ...definition,
+        prepareUpgrade: (...given) => run(Method.migrate, () => definition.prepareUpgrade(...given)),
+      },
+    }),
+    begin() {
+      machine.begin();
+      times.begin('command');
+    },
+    apply(command, context) {
+      // The hot path needs no `finally`, since a throw ends the node.
+      record.runningIndex = context.index;
+      record.noteProgress(Method.apply);
+      if (definition === undefined) times.name('');
+      const result = machine.apply(command, context);
+      times.end();
+      record.noteProgress();
+      if (withResults)
+        record.addResult(context.index, hashResult(withoutErrorFields(result)) ^ hashEffect(context.index));
+      return result;
+    },
+    noteRead: (batch, position) => record.noteRead(batch, position),
+    query(request, isWatched) {
+      record.noteProgress(Method.query);
+      times.begin(isWatched === true ? 'watch' : 'query');
+      if (definition === undefined) times.name('');
+      try {
+        return machine.query(request, isWatched);
+      } finally {
+        times.end();
+        record.noteProgress();
+      }
+    },
+    capture: () => run(Method.snapshot, () => machine.capture()),
+    restore: (bytes) => run(Method.restore, () => machine.restore(bytes)),
+    dump: () => run(Method.snapshot, () => machine.dump()),
+    digest: () => run(Method.snapshot, () => machine.digest()),
+  };
+}
