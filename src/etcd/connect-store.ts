@@ -16,6 +16,7 @@ import type { EngineHandle } from '../cluster/engine-handle.js';
 import { createEtcdHandle, type EtcdHandle } from './etcd-handle.js';
 import { refuseMalformed } from '../metadata/apply.js';
 import { createMetadataRouter, type MetadataRouter } from '../metadata/store/metadata-router.js';
+import { createRandom } from '../base/random/random.js';
 
 const HEALTH_TIMEOUT_MS = 1_000;
 
@@ -45,7 +46,10 @@ export interface ConnectedStore extends MetadataStore, EngineHandle<EtcdStatus> 
  * prefix contains other data.
  */
 export async function connectStore(options: ConnectOptions): Promise<ConnectedStore> {
-  const host = await startEtcdHost(resolveConnectOptions(options), (router) => createMetadataRouter({ ...router, refuseMalformed }));
+  const random = createRandom(Math.floor(Math.random() * 2 ** 32));
+  const host = await startEtcdHost(resolveConnectOptions(options), (router) =>
+    createMetadataRouter({ ...router, random, refuseMalformed }),
+  );
   return new StoreInEtcd(host);
 }
 

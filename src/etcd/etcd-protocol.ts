@@ -74,7 +74,10 @@ export function decodeTxn(bytes: Buffer, prefix: string): TxnResult {
 }
 
 function keyValueOf({ key, value }: StoredKey, prefix: string): KeyValue {
-  return { key: key.toString('utf8', Buffer.byteLength(prefix)), value: Buffer.isBuffer(value) ? value : Buffer.alloc(0) };
+  return {
+    key: key.toString('utf8', Buffer.byteLength(prefix)),
+    value: Buffer.isBuffer(value) ? value : Buffer.alloc(0),
+  };
 }
 
 /** Asks for fragments, since a watch that is behind would get up to 1,000 revisions in one message. */

@@ -4,11 +4,7 @@ import type { ServiceLimits } from './limits.js';
 import type { CallMetrics } from './results/call-metrics.js';
 import type { Served, TestTrace } from './served.js';
 
-type Lend = (
-  wanted: Readonly<Record<string, unknown>>,
-  returned: AbortSignal,
-  borrower: string,
-) => Promise<object>;
+type Lend = (wanted: Readonly<Record<string, unknown>>, returned: AbortSignal, borrower: string) => Promise<object>;
 
 /**
  * Wraps a reset. It may skip a reset that would change nothing, unless `addsParts` says that `reset` also does more.

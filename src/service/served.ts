@@ -77,11 +77,6 @@ export interface BegunDisturbance {
 
 export type ServedStatus = ClusterStatus | EtcdStatus;
 
-/** Only a user's own implementation may lack the optional members. */
-export function handleOf({ handle }: Servable): ServedHandle {
-  return handle as ServedHandle;
-}
-
 function contentOf(given: Servable): Pick<Served, 'store' | 'machine' | 'consumerGroups'> {
   if (given.machine !== undefined)
     return {
@@ -98,7 +93,7 @@ export function servedOf(given: Servable): Served {
   const content = contentOf(given);
   const cluster = given.engine === 'embedded' ? given.handle : null;
   const begun: Begun = { record: null, trace: null, disturbances: new Map(), registryDisturbances: new Map() };
-  const handle = handleOf(given);
+  const handle = given.handle;
   let hasEnded = false;
   void handle.ended.then(() => (hasEnded = true));
   return {

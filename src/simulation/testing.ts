@@ -26,14 +26,7 @@ import type { CommittedCall } from './workloads/user-postconditions.js';
 import { UserWorkload } from './workloads/user-workload.js';
 import type { Workload } from './workloads/workload.js';
 
-export type {
-  CommandCounts,
-  CommittedCall,
-  DefinitionWorkloadOptions,
-  Draw,
-  SimulatedCall,
-  StateMachine,
-};
+export type { CommandCounts, CommittedCall, DefinitionWorkloadOptions, Draw, SimulatedCall, StateMachine };
 
 export interface SimulateOptions<Machine extends StateMachine = StateMachine>
   extends UserOptions<Machine>, RunOptions {}
@@ -116,7 +109,9 @@ const HINTS: Readonly<Record<string, string>> = {
     'SQLite, pass compareSnapshots: false, and queries that read the whole state.',
 };
 
-export function simulate<State, Commands, Queries>(options: SimulateDefinitionOptions<State, Commands, Queries>): SimulateReport;
+export function simulate<State, Commands, Queries>(
+  options: SimulateDefinitionOptions<State, Commands, Queries>,
+): SimulateReport;
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
 export function simulate(given: object): SimulateReport {
   const options = given as SimulateOptions | SimulateDefinitionOptions;

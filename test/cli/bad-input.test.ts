@@ -228,7 +228,11 @@ for (const [name, enough] of Object.entries(REMOTE)) {
     const told =
       /^conclave: \S+ is conclave \d+\.\d+\.7, but this command is [\d.]+\. Use a command of the cluster's version\.$/m;
     assertTold('newer', await run(`${words} --url ${newer.url}`), 1, told);
-    assert.equal(newer.asked.filter((call) => !call.startsWith('GET ')), [], 'no change was sent');
+    assert.equal(
+      newer.asked.filter((call) => !call.startsWith('GET ')),
+      [],
+      'no change was sent',
+    );
     await using silent = await fakeService({}, () => true);
     const late = await run(`${words} --url ${silent.url} --timeout 50ms`);
     assertTold(

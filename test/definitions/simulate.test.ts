@@ -8,6 +8,7 @@ import { simulate, type SimulateDefinitionOptions } from '../../src/simulation/t
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 import bank from '../support/machines/bank-machine.js';
 import { warningsOf } from '../support/warnings.js';
+import { must } from '../../src/base/errors/assert.js';
 
 const test = suite('a definition in the simulator');
 const short = { seeds: 1, nodes: 3, only: '0-200' };
@@ -346,7 +347,7 @@ test('leases expire with maxClockStepMs, and without it a warning says how much 
 
 test('a failed assertion in a command fails with its line', () => {
   const operations: typeof ofTickets.operations = (random, calls, state) =>
-    random.chance(0.3) ? calls.check() : ofTickets.operations(random, calls, state);
+    random.chance(0.3) ? calls.check() : must(ofTickets.operations, 'the commands')(random, calls, state);
   const { failure } = simulate({ ...ofTickets, operations, maxClockStepMs: 0 });
   assert.match(failure?.message ?? '', /check\(\) has thrown AssertionError: a ticket was closed\n.*simulate\.test/);
 });
@@ -369,7 +370,7 @@ test('a failed invariant shows only the calls that break it, also if it throws',
 
 test('a program may call its own operations without the state', () => {
   const base: typeof ofTickets = { ...ofTickets, maxClockStepMs: 0, operations: (_, calls) => calls.open() };
-  const { commands } = simulate({ ...base, operations: (random, calls) => base.operations(random, calls) });
+  const { commands } = simulate({ ...base, operations: must(base.operations, 'the commands') });
   assert.ok(commands?.['open']?.successes);
 });
 
@@ -462,7 +463,7 @@ test('a postcondition that throws, returns nothing or is no function does not pa
 
 test('a failed assertion has its seed and the fewest calls', () => {
   const operations: typeof ofQueue.operations = (random, calls, state) =>
-    random.chance(0.2) ? calls.checkAlone('dee') : ofQueue.operations(random, calls, state);
+    random.chance(0.2) ? calls.checkAlone('dee') : must(ofQueue.operations, 'the commands')(random, calls, state);
   const message = simulate({ ...ofQueue, operations, from: 3 }).failure?.message ?? '';
   assert.match(message, /\nIt happened with seed 3\. [^]*checkAlone\('dee'\) throws 'dee is one of 2'/);
   assert.equal(callsIn(message), ['join', 'join', 'checkAlone']);

@@ -165,11 +165,10 @@ for (const [condition, cause, ofNodes, ofEtcd] of ROWS) {
   });
 }
 
-withEtcd('all three handles end their events at a stop, and their types need no new member', async (etcd) => {
-  // The types are those of a fake that has only the members of 1.0.0.
-  const cluster: Omit<Cluster, 'ended'> = await startCluster({ nodes: 1 });
-  const store: Omit<ConnectedStore, 'ended'> = await connectStore(newPlace(etcd));
-  const replica: Omit<ConnectedStateMachine, 'events'> = await connectStateMachine({ ...newPlace(etcd), stateMachine });
+withEtcd('all three handles end their events at a stop', async (etcd) => {
+  const cluster = await startCluster({ nodes: 1 });
+  const store = await connectStore(newPlace(etcd));
+  const replica = await connectStateMachine({ ...newPlace(etcd), stateMachine });
   const handles: [Cluster, ConnectedStore, ConnectedStateMachine] = [cluster, store, replica];
   await Promise.all(
     handles.map(async (handle) => {

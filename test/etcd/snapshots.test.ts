@@ -46,7 +46,7 @@ onCluster('processes that close together upload one snapshot', async (etcd) => {
   assert.not.ok((await keysOf(etcd, '/together/')).includes('/together/upload-claim'));
 });
 
-onCluster("a stored claim is taken over once it stalls", async (etcd) => {
+onCluster('a stored claim is taken over once it stalls', async (etcd) => {
   await using replica = await connect(etcd, '/stalled');
   const stored = {
     'upload-claim': '{"index":900,"name":"killed.1","chunks":1}',

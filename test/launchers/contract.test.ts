@@ -62,18 +62,18 @@ async function topicsAt(service: { url: string }): Promise<string[]> {
 }
 
 test('the default is three strict and eager brokers and one node, of which a given cluster needs none', () => {
-  const { cluster, wanted } = parse('launch', ...flagsOf({"arguments":["--prefer=a=1"]})) as LaunchRequest;
+  const { cluster, wanted } = parse('launch', ...flagsOf({ arguments: ['--prefer=a=1'] })) as LaunchRequest;
   assert.equal([cluster.brokers, cluster.strict, cluster.nodes, cluster.kafka.set], [null, true, 1, [['a', '1']]]);
   assert.equal([cluster.eager, (parse('launch', '--no-eager') as LaunchRequest).cluster.eager], [true, undefined]);
   assert.is(JSON.stringify(wanted), '{"schemaRegistry":false,"topics":[],"settings":{}}');
-  assert.throws(() => parse('launch', ...flagsOf({"topics":"a"})), /"topics" must be a list of strings/);
+  assert.throws(() => parse('launch', ...flagsOf({ topics: 'a' })), /"topics" must be a list of strings/);
   assert.throws(
-    () => parse('launch', ...flagsOf({"quietMs":-1})),
+    () => parse('launch', ...flagsOf({ quietMs: -1 })),
     /"quietMs" must be a non-negative integer number of milliseconds/,
   );
-  assert.equal((parse('launch', ...flagsOf({"quietMs":0})) as LaunchRequest).wanted.testOptions, { quietMs: 0 });
-  assert.throws(() => parse('launch', ...flagsOf({"broker":1})), /Unknown option "broker"/);
-  assert.throws(() => parse('launch', ...flagsOf({"arguments":["--data=x"]})), /empties .*\. Remove --data/);
+  assert.equal((parse('launch', ...flagsOf({ quietMs: 0 })) as LaunchRequest).wanted.testOptions, { quietMs: 0 });
+  assert.throws(() => parse('launch', ...flagsOf({ broker: 1 })), /Unknown option "broker"/);
+  assert.throws(() => parse('launch', ...flagsOf({ arguments: ['--data=x'] })), /empties .*\. Remove --data/);
 });
 
 test('CONCLAVE_URL alone is left alone; an own cluster outlives Ctrl-C, and ends when stdin closes', () =>

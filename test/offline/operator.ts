@@ -168,11 +168,11 @@ export class Operator {
   }
 
   async #open(parameters: string): Promise<Cluster> {
-    return (await startCluster({
+    return await startCluster({
       ...OPTIONS,
       stateMachine: ledgerAt(parameters),
       dataDir: this.#dataDir,
-    }));
+    });
   }
 
   async #start(): Promise<void> {

@@ -8,13 +8,11 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
   ClusterError,
-  dumpLog,
   inspectSnapshot,
   recover,
   repair,
   restoreSnapshot,
   type ClusterMetadata,
-  type DumpedEntry,
 } from '../../src/index.js';
 import { createStandIn } from '../../src/offline/stored-state.js';
 import { saveFolder } from '../support/storage/save-folder.js';
@@ -22,6 +20,7 @@ import { must } from '../../src/base/errors/assert.js';
 import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../support/clusters.js';
 import { damageEntries, recordsOf } from '../support/storage/damaged-files.js';
 import { damageLog, incarnationOf, withDataDir } from '../support/storage/data-dirs.js';
+import { dumpLog, type DumpedEntry } from '../../src/offline/dump-log.js';
 
 const test = suite('tools');
 const counterMachine = new URL('../support/machines/counter-machine.js', import.meta.url);

@@ -98,7 +98,10 @@ async function borrow(url: string, request: LaunchRequest, terminal: Terminal, b
 
 function throwUnreachable(error: unknown): never {
   const problem = `The cluster in ${GIVEN_VARIABLE} cannot be reached: ${messageOf(error)}`;
-  throw new CommandError(`${asSentence(problem)} Only conclave run and drill should set that variable.`, ExitCode.failure);
+  throw new CommandError(
+    `${asSentence(problem)} Only conclave run and drill should set that variable.`,
+    ExitCode.failure,
+  );
 }
 
 function headersWith(token: string | null, others: Readonly<Record<string, string>>): Record<string, string> {

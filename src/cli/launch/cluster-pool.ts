@@ -290,9 +290,7 @@ class ClusterPool {
 /** Whether the borrower still holds the cluster although the tests that used it have ended. */
 function isLeftBy({ loans, tests }: PooledCluster, borrower: string): boolean {
   const last = loans.at(-1);
-  return (
-    last?.borrower === borrower && tests.count > last.testsBefore && tests.running.length === 0
-  );
+  return last?.borrower === borrower && tests.count > last.testsBefore && tests.running.length === 0;
 }
 
 /**

@@ -44,7 +44,8 @@ function passOn(response: IncomingMessage, port: MessagePort): void {
   const isJson = type.startsWith('application/json');
   const version = response.headers[VERSION_HEADER]?.toString();
   let text = '';
-  const post = (): void => port.postMessage({ status: response.statusCode ?? 0, text, isJson, version } satisfies Outcome);
+  const post = (): void =>
+    port.postMessage({ status: response.statusCode ?? 0, text, isJson, version } satisfies Outcome);
   response.setEncoding('utf8').on('data', (piece: string) => {
     text += piece;
     if (staysOpen && piece.includes('\n')) post();

@@ -5,9 +5,7 @@ import { formatBytes } from './tables.js';
 
 const SHOWN_LENGTH = 8;
 
-export function engineFacts(
-  status: EtcdStatus,
-): (readonly [name: string, value: string])[] {
+export function engineFacts(status: EtcdStatus): (readonly [name: string, value: string])[] {
   const { endpoint, endpoints, prefix, etcd, head, appliedIndex, snapshotIndex, refused } = status;
   const others = endpoints.length > 1 ? ` (of ${endpoints.length})` : '';
   const size = 'unknown' in etcd ? '' : `, ${formatBytes(etcd.databaseBytes)}`;

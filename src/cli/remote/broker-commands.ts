@@ -231,7 +231,7 @@ async function describe(remote: Remote, id: number): Promise<VerbResult> {
   const broker = (await remote.get(`/brokers/${id}`)) as DescribedBroker;
   const { brokers } = (await remote.get('/balance')) as BalanceReport;
   const load: BrokerBalance | null = brokers.find((each) => each.id === id) ?? null;
-  const { resources, state = '-', counts } = broker;
+  const { resources, state, counts } = broker;
   return {
     json: { broker, load },
     text: () =>

@@ -74,7 +74,6 @@ function createLineReader(form: LineForm, warn: (text: string) => void): (line: 
   };
   return (line) => {
     number += 1;
-    if (form.readsJson && !isUtf8(line)) throw notUtf8(number);
     const own = form.readsJson ? readJson(line, number) : readDelimited(line);
     if (own === null) return [];
     const hasOwnKey = (own['key'] ?? own['keyBase64'] ?? null) !== null;
@@ -148,6 +147,7 @@ function notUtf8(number: number): Error {
 
 /** Null if the line is blank. */
 function readJson(line: Buffer, number: number): Posted | null {
+  if (!isUtf8(line)) throw notUtf8(number);
   const text = new TextDecoder().decode(line).trim();
   if (text === '') return null;
   try {

@@ -149,11 +149,15 @@ class Client implements Remote {
   /** Resolves once the headers have arrived. Wrap reads of the body in `explained`. */
   async #request(call: Call): Promise<ReceivedResponse> {
     // The response has the version, which must be checked before a change is sent.
-    if (call.method !== 'GET' && !this.#hasResponded) (await this.#exchange({ method: 'GET', path: '/livez' }, '')).response.resume();
+    if (call.method !== 'GET' && !this.#hasResponded)
+      (await this.#exchange({ method: 'GET', path: '/livez' }, '')).response.resume();
     return this.#exchange(call, '/v1');
   }
 
-  async #exchange({ method, path, body, accept = 'application/json', endless = false }: Call, base: string): Promise<ReceivedResponse> {
+  async #exchange(
+    { method, path, body, accept = 'application/json', endless = false }: Call,
+    base: string,
+  ): Promise<ReceivedResponse> {
     const { url, token, interrupt, timeoutMs } = this.#target;
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
     // A file is downloaded with POST.

@@ -10,7 +10,7 @@ import type { ServingRequest } from './up-command.js';
 import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
 import { describeStall, type NamedStall } from '../../cluster/stalled-machine.js';
-import { handleOf, type Servable } from '../../service/served.js';
+import { type Servable } from '../../service/served.js';
 import { stayUp } from './stay-up.js';
 
 export interface UpRun<Options extends ServingRequest = ServingRequest> {
@@ -53,7 +53,7 @@ export async function startAndServe<Options extends ServingRequest, Served exten
     await printState(run, served, service.url);
     limit.end();
     const store = served.engine === 'etcd' && served.machine === undefined ? served.handle : null;
-    await stayUp(served, options, terminal.interrupt, (signal) => writeEvents(handleOf(served), store, signal, stderr));
+    await stayUp(served, options, terminal.interrupt, (signal) => writeEvents(served.handle, store, signal, stderr));
     return ExitCode.ok;
   } catch (error) {
     throw limit.hasTimedOut(error) ? (stalledEntryError(error) ?? limit.error(progress.step, error)) : error;

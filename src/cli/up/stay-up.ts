@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../base/errors/errors.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
 import { checkReadiness, isMigrating } from '../../service/readiness.js';
-import { handleOf, type Servable, type ServedHandle } from '../../service/served.js';
+import { type Servable, type ServedHandle } from '../../service/served.js';
 import { asSentence } from '../../base/text/words.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { formatDuration } from '../output/tables.js';
@@ -19,7 +19,7 @@ export async function stayUp(
   interrupt: AbortSignal,
   show: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
-  const handle = handleOf(served);
+  const handle = served.handle;
   const done = new AbortController();
   const signal = AbortSignal.any([interrupt, done.signal]);
   const work = [show(signal)];

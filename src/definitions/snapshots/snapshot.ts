@@ -1,6 +1,6 @@
 /**
  * The snapshot of a definition: the line `conclave/<format> snapshot`, and then `[in force, declared fields, state]` as
- * the lines of `chunks.ts`. One that was written under format 1 may instead be a record with `[declared fields, state]`.
+ * the lines of `chunks.ts`. One from the time of format 1 may instead be a record with `[declared fields, state]`.
  */
 import type { DeclaredFields } from '../versions/added-fields.js';
 import { decodeLines, encodeLines, linesIn } from './chunks.js';

@@ -122,7 +122,8 @@ export function notForMachine(name: string): Refusal {
 
 /** `allowed`: the methods that the path has. */
 export function noRoute(allowed: readonly string[]): Refusal {
-  if (allowed.length === 0) return new Refusal('NotFound', 'This path does not exist. /v1/openapi.json lists the routes of this release.');
+  if (allowed.length === 0)
+    return new Refusal('NotFound', 'This path does not exist. /v1/openapi.json lists the routes of this release.');
   const Allow = allowed.join(', ');
   return new Refusal('MethodNotAllowed', `This path allows only ${Allow}.`, { headers: { Allow } });
 }

@@ -27,7 +27,8 @@ test('lines are read as java.util.Properties reads them, and values are trimmed'
     ['a=1\\\n\nb=2', { a: '1', b: '2' }],
     ['a\\ b\\:c=\\u00e9\\tx\\=\na=1\na=2', { 'a b:c': 'é\tx=', a: '2' }],
   ];
-  for (const [text, expected] of forms) assert.equal(Object.fromEntries(await readProperties(file('forms', text))), expected, text);
+  for (const [text, expected] of forms)
+    assert.equal(Object.fromEntries(await readProperties(file('forms', text))), expected, text);
 });
 
 test('a file must be UTF-8, and have no broken escape', async () => {

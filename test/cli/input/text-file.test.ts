@@ -49,8 +49,14 @@ test('the keys of a file decide its format', async () => {
   const moves = '{"partitions": []}';
   assert.is(await formatOf('kcat', ' \n{"brokers": [], "topics": []}'), 'kcat');
   assert.is(await formatOf('moves', moves), 'reassignment');
-  assert.is(await formatOf('printed', `Current\n${moves}\nProposed partition reassignment configuration\n${moves}`), 'reassignment');
-  assert.is(await formatOf('a.json', '{"kind": "KafkaTopic", "metadata": {"name": "a", "labels": {"brokers": "b"}}}'), 'strimzi');
+  assert.is(
+    await formatOf('printed', `Current\n${moves}\nProposed partition reassignment configuration\n${moves}`),
+    'reassignment',
+  );
+  assert.is(
+    await formatOf('a.json', '{"kind": "KafkaTopic", "metadata": {"name": "a", "labels": {"brokers": "b"}}}'),
+    'strimzi',
+  );
   assert.match(await formatOf('cut.json', '{"brokers": [\n{}},').catch(String), 'Invalid JSON');
 });
 

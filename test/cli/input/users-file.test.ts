@@ -38,9 +38,17 @@ test('every format gives the same users', async () => {
 });
 
 test('every value is text', async () => {
-  assert.equal(await read('.yaml', `a: 'it''s # x'\nb: 007\nc: no\n1.0: 1e3`), { a: "it's # x", b: '007', c: 'no', '1.0': '1e3' });
+  assert.equal(await read('.yaml', `a: 'it''s # x'\nb: 007\nc: no\n1.0: 1e3`), {
+    a: "it's # x",
+    b: '007',
+    c: 'no',
+    '1.0': '1e3',
+  });
   assert.equal(await read('.json', '{ "a b": 1.10, "c": true, "d": " =:" }'), { 'a b': '1.10', c: 'true', d: ' =:' });
-  assert.equal(await read('.conf', 'a.PlainLoginModule required user_jürgen="x" "user_a+b"=y;'), { jürgen: 'x', 'a+b': 'y' });
+  assert.equal(await read('.conf', 'a.PlainLoginModule required user_jürgen="x" "user_a+b"=y;'), {
+    jürgen: 'x',
+    'a+b': 'y',
+  });
 });
 
 test('a line that may be meant in another way keeps every character, with a warning', async () => {
@@ -53,10 +61,21 @@ test('a line that may be meant in another way keeps every character, with a warn
 
 test('a line that cannot be understood is refused with its number, and without its password', async () => {
   const values = ['|\n  hidden', '[hidden]', '*hidden', '!hidden a', '# hidden', '"hidden\\q"', '“hidden”', '@hidden'];
-  const lines = ['alice: hidden', 'alice=hidden', 'alice=hidden:1', '"alice":hidden', '{alice:hidden}', '- alice:hidden', ':hidden', 'alice:'];
+  const lines = [
+    'alice: hidden',
+    'alice=hidden',
+    'alice=hidden:1',
+    '"alice":hidden',
+    '{alice:hidden}',
+    '- alice:hidden',
+    ':hidden',
+    'alice:',
+  ];
   for (const [ending, text] of [
     ...values.map((value) => ['.yaml', `bob: b\nalice: ${value}`] as const),
-    ...[...lines, 'password:hidden', `alice:$2y$05$${'hidden'.repeat(9)}`].map((line) => ['', `bob:b\n${line}`] as const),
+    ...[...lines, 'password:hidden', `alice:$2y$05$${'hidden'.repeat(9)}`].map(
+      (line) => ['', `bob:b\n${line}`] as const,
+    ),
     ...['"hidden\n user_c="c"', '\\"hidden\\"', '“hidden”'].map(
       (value) => ['.conf', `a.PlainLoginModule required\n user_a=${value};`] as const,
     ),

@@ -11,7 +11,21 @@ const colours = coloursFor({ write: () => true }, { FORCE_COLOR: '1' });
 const plain = coloursFor({ write: () => true }, { NO_COLOR: '1' });
 
 test('colours and combining marks have no width; Han, kana, Hangul and emoji take two columns', () => {
-  const texts = ['', 'rack-1', colours.red('rack-1'), 'e\u0301', 'é…→', '東京', 'カナ한', '✓', '🚀', 'ｆ', '❤️', '👩‍👩‍👧', '🇩🇪'];
+  const texts = [
+    '',
+    'rack-1',
+    colours.red('rack-1'),
+    'e\u0301',
+    'é…→',
+    '東京',
+    'カナ한',
+    '✓',
+    '🚀',
+    'ｆ',
+    '❤️',
+    '👩‍👩‍👧',
+    '🇩🇪',
+  ];
   assert.equal(texts.map(textWidth), [0, 6, 6, 1, 3, 4, 6, 1, 2, 2, 2, 2, 2]);
   assert.is(cutText('👩‍👩‍👧👩‍👩‍👧', 3), '👩‍👩‍👧…');
 });

@@ -38,7 +38,8 @@ test('the service refuses with 400 what its OpenAPI document excludes', async ()
   const $ref = '#/paths/~1v1~1calls~1book/post/requestBody/content/application~1json/schema';
   const validator = new Validator({ ...document, $ref }, '2020-12');
   const family = (name: unknown): object => ({ name: 'ann', children: [{ name, children: [] }] });
-  const byName = (args: unknown[]): object => Object.fromEntries(args.map((value, place) => [['room', 'nights', 'guest'][place] ?? 'more', value]));
+  const byName = (args: unknown[]): object =>
+    Object.fromEntries(args.map((value, place) => [['room', 'nights', 'guest'][place] ?? 'more', value]));
   const rows: [args: unknown[], refusal: string | null][] = [
     [['a', 1], null],
     [['a', 1, family('bob')], null],
@@ -49,7 +50,10 @@ test('the service refuses with 400 what its OpenAPI document excludes', async ()
   ];
   for (const [args, refusal] of rows) {
     const { status, body } = await ask(service, 'POST /v1/calls/book', { body: { args } });
-    assert.equal([status, validator.validate({ args: byName(args) }).valid], refusal === null ? [200, true] : [400, false]);
+    assert.equal(
+      [status, validator.validate({ args: byName(args) }).valid],
+      refusal === null ? [200, true] : [400, false],
+    );
     assert.match(JSON.stringify(body), refusal ?? 'result');
   }
   assert.is(await cluster.client(hotel).nights('a'), 2);

@@ -27,11 +27,16 @@ async function read(input: string | Buffer, form: Partial<LineForm>): Promise<[u
 
 function savedForms(...lines: string[]): (string | Buffer)[] {
   const windows = `\ufeff${lines.join('\r\n')}\r\n\r\n`;
-  return [
-    `${lines.join('\n')}\n\n`,
-    windows,
-  ];
+  return [`${lines.join('\n')}\n\n`, windows];
 }
+
+test('JSON in another encoding is refused', async () => {
+  for (const form of [{ readsJson: true }, { subject: 's' }])
+    assert.match(
+      (await read(Buffer.from('\ufeff{"value":1}', 'utf16le'), form).catch(String)) as string,
+      'Save the input as UTF-8',
+    );
+});
 
 test('JSON is the same with a mark, CRLF and an empty last line', async () => {
   for (const [form, lines, messages] of [

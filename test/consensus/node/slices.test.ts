@@ -81,7 +81,10 @@ test("the user's calls are timed, but neither watches nor Conclave's own count a
   assert.ok(ms > command.ms + query.ms);
 
   const ofBytes = new HandlerTimes(() => 0);
-  observeMachine(hostUserMachine(createListMachine()), new MachineRecord(), ofBytes, false).apply(Uint8Array.of(1), { index: 1, term: 1 });
+  observeMachine(hostUserMachine(createListMachine()), new MachineRecord(), ofBytes, false).apply(Uint8Array.of(1), {
+    index: 1,
+    term: 1,
+  });
   assert.equal([ofBytes.read().command.calls, ofBytes.costliest()], [1, '']);
 });
 

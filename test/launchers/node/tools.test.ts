@@ -58,10 +58,7 @@ test('a cluster of another major version is refused before it is borrowed', asyn
   process.env['CONCLAVE_TEST_CLUSTER'] = url;
   try {
     const fixture = new Fixture({}, () => undefined);
-    assert.match(
-      await fixture.start().then(() => '', String),
-      /is conclave 99\.0\.0, but this launcher is/,
-    );
+    assert.match(await fixture.start().then(() => '', String), /is conclave 99\.0\.0, but this launcher is/);
     await fixture.stop();
     assert.equal(asked, ['/livez']);
   } finally {

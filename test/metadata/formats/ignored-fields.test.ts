@@ -90,5 +90,4 @@ test('files of topicctl and Jikkou are named', () => {
   assert.throws(() => parseKafkaTopics(jikkou), /file of Jikkou/);
 });
 
-
 test.run();

@@ -1,10 +1,8 @@
 /** The JSON of kafka-reassign-partitions: samples, wrong ones, written and read back; and which format is which. */
-import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import fc from 'fast-check';
 import { ClusterError, readReassignment, writeReassignment } from '../../../src/index.js';
-import { repositoryRoot } from '../../support/project/repository.js';
 
 const test = suite('reassignment');
 

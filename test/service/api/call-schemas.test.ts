@@ -49,10 +49,21 @@ test('both documents agree with the check, and refer only to whole components', 
   ];
   for (const [row, schema] of schemas.entries()) {
     const definition = definitionWith({ value: schema });
-    const moved = { ...definition, version: 2, previous: definition, args: { add: { first: z.null(), value: schema } } };
+    const moved = {
+      ...definition,
+      version: 2,
+      previous: definition,
+      args: { add: { first: z.null(), value: schema } },
+    };
     const forms = [
       [callsDocument(definition, definition), (value: unknown) => ({ value })],
-      [callsDocument(Object.assign(() => definition(), moved), definition), (value: unknown) => [value]],
+      [
+        callsDocument(
+          Object.assign(() => definition(), moved),
+          definition,
+        ),
+        (value: unknown) => [value],
+      ],
     ] as const;
     for (const [document, toArgs] of forms) {
       const text = JSON.stringify(document);

@@ -23,6 +23,7 @@ import type { RouterOptions } from '../../../consensus/client/router.js';
 import { refuseMalformed } from '../../../metadata/apply.js';
 import type { MetadataHealth } from '../../../metadata/queries/health.js';
 import { createMetadataRouter, type MetadataRouter } from '../../../metadata/store/metadata-router.js';
+import { createRandom } from '../../../base/random/random.js';
 
 export type KafkaHost = ClusterHost<KafkaApplication>;
 
@@ -42,7 +43,7 @@ export class KafkaApplication implements Application {
 
   constructor(host: ClusterHost, router: RouterOptions, options: ResolvedKafkaOptions, lock: HeldLock | null) {
     const system = host.system as ActorSystem<ClusterActors & KafkaActors>;
-    this.router = createMetadataRouter({ ...router, refuseMalformed });
+    this.router = createMetadataRouter({ ...router, random: createRandom(options.seed), refuseMalformed });
     const store = createHostStore(this.router);
     const offsetVersions = new OffsetVersions().memory;
     this.#host = host;
@@ -105,7 +106,11 @@ export class KafkaApplication implements Application {
       withMetadata ? this.brokers.problems() : [],
     ]);
     const brokerProblems = [...ofBrokers, ...this.registry.problems];
-    return { metadata, ...(brokerProblems.length > 0 && { brokerProblems }), ...(brokers.started.length > 0 && { brokers }) };
+    return {
+      metadata,
+      ...(brokerProblems.length > 0 && { brokerProblems }),
+      ...(brokers.started.length > 0 && { brokers }),
+    };
   }
 
   brokerCheck(): (status: ClusterStatus) => string[] {
@@ -113,7 +118,10 @@ export class KafkaApplication implements Application {
   }
 
   async metrics(withMetadata: boolean): ReturnType<Application['metrics']> {
-    const [brokers, metadata] = await Promise.all([this.brokers.metrics(), withMetadata ? this.#metadataHealth() : null]);
+    const [brokers, metadata] = await Promise.all([
+      this.brokers.metrics(),
+      withMetadata ? this.#metadataHealth() : null,
+    ]);
     return { brokers, metadata };
   }
 

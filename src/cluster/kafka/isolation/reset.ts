@@ -10,6 +10,9 @@ export async function resetCluster(cluster: Cluster, host: KafkaHost): Promise<v
   const { baseline } = host.application.isolation;
   const timeoutMs = fitTimeoutMs(RETRY_TIMEOUT_MS, host.options.linkDelayMs);
   await onRevivedNodes(cluster, host, deadlineIn(timeoutMs, null, 'the cluster to be reset'), () =>
-    host.application.registry.resetWith(() => host.application.brokers.reset(baseline?.metadata), baseline?.schemas ?? []),
+    host.application.registry.resetWith(
+      () => host.application.brokers.reset(baseline?.metadata),
+      baseline?.schemas ?? [],
+    ),
   );
 }

@@ -37,9 +37,7 @@ export class SnapshotWitness {
     if (claim?.chunks === 0 && changes.some(({ key }) => key === keys.upload))
       demand(claim.index > (record?.index ?? 0), 'a state is uploaded once', () => `${claim.index} is saved already`);
     const chunks = etcd.read(keys.chunks, 'snapshots0').map(({ key, value }) => ({ name: key.split('/')[2], value }));
-    const stray = chunks.find(
-      ({ name = '' }) => ![record?.name, claim?.name].includes(name),
-    );
+    const stray = chunks.find(({ name = '' }) => ![record?.name, claim?.name].includes(name));
     demand(
       stray === undefined,
       'two snapshots at most',
