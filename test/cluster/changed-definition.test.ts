@@ -63,7 +63,7 @@ test('a write is saved without a stop, and the replay of the wrong code is not',
   });
   assert.equal(await run('fixed', 1, balancesOf), [100]);
   for (const file of snapshotsOf(1)) rmSync(file);
-  assert.equal(await run('fixed', 1, balancesOf), [70]);
+  await rejects(run('fixed', 1, balancesOf), /start is refused.*"pay" at log index/);
   assert.equal(await run('buggy', 1, balancesOf), [100]);
 });
 

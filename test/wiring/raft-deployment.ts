@@ -1,7 +1,7 @@
 /** Three to five Raft nodes, of which a minority may be down. Each change goes through the library or over HTTP. */
 import assert from 'node:assert/strict';
 import { must } from '../../src/base/errors/assert.js';
-import type { Cluster, NodeStatus } from '../../src/index.js';
+import type { Cluster, ClusterOptions, NodeStatus } from '../../src/index.js';
 import type { Draw } from '../../src/simulation/workloads/user-options.js';
 import { eventually } from '../support/deadline.js';
 import { PATIENT, send } from './calls.js';
@@ -20,6 +20,7 @@ export class RaftDeployment implements Deployment {
     pause: () => this.#takeDown('pause', this.#draw.pick(this.#members)),
     restart: () => this.#reviveDownTo(0),
     wipe: () => this.#wipe(),
+    'kill a node that was just wiped': () => this.#wipe((id, wipe) => this.#killBeforePromotion(id, wipe)),
     'add a node': () => this.#add(),
     'remove a node': () => this.#remove(),
     'transfer the leadership': () => this.#transfer(),
@@ -61,12 +62,13 @@ export class RaftDeployment implements Deployment {
   interludes(workload: Workload): Steps {
     return {
       'cut all links': () => this.#cutLinks(workload),
+      'fail a transfer to the preferred leader': () => this.#failTransfer(workload),
       [this.#version === null ? 'restart the cluster' : 'upgrade']: () => this.#startAgain(workload),
     };
   }
 
-  async start(): Promise<void> {
-    this.#running = await ServedCluster.start(this.#dataDir, this.#version);
+  async start(options?: ClusterOptions): Promise<void> {
+    this.#running = await ServedCluster.start(this.#dataDir, this.#version, options);
     assert.deepEqual(this.#cluster.nodeIds, this.#members);
   }
 
@@ -102,6 +104,21 @@ export class RaftDeployment implements Deployment {
     }
     await this.start();
     for (const endpoint of this.readers()) await workload.checkState(endpoint, 'linearizable');
+  }
+
+  /** Only this step has a preferred leader, since the others choose the leader themselves. */
+  async #failTransfer(workload: Workload): Promise<void> {
+    const id = this.#draw.pick(this.#members);
+    await this.#checkAllNodes(workload);
+    await this.close();
+    await this.start({ preferredLeaders: [id] });
+    await this.#takeDown('kill', id);
+    await assert.rejects(this.#cluster.transferLeadership(id, { timeoutMs: 200 }));
+    await this.#revive(id);
+    await eventually(async () => (await this.#leader()) === id, `node ${id} leads again`);
+    await this.#checkAllNodes(workload);
+    await this.close();
+    await this.start();
   }
 
   /** First cuts off one node, and then all. */
@@ -146,17 +163,30 @@ export class RaftDeployment implements Deployment {
   }
 
   /** The node counts as down until its promotion is committed. */
-  async #wipe(): Promise<void> {
+  async #wipe(around = (_id: number, wipe: () => Promise<void>) => wipe()): Promise<void> {
     const id = this.#draw.pick(this.#members);
     await this.#takeDown('kill', id);
     await this.#served.changeMembers(this.#members, async () => {
       const node = this.#cluster.node(id);
       const body = { wipe: true };
-      await this.#perform(`POST /v1/nodes/${id}/restart`, body, () => node.restart({ ...PATIENT, ...body }));
-      this.#served.expectedEvents.push(`${id} started`);
+      await around(id, async () => {
+        await this.#perform(`POST /v1/nodes/${id}/restart`, body, () => node.restart({ ...PATIENT, ...body }));
+        this.#served.expectedEvents.push(`${id} started`);
+      });
       await eventually(async () => isCommittedVoter(await node.status()), `node ${id} votes again`);
     });
     this.#down.delete(id);
+  }
+
+  /** Without its links, the node cannot catch up, and so is not promoted before the kill. */
+  async #killBeforePromotion(id: number, wipe: () => Promise<void>): Promise<void> {
+    const cluster = this.#cluster;
+    await cluster.partition([[id], this.#members.filter((other) => other !== id)]);
+    await wipe();
+    await cluster.node(id).kill();
+    await cluster.heal();
+    await cluster.node(id).restart(PATIENT);
+    this.#served.expectedEvents.push(`${id} stopped`, `${id} started`);
   }
 
   async #add(): Promise<void> {

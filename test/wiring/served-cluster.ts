@@ -1,7 +1,7 @@
 /** A Raft cluster from its start to its stop, with its service, and the events that it must have reported. */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { startCluster, type Cluster, type ClusterEvent, type MetadataStore } from '../../src/index.js';
+import { startCluster, type Cluster, type ClusterEvent, type ClusterOptions, type MetadataStore } from '../../src/index.js';
 import type { Service } from '../../src/service/service.js';
 import { eventually } from '../support/deadline.js';
 import { accountsOf, moduleOf, type Accounts } from '../support/machines/accounts-machine.js';
@@ -42,9 +42,9 @@ export class ServedCluster {
   readonly #collecting: Promise<void>;
 
   /** `version`: that of the definition, or null for the metadata. */
-  static async start(dataDir: string, version: number | null): Promise<ServedCluster> {
+  static async start(dataDir: string, version: number | null, more: ClusterOptions = {}): Promise<ServedCluster> {
     const machine = version === null ? {} : { stateMachine: moduleOf(version) };
-    const cluster = await startCluster({ ...OPTIONS, dataDir, ...machine });
+    const cluster = await startCluster({ ...OPTIONS, dataDir, ...machine, ...more });
     const definition = accountsOf(version ?? 1);
     const service = await serve(version === null ? cluster : { name: 'accounts', definition, runner: cluster });
     return new ServedCluster(cluster, service, definition);

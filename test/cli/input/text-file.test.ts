@@ -26,6 +26,16 @@ function file(name: string, content: string | Uint8Array): string {
   return join(folder, name);
 }
 
+function makePem(purpose: string): { cert: string; both: string } | null {
+  const openssl = opensslProgram(purpose);
+  if (openssl === null) return null;
+  const certificates = makeCertificates(openssl);
+  const cert = readFileSync(certificates.certFile, 'utf8');
+  const both = cert + readFileSync(certificates.keyFile, 'utf8');
+  certificates.remove();
+  return { cert, both };
+}
+
 test('a pipe gives the same text under each of its names, at once and later', async () => {
   const pipe = join(folder, 'pipe');
   const link = join(folder, 'link');
@@ -61,28 +71,26 @@ test('the keys of a file decide its format', async () => {
 });
 
 test('the library gets the certificates of etcd that the command has read', async () => {
-  const both = file('both.pem', 'first');
+  const pem = makePem('certificates that are read once');
+  if (pem === null) return;
+  const both = file('both.pem', pem.both);
   const passwordFile = file('password', 'é\rmore');
   const place = { endpoints: ['https://127.0.0.1:1'], prefix: '/a', caFile: both, certFile: both, keyFile: both };
   const location = await readLocation({ location: { ...place, username: 'alice' }, passwordFile });
   rmSync(both);
-  assert.equal(await readCredentials(resolveAccess(location)), { ca: 'first', cert: 'first', key: 'first' });
+  assert.equal(await readCredentials(resolveAccess(location)), { ca: pem.both, cert: pem.both, key: pem.both });
   assert.is(location.password, 'é');
 });
 
 test('the library gets the keystore that the command has read', async () => {
-  const openssl = opensslProgram('a keystore that is read once');
-  if (openssl === null) return;
-  const certificates = makeCertificates(openssl);
-  const cert = readFileSync(certificates.certFile, 'utf8');
-  const pem = cert + readFileSync(certificates.keyFile, 'utf8');
-  certificates.remove();
-  const store = file('store.pem', `\ufeff${pem}`);
+  const pem = makePem('a keystore that is read once');
+  if (pem === null) return;
+  const store = file('store.pem', `\ufeff${pem.both}`);
   const set = Object.entries({ listeners: 'SSL://127.0.0.1:0', 'ssl.keystore.location': store });
   const { settings } = await readUpConfig({ set }, {}, false, () => undefined);
   rmSync(store);
   const plans = new BrokerPlans([new SettingReader(settings[0])], { host: undefined, tls: undefined, sasl: undefined });
-  assert.is(plans.at(0).listeners[0]?.tls?.cert, cert);
+  assert.is(plans.at(0).listeners[0]?.tls?.cert, pem.cert);
 });
 
 test.run();

@@ -8,7 +8,7 @@ import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('the warnings of a topic file');
 const resourceOf = (name: string): string =>
-  `kind: KafkaTopic\nmetadata: { name: ${name} }\nreplicas: 1\n---\n` +
+  `kind: KafkaTopic\nmetadata: { name: ${name} }\nowner: ann\n---\n` +
   'kind: KafkaTopic\nmetadata: { name: __transaction_state }\nspec: { partitions: 1 }\n';
 
 test('strict brokers skip an internal topic of --topics, and an import creates it', () =>
@@ -21,7 +21,7 @@ test('strict brokers skip an internal topic of --topics, and an import creates i
     const command = [process.execPath, mainFile, 'import', await fileOf('second')];
     const { stdout, stderr } = await runCommand(['run', ...flags, '--', ...command]);
     for (const name of ['first', 'second']) {
-      assert.match(stderr, `${name}.yaml:3: The field "replicas" is ignored`);
+      assert.match(stderr, `${name}.yaml:3: The field "owner" is ignored`);
       assert.match(stderr, `${name}.yaml:1: Topic "${name}" has no spec.partitions`);
     }
     assert.match(stderr, /"__transaction_state" of the file is skipped[^]*"__transaction_state" .*ordinary topic/);

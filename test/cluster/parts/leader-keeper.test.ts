@@ -1,4 +1,5 @@
 /** The keeper of a preferred leader, on a host whose transfers all fail. */
+import { rejects } from 'node:assert/strict';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderKeeper } from '../../../src/cluster/leadership/leader-keeper.js';
@@ -33,6 +34,8 @@ test('it pauses after a failed transfer, longer after the next, and warns of the
   const keeper = new LeaderKeeper(host as never);
   try {
     const warnings = await warningsOf(async () => {
+      // A user's transfer that fails must not keep the keeper waiting.
+      await rejects(keeper.allowTransfer(1, () => Promise.reject(new Error('failed'))), /failed/);
       await keeper.start(deadlineIn(60_000, null, 'the start'));
       await eventually(() => attempts.length >= 3, 'three attempts');
     });

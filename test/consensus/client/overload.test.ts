@@ -446,6 +446,20 @@ test('a command that a former leader has received is never ended early', () => {
   assert.ok(unknown.length > 100 && unknown.every((call) => (call.endedAtMs ?? 0) >= call.calledAtMs + timeoutMs));
 });
 
+test('neither is one that waits for the next leader in a lasting overload', () => {
+  for (let gapMs = 0; gapMs < timeoutMs; gapMs += 250) {
+    const { clock, client } = start();
+    const calls = client.offer(20, 25_000, () => ({ kind: 'command', costMs: 200, timeoutMs }));
+    clock.run(20_000);
+    client.loseLeader();
+    clock.run(gapMs);
+    client.changeLeader();
+    clock.run(5_000);
+    const failed = calls.filter(({ sentAtMs, outcome = 'ok' }) => sentAtMs !== undefined && outcome !== 'ok');
+    assert.ok(failed.length > 0 && failed.every((call) => (call.endedAtMs ?? 0) >= call.calledAtMs + timeoutMs), `${gapMs}`);
+  }
+});
+
 test('the advised limit suits the most patient callers', () => {
   const { clock, client } = start();
   repeat(100, () => client.call({ kind: 'command', costMs: 100, timeoutMs: 20_000 }));

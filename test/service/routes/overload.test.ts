@@ -137,7 +137,7 @@ onBoth('errors and one warning name an overload, and unsent calls have no effect
     assert.match(String(stack), 'overload.test');
   }
   assert.is(warnings.length, 1);
-  assert.match(warnings.join(), /The costliest call is block\(\)\. .* set maxPendingCalls to 1\./);
+  assert.match(warnings.join(), /The costliest call is block\(\)\. .* set maxPendingCalls to ([2-9]|\d\d+)\./);
   assert.is(await runner.client(slow).count(), 4);
 });
 

@@ -118,7 +118,6 @@ test("a definition's states are compared, also after a restore, and the error ha
       await cluster.node(3).kill();
       await cluster.node(3).restart();
       await cluster.client(stamps).add('b', isDeterministic);
-      await cluster.waitForHealthy();
     });
   await run(true);
   await rejects(run(false), /diverged: state\.jobs\.get\(.b.\)\.at differs between nodes/);

@@ -74,11 +74,14 @@ test('every note belongs to a command', () => {
   assert.throws(() => notesFor('src/docs/start/containers.md', ['conclave up']), /Remove its note/);
 });
 
+const withExportedToken = (words: string[], code: string): string[] =>
+  words[0] === 'up' && code.includes('export CONCLAVE_TOKEN=') ? [...words, '--token=exported'] : words;
+
 test('the commands of all pages exist, with their arguments and options', () => {
   const refused = pages.flatMap(({ path, text }) =>
     readCodeBlocks(text)
       .filter(({ language }) => ['sh', 'console'].includes(language))
-      .flatMap(({ code }) => linesOf(code).flatMap(argumentsIn))
+      .flatMap(({ code }) => linesOf(code).flatMap(argumentsIn).map((words) => withExportedToken(words, code)))
       .flatMap((words) => {
         try {
           parseCommandLine(words, { stdout: () => undefined, columns: 80 });
