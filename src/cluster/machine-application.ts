@@ -24,7 +24,10 @@ export class MachineApplication implements Application {
   readonly #onBackup: OnUpgradeBackup | undefined;
 
   constructor(host: ClusterHost, router: RouterOptions, module: string, onBackup?: OnUpgradeBackup) {
-    this.router = createMachineRouter(router);
+    this.router = createMachineRouter({
+      ...router,
+      onWritten: (result, site) => host.replicas.failures.noteProposal((result as { index: number }).index, site),
+    });
     this.#host = host;
     this.#moduleCheck = host.options.compareResults ? new ModuleCheck(module) : null;
     this.#onBackup = onBackup;

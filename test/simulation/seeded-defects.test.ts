@@ -9,7 +9,8 @@ import { readTable, resultsInTable, tableOf, WRITE_COMMAND } from './seeded-tabl
 const test = suite('seeded defects');
 
 test('the text of each defect occurs exactly once in its file', () => {
-  for (const defect of SEEDED_DEFECTS) assert.is(occurrences(defect), 1, `${defect.file}: ${defect.text}`);
+  const lost = SEEDED_DEFECTS.filter((defect) => occurrences(defect) !== 1);
+  assert.equal(lost.map(({ file, text }) => `${file}: ${text}`), []);
 });
 
 test('each row of the list has a defect or a reason why not', () => {

@@ -15,7 +15,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
     row: 48,
     name: 'a snapshot is restored without the request ids',
     file: 'consensus/state-machine/exactly-once',
-    text: `            this.#requestIds.replaceAll(snapshot.firstRequestId, snapshot.requestIds);
+    text: `            this.#requestIds.replaceAll(snapshot.requestIds);
 `,
     replacement: '',
     detector: 'exactly once',

@@ -57,7 +57,7 @@ test('the service refuses with 400 what its OpenAPI document excludes', async ()
     assert.match(JSON.stringify(body), refusal ?? 'result');
   }
   assert.is(await cluster.client(hotel).nights('a'), 2);
-  assert.match(JSON.stringify(document), '"title":"day"');
+  assert.match(JSON.stringify(document), '"day":');
 });
 
 test('the command lists names and types, and a declared string stays text', async () => {

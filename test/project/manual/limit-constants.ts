@@ -3,7 +3,8 @@
  * constant is `FILE NAME`, where FILE is the end of a path in `src`.
  */
 export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
-  'A request id is forgotten': ['request-id-table MAX_REQUEST_IDS'],
+  '| among the last': ['request-id-table MAX_REQUEST_IDS'],
+  '| at most ten minutes old': ['request-id-table MAX_REQUEST_DIGESTS'],
   'the body of a call': ['service/limits callBodyBytes'],
   'A cluster has at most': ['catalog MAX_RUNNING_BROKERS', 'raft/limits MAX_NODES'],
   'each broker holds at most': ['running-brokers MAX_BYTES_IN_MEMORY', 'shared-disk MAX_BYTES'],
@@ -27,7 +28,7 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'service/limits subscribers',
     'service/limits drainMs',
   ],
-  '| a command or query with': ['consensus/client/limits maxOperationBytes', 'definitions/format MAX_CALL_BYTES'],
+  '| a command or query with': ['consensus/client/limits maxOperationBytes', 'copy-arguments MAX_CALL_BYTES'],
   '| queries that wait': ['service/limits waitingCalls'],
   '| the wait of such a query': ['service/limits callWaitMs'],
   '| the result of a definition': ['definitions/format MAX_RESULT_BYTES'],

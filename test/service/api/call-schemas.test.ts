@@ -17,12 +17,12 @@ const test = suite('the schemas of calls');
 const BODY = '#/paths/~1v1~1calls~1add/post/requestBody/content/application~1json/schema';
 const price = z.object({ a: z.number().default(1) }).meta({ id: 'Price' });
 
-function definitionWith(add: Record<string, StandardSchema>): StateMachineDefinition {
+function definitionWith(add: Record<string, StandardSchema>, more = {}): StateMachineDefinition {
   const handlers = { commands: { add: () => 1 }, queries: { count: () => 1 } };
-  return defineStateMachine({ name: 'shop', state: () => ({}), args: { add }, ...handlers });
+  return defineStateMachine({ name: 'shop', state: () => ({}), args: { add }, ...handlers, ...more });
 }
 
-test('both documents agree with the check, and refer only to whole components', () => {
+test('both forms of arguments agree with the check, and refer only to whole components', () => {
   const tree: v.GenericSchema = v.looseObject({ a: v.optional(v.lazy(() => tree)) });
   const schemas = [
     price,
@@ -49,17 +49,12 @@ test('both documents agree with the check, and refer only to whole components', 
   ];
   for (const [row, schema] of schemas.entries()) {
     const definition = definitionWith({ value: schema });
-    const moved = {
-      ...definition,
-      version: 2,
-      previous: definition,
-      args: { add: { first: z.null(), value: schema } },
-    };
+    const moved = definitionWith({ first: z.null(), value: schema }, { version: 2, previous: definition });
     const forms = [
       [callsDocument(definition, definition), (value: unknown) => ({ value })],
       [
         callsDocument(
-          Object.assign(() => definition(), moved),
+          moved,
           definition,
         ),
         (value: unknown) => [value],

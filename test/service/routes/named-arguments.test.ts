@@ -90,7 +90,7 @@ withEtcd('the version in force orders the names until the upgrade', async ({ end
 });
 
 test('a name that a later version drops or moves is refused until the upgrade, and a start names those', () => {
-  assert.equal(findMovedArguments(seats2, seats, 'note'), ['author']);
+  assert.equal(findMovedArguments(seats2, seats, 'note'), ['author', 'payload']);
   const listed = (version: number) =>
     describeChangedArguments(seats2, version).map((warning) => warning.match(/(?<=")\w+/g));
   const dropped = ['fee', 'author', 'payload'];
