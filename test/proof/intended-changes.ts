@@ -1,10 +1,14 @@
-/**
- * The edits that the previous release's tests need because they quote something that no release promises: the wording
- * of a message, or an internal part of the source. Empty this list when `PREVIOUS_RELEASE` moves.
- */
+/** The edits that the previous release's examples and recipes need. Empty this list when `PREVIOUS_RELEASE` moves. */
 
-/** `file` is relative to `test/launchers`. */
-type Edit = readonly [file: string, before: string, after: string];
+export interface IntendedChange {
+  /** The test file that fails without it, relative to `test`. */
+  readonly failing: string;
+  /** Words of the changelog's row for this break. */
+  readonly row: string;
+  /** Relative to the repository. */
+  readonly file: string;
+  readonly before: string;
+  readonly after: string;
+}
 
-/** By the test file that fails without them, relative to `test`. */
-export const INTENDED_CHANGES: Readonly<Record<string, readonly Edit[]>> = {};
+export const INTENDED_CHANGES: readonly IntendedChange[] = [];

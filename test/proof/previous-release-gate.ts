@@ -1,6 +1,6 @@
 /**
- * Runs the previous release's launcher tests and recipes, unchanged, in a copy of this checkout, so that they get its
- * packages. A file that fails for an intended change runs again with that edit, which checks its other assertions.
+ * Runs the examples of the previous release's manual, and its recipes, in a copy of this checkout. A file that fails for
+ * a break that the changelog lists runs again with that upgrade step.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,15 +16,16 @@ import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
 
-const PREVIOUS_RELEASE = '01b6c9f0';
-const FOLDERS = ['test/launchers/', 'test/recipes/'];
+const PREVIOUS_RELEASE = 'b917b637';
+const FROM_RELEASE = ['README.md', 'src/docs/', 'test/recipes/', 'test/project/manual/pasted/page-notes.ts'];
+const TESTS = ['recipes/', 'project/readme.test.ts', 'project/typescript-pages.test.ts', 'project/manual/pasted/'];
 const TIMEOUT_MS = 20 * 60_000;
 const root = fileURLToPath(repositoryRoot);
 
 /** By the path of the test file below `test`. */
 type Reports = ReadonlyMap<string, TestReport>;
 
-const isFromRelease = (path: string): boolean => FOLDERS.some((folder) => path.startsWith(folder));
+const isFromRelease = (path: string): boolean => FROM_RELEASE.some((start) => path.startsWith(start));
 
 export const gate: Gate = async (options) => {
   process.env[IN_FULL] = String(options.size !== 'quick');
@@ -32,11 +33,11 @@ export const gate: Gate = async (options) => {
   try {
     await fillCopy(copy);
     const files = findTestFiles(pathToFileURL(join(copy, 'test/')))
-      .filter(({ path, isProof }) => !isProof && isFromRelease(`test/${path}`))
-      .filter(({ startsFirst }) => !startsFirst || options.size !== 'quick')
+      .filter(({ path }) => TESTS.some((start) => path.startsWith(start)))
+      .filter(({ isProof }) => !isProof || options.size !== 'quick')
       .map(({ path }) => path);
     const unchanged = await runFiles(copy, files, options);
-    const listed = Object.keys(INTENDED_CHANGES);
+    const listed = [...new Set(INTENDED_CHANGES.map((change) => change.failing))];
     const failing = listed.filter((file) => (unchanged.get(file)?.failed ?? 0) > 0);
     const stale = [...listed.filter((file) => !failing.includes(file)), ...applyEdits(copy)];
     const edited = await runFiles(copy, failing, options);
@@ -47,7 +48,7 @@ export const gate: Gate = async (options) => {
     return [
       {
         gate: 'previous-release',
-        goal: `the launcher tests and recipes of ${PREVIOUS_RELEASE} pass, apart from listed edits`,
+        goal: `the examples and recipes of ${PREVIOUS_RELEASE} pass, apart from the changelog's breaks`,
         reached: `${files.length} files unchanged: ${totalsOf(unchanged)}; ${rerun}; ${stale.length} stale entries`,
         anchor: '',
         passed: files.length > 0 && stale.length + regressions.length === 0,
@@ -65,7 +66,7 @@ async function fillCopy(copy: string): Promise<void> {
     cpSync(join(root, path), join(copy, path), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
   const archive = join(copy, 'previous.tar');
-  await runProgram(root, 'git', ['archive', `--output=${archive}`, PREVIOUS_RELEASE, ...FOLDERS]);
+  await runProgram(root, 'git', ['archive', `--output=${archive}`, PREVIOUS_RELEASE, ...FROM_RELEASE]);
   await runProgram(copy, 'tar', ['-xf', archive]);
   // A user who upgrades changes the version in a build file too.
   await runProgram(copy, process.execPath, ['dist/src/build/package/named-versions.js', '--write']);
@@ -83,14 +84,14 @@ async function runFiles(copy: string, files: readonly string[], { tell }: GateOp
   return reports;
 }
 
-/** Returns the edits whose old text is not in their file. */
+/** Returns the edits whose old text is not in their file, or whose break is not in the changelog. */
 function applyEdits(copy: string): string[] {
-  const edits = [...new Set(Object.values(INTENDED_CHANGES).flat())];
-  return edits.flatMap(([file, before, after]) => {
-    const path = join(copy, 'test/launchers', file);
+  const changelog = readFileSync(join(copy, 'CHANGELOG.md'), 'utf8');
+  return INTENDED_CHANGES.flatMap(({ row, file, before, after }) => {
+    const path = join(copy, file);
     const text = readFileSync(path, 'utf8');
     writeFileSync(path, text.replaceAll(before, after));
-    return text.includes(before) ? [] : [`${file}: ${before}`];
+    return text.includes(before) && changelog.includes(row) ? [] : [`${file}: ${before}`];
   });
 }
 
