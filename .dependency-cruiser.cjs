@@ -136,6 +136,7 @@ const parts = {
       'cluster/leadership/transfer-reason',
       'cluster/options/regions',
       'cluster/backup-warning',
+      'offline/dump-log',
       'cluster/machine-name',
       'consensus/state-machine/state-difference',
       'offline/receive-snapshot',
@@ -170,7 +171,7 @@ const parts = {
       'kafka/registry/files',
     ],
   },
-  'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },
+  'launchers/generator': { may: ['service/api', 'cli/version', 'cli/same-major'], types: ['cli/launch'] },
   'launchers/node': {
     may: [
       'cli',
@@ -391,7 +392,7 @@ const packages = [
   packagesOnlyIn({
     name: 'yaml-only-where-it-is-loaded-late',
     packages: ['yaml'],
-    in: '^src/metadata/formats/(parse-kafka-topics|yaml-aliases)\\.ts$|^test/',
+    in: '^src/metadata/formats/(parse-kafka-topics|yaml-aliases)\\.ts$|^src/cli/input/users-file\\.ts$|^test/',
     comment: 'The parser takes as long to load as a quarter of the start of a cluster.',
   }),
   packagesOnlyIn({

@@ -45,7 +45,7 @@ export class ClusterWatch {
 
   async #doStatesDiffer(): Promise<boolean> {
     if (!this.#hasOwnMachine) return false;
-    const report = await this.#cluster.verify?.({ timeoutMs: VERIFY_MS }).catch(() => null);
+    const report = await this.#cluster.verify({ timeoutMs: VERIFY_MS }).catch(() => null);
     return report?.equal === false;
   }
 
@@ -56,7 +56,7 @@ export class ClusterWatch {
   }
 
   #eventsSince(unixMs: number): ClusterEvent[] {
-    return this.#cluster.recentEvents?.().filter(({ at }) => at >= unixMs) ?? [];
+    return this.#cluster.recentEvents().filter(({ at }) => at >= unixMs);
   }
 }
 

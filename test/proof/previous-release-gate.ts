@@ -1,6 +1,6 @@
 /**
- * Runs the examples of the previous release's manual, and its recipes, in a copy of this checkout. A file that fails for
- * a break that the changelog lists runs again with that upgrade step.
+ * Runs the examples of the previous release's manual, and its recipes, in a copy of this checkout. A file that fails
+ * for a break that the changelog lists runs again with that upgrade step.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,15 +1,11 @@
 /** What a cluster replicates and serves: Kafka, or a user's state machine. The start chooses one. Types only. */
-import type { Router, RouterOptions } from '../../consensus/client/router.js';
+import type { Router } from '../../consensus/client/router.js';
 import type { StartDeadline } from '../../consensus/client/waiting.js';
 import type { ClusterMetrics } from '../metrics/metrics.js';
 import type { ClusterStatus } from '../status.js';
-import type { ClusterHost } from './cluster-host.js';
 import type { NodeHost, NodeHostOptions } from './node-host.js';
 
 export type ApplicationStatus = Pick<ClusterStatus, 'metadata' | 'brokers' | 'brokerProblems' | 'version'>;
-
-/** The host has its options, actor system and links by then, but no router yet. */
-export type CreateApplication<Own extends Application> = (host: ClusterHost, router: RouterOptions) => Own;
 
 /** The steps of a start that follow once the leader has applied the log. */
 export interface StartSteps {

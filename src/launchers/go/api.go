@@ -2,6 +2,8 @@
 
 package conclavetest
 
+const majorVersion = "1"
+
 // NodeStatus is a result of a call.
 type NodeStatus struct {
 	ID            int    `json:"id"`

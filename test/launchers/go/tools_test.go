@@ -4,7 +4,6 @@
 package launchers
 
 import (
-	"strings"
 	"testing"
 	"testing/synctest"
 
