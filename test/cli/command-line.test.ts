@@ -215,10 +215,15 @@ test('migrate to Kafka needs its address, and takes no option of etcd', () => {
 
 test('durations: seconds, or with a unit', () => {
   const timeoutMs = (text: string): number => up(`up --timeout ${text}`).timeoutMs;
-  assert.equal(
-    ['30', '0.5', '250ms', '30s', '2m', '1h', '999h'].map(timeoutMs),
-    [30_000, 500, 250, 30_000, 120_000, 3_600_000, 2 ** 31 - 1],
-  );
+  assert.equal(['30', '0.5', '250ms', '30s', '2m', '1h', '999h'].map(timeoutMs), [
+    30_000,
+    500,
+    250,
+    30_000,
+    120_000,
+    3_600_000,
+    2 ** 31 - 1,
+  ]);
   for (const text of ['0', '-1', '1d', 'soon', '1e9', '0.0001']) {
     assert.match(complaint(`up --timeout=${text}`), /It must be a time such as 30, 500ms, 30s or 2m/);
   }

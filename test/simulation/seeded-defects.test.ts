@@ -10,7 +10,10 @@ const test = suite('seeded defects');
 
 test('the text of each defect occurs exactly once in its file', () => {
   const lost = SEEDED_DEFECTS.filter((defect) => occurrences(defect) !== 1);
-  assert.equal(lost.map(({ file, text }) => `${file}: ${text}`), []);
+  assert.equal(
+    lost.map(({ file, text }) => `${file}: ${text}`),
+    [],
+  );
 });
 
 test('each row of the list has a defect or a reason why not', () => {

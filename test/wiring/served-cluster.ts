@@ -1,7 +1,13 @@
 /** A Raft cluster from its start to its stop, with its service, and the events that it must have reported. */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { startCluster, type Cluster, type ClusterEvent, type ClusterOptions, type MetadataStore } from '../../src/index.js';
+import {
+  startCluster,
+  type Cluster,
+  type ClusterEvent,
+  type ClusterOptions,
+  type MetadataStore,
+} from '../../src/index.js';
 import type { Service } from '../../src/service/service.js';
 import { eventually } from '../support/deadline.js';
 import { accountsOf, moduleOf, type Accounts } from '../support/machines/accounts-machine.js';

@@ -169,7 +169,7 @@ test('watch: events as lines, to the end of the stream', async () => {
   const events = [
     ': hello\n\n',
     'id: 7\n\n',
-    'event: cluster\ndata: {"at":0,"kind":"leader","leader":2,"term":3}\n\n',
+    'id: 7\nevent: cluster\ndata: {"at":0,"kind":"leader","leader":2,"term":3}\n\n',
     'id: 8\nevent: metadata\ndata: {"index":8,"events":[{"kind":"topic","key":"orders","after":{}}]}\n\n',
   ];
   await using service = await fakeService({}, (call, response) => {

@@ -35,7 +35,10 @@ test('it pauses after a failed transfer, longer after the next, and warns of the
   try {
     const warnings = await warningsOf(async () => {
       // A user's transfer that fails must not keep the keeper waiting.
-      await rejects(keeper.allowTransfer(1, () => Promise.reject(new Error('failed'))), /failed/);
+      await rejects(
+        keeper.allowTransfer(1, () => Promise.reject(new Error('failed'))),
+        /failed/,
+      );
       await keeper.start(deadlineIn(60_000, null, 'the start'));
       await eventually(() => attempts.length >= 3, 'three attempts');
     });

@@ -456,7 +456,10 @@ test('neither is one that waits for the next leader in a lasting overload', () =
     client.changeLeader();
     clock.run(5_000);
     const failed = calls.filter(({ sentAtMs, outcome = 'ok' }) => sentAtMs !== undefined && outcome !== 'ok');
-    assert.ok(failed.length > 0 && failed.every((call) => (call.endedAtMs ?? 0) >= call.calledAtMs + timeoutMs), `${gapMs}`);
+    assert.ok(
+      failed.length > 0 && failed.every((call) => (call.endedAtMs ?? 0) >= call.calledAtMs + timeoutMs),
+      `${gapMs}`,
+    );
   }
 });
 

@@ -52,13 +52,7 @@ test('both forms of arguments agree with the check, and refer only to whole comp
     const moved = definitionWith({ first: z.null(), value: schema }, { version: 2, previous: definition });
     const forms = [
       [callsDocument(definition, definition), (value: unknown) => ({ value })],
-      [
-        callsDocument(
-          moved,
-          definition,
-        ),
-        (value: unknown) => [value],
-      ],
+      [callsDocument(moved, definition), (value: unknown) => [value]],
     ] as const;
     for (const [document, toArgs] of forms) {
       const text = JSON.stringify(document);

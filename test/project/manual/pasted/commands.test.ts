@@ -81,7 +81,11 @@ test('the commands of all pages exist, with their arguments and options', () => 
   const refused = pages.flatMap(({ path, text }) =>
     readCodeBlocks(text)
       .filter(({ language }) => ['sh', 'console'].includes(language))
-      .flatMap(({ code }) => linesOf(code).flatMap(argumentsIn).map((words) => withExportedToken(words, code)))
+      .flatMap(({ code }) =>
+        linesOf(code)
+          .flatMap(argumentsIn)
+          .map((words) => withExportedToken(words, code)),
+      )
       .flatMap((words) => {
         try {
           parseCommandLine(words, { stdout: () => undefined, columns: 80 });
