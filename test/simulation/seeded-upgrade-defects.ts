@@ -19,8 +19,8 @@ export const UPGRADE_DEFECTS: readonly SeededDefect[] = [
   {
     ...UPGRADE,
     name: 'entries from before an upgrade run on the newest version',
-    text: 'requireVersion(this.#definition, version).commands',
-    replacement: '{ ...requireVersion(this.#definition, version).commands, ...this.#definition.commands }',
+    text: 'findHandler(running.commands,',
+    replacement: 'findHandler({ ...running.commands, ...this.#definition.commands },',
   },
   {
     ...UPGRADE,

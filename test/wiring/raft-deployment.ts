@@ -213,6 +213,7 @@ export class RaftDeployment implements Deployment {
       this.#perform(`DELETE /v1/nodes/${id}`, undefined, () => this.#cluster.removeNode(id, PATIENT)),
     );
     if (!this.#down.delete(id)) this.#served.expectedEvents.push(`${id} stopped`);
+    this.#served.expectedEvents.push(`${id} removed`);
   }
 
   async #transfer(): Promise<void> {

@@ -134,11 +134,12 @@ test('an answer that does not come: 124 with --timeout, and 130 with Ctrl-C', as
 });
 
 test('if the connection breaks during a change, the outcome is reported as unknown', async () => {
-  await using service = await fakeService({}, (_call, response) => {
+  await using service = await fakeService({}, (call, response) => {
+    if (call === 'GET /livez') return false;
     response.destroy();
     return true;
   });
-  const told = /did not respond: the other side closed the connection\. The change may have taken effect\. --url/;
+  const told = /did not respond: the other side closed the connection\. The change may have taken effect\.$/m;
   assertFailure(await runInProcess(['node', 'add'], at(service)), 1, told);
 });
 

@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStore } from '../../../src/index.js';
-import { runInProcess } from '../../support/cli/in-process.js';
+import { runCommand } from '../../support/cli/command.js';
 import { withUp } from '../../support/cli/up.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
@@ -29,7 +29,8 @@ withEtcd('an empty prefix gets only what the flags ask for', async ({ endpoints 
   const place = ['--engine=etcd', '--endpoints', endpoints.join(), '--prefix=/empty'];
   const counts = async (): Promise<number[]> => [(await store.listBrokers()).length, (await store.listTopics()).length];
   await withUp(place, async () => assert.equal(await counts(), [0, 0]));
-  assert.match((await runInProcess(['up', '--listen=127.0.0.1:0', ...place, '--topic=a'])).stderr, 'Add --brokers');
+  const { stderr } = await runCommand(['up', '--listen=127.0.0.1:0', ...place, '--topic=a']);
+  assert.match(stderr, 'Add --brokers');
   await withUp([...place, '--brokers=2'], async () => assert.equal(await counts(), [2, 0]));
 });
 

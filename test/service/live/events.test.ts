@@ -45,6 +45,19 @@ const keysOf = (changes: readonly WatchedChange[]): string[] =>
 const keys = (from: number, count: number): string[] =>
   Array.from({ length: count }, (_, place) => String(from + place));
 
+test("the first event repeats the stream's first id, for parsers that drop an id without data", () =>
+  withService(cluster, {}, async ({ url }) => {
+    const { body } = await fetch(
+      `${url}/v1/events?include=metadata,cluster&fromIndex=${(await cluster.store().query({ type: 'health' })).index}`,
+    );
+    await cluster.link(1, 2).cut();
+    await cluster.heal();
+    let text = '';
+    for await (const piece of body ?? [])
+      if ((text += Buffer.from(piece as Uint8Array).toString()).includes('data:')) break;
+    assert.match(text, /id: (\d+)\n\nid: \1\nevent: cluster/);
+  }));
+
 test('metadata: every change once, in order, without a gap, even after a lost stream', async () => {
   await withService(cluster, {}, async (service) => {
     const first = await Events.open(service);

@@ -32,7 +32,7 @@ const ALLOWED: Record<string, string[]> = {
     'node:v8',
   ],
   // Node's `listen` loads the last four.
-  broker: ['crc-32', 'node:net', 'node:child_process', 'node:cluster', 'node:dgram', 'node:dns'],
+  broker: ['crc-32', 'node:crypto', 'node:net', 'node:child_process', 'node:cluster', 'node:dgram', 'node:dns'],
   'metadata-store': ['immer', 'node:util/types'],
   'raft-node': [],
   'transport-link': [],
