@@ -148,11 +148,11 @@ test('options that a given cluster does not meet are refused with the flags that
   withGiven('--topic=a:2 --set=num.partitions=4', null, async ({ variables }) => {
     const settings = { 'num.partitions': 4, 'auto.create.topics.enable': true, 'log.dir': 'x', 'message.max.bytes': 9 };
     const refusals = [
-      await refusalOf(variables, { brokers: 2, strict: true, settings }),
+      await refusalOf(variables, { brokers: 2, strict: false, settings }),
       await refusalOf(variables, { topics: ['a:3'] }),
       await refusalOf(variables, { arguments: ['--nodes=3'] }),
     ];
-    assert.match(refusals[0] ?? '', /Start it with --brokers 2, with --strict, with --set message.max.bytes=9\.\n$/);
+    assert.match(refusals[0] ?? '', /Start it with --brokers 2, with --no-strict, with --set message.max.bytes=9\.\n$/);
     assert.match(refusals[1] ?? '', 'without its own topic "a"');
     assert.match(refusals[2] ?? '', 'Pass --nodes to that command');
   }));

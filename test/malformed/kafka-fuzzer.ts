@@ -56,6 +56,10 @@ function mayClose({ api, header }: Request): boolean {
   return strict && (header.version < oldestInKafka(api) || /Acls$|^Metadata$/.test(api.name));
 }
 
+function isClosed(outcome: unknown): boolean {
+  return outcome instanceof ConnectionLost && outcome.failure !== 'silent';
+}
+
 async function reconnect(): Promise<void> {
   report.refused += 1;
   connection = await connect();
@@ -67,7 +71,7 @@ async function send(frame: Uint8Array, request: Request | null): Promise<void> {
   const exchanged = connection.exchange(frame);
   if (request !== null && fields['acks'] !== 0) {
     const response = await exchanged.catch((error: unknown) => {
-      if (mayClose(request) && error instanceof ConnectionLost && error.failure !== 'silent') return null;
+      if (mayClose(request) && isClosed(error)) return null;
       throw error;
     });
     if (response === null) return reconnect();
@@ -78,7 +82,7 @@ async function send(frame: Uint8Array, request: Request | null): Promise<void> {
   // With acks=0 there is no response, and an error may close the connection. The next request shows that it is done.
   const next = request === null ? exchanged : connection.ask(apiVersions, {}, 0);
   const outcome = await next.catch((error: unknown) => error);
-  if (outcome instanceof ConnectionLost && outcome.failure !== 'silent') await reconnect();
+  if (isClosed(outcome)) await reconnect();
   else if (request === null || outcome instanceof Error)
     throw new Error('the connection stays open', { cause: outcome });
 }

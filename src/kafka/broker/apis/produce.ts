@@ -320,9 +320,7 @@ function append(
     return { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS };
   if (given.length < HEADER_BYTES) return { errorCode: ErrorCode.CORRUPT_MESSAGE };
   const unixMs = broker.shell.unixMs();
-  // A helper's message causes a finding only if it is refused.
-  const checked = exchange.isOwn && broker.options.strict ? { broker, header: exchange.header } : exchange;
-  const refuses = (rule: string, describe: () => string): boolean => refusesLikeKafka(checked, rule, describe);
+  const refuses = (rule: string, describe: () => string): boolean => refusesBatch(exchange, rule, describe);
   const release = exchange.isOwn ? null : broker.settings.release;
   const batch = validateBatch(given, state, { unixMs, isStrict: broker.options.strict, release, refuses });
   if ('errorCode' in batch) return explained(exchange, batch);
@@ -335,6 +333,11 @@ function append(
   if (log.endOffset > endOffset) noteWrite(exchange, request.acks, state, batch);
   if (appended === undefined) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
   return typeof appended === 'number' ? { errorCode: appended } : appended;
+}
+
+/** A helper's message causes a finding only if it is refused. */
+function refusesBatch({ broker, header, isOwn }: ProduceExchange, rule: string, describe: () => string): boolean {
+  return refusesLikeKafka({ broker, header, isOwn: broker.options.strict ? undefined : isOwn }, rule, describe);
 }
 
 /** Counts a write in the traffic. A duplicate batch is already in the log, and is not counted again. */
