@@ -301,6 +301,8 @@ const folders = [
     from: { path: '^src/cli/', pathNot: withCluster },
     to: {
       path: ['^src/index\\.ts$', '^src/service/', ...withCluster],
+      // The rules for the options of `up` import nothing.
+      pathNot: '^src/service/access\\.ts$',
       dependencyTypesNot: ['dynamic-import', 'type-only'],
     },
   },

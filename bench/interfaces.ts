@@ -5,7 +5,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { packageVersion } from '../src/cli/version.js';
+import { packageVersion } from '../src/base/versions/package-version.js';
 import { startCluster, type Cluster } from '../src/index.js';
 import type { Servable } from '../src/service/served.js';
 import { startService } from '../src/service/service.js';
@@ -64,6 +64,12 @@ const STORE: Subject = {
       library: (cluster) => cluster.store().listPartitions(TOPIC),
       request: () => ['GET', `/v1/partitions?topic=${TOPIC}`],
       command: () => `partition list ${TOPIC}`,
+    },
+    {
+      name: 'find under-replicated partitions',
+      library: (cluster) => cluster.store().query({ type: 'browse', of: 'partitions', onlyProblems: true }),
+      request: () => ['GET', '/v1/partitions?onlyProblems=true'],
+      command: () => 'partition list --under-replicated',
     },
     {
       name: 'list the brokers',

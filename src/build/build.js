@@ -45,6 +45,7 @@ const ENTRIES = [
   'dist/src/index.js',
   'dist/src/simulation/testing.js',
   'dist/src/definitions/state-machine.js',
+  'dist/src/service/serve.js',
   ...['jest', 'node-test', 'uvu', 'testcontainers'].map(launcher),
 ];
 

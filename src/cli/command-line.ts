@@ -34,7 +34,7 @@ import { topicCommands } from './remote/topic-commands.js';
 import type { AnyUpRequest } from './up/up-command.js';
 import { upgradeCommand } from './data/upgrade-command.js';
 import { remoteRequest, type AskRemote, type RemoteRequest } from './remote/verbs.js';
-import { packageVersion } from './version.js';
+import { packageVersion } from '../base/versions/package-version.js';
 import { asSentence, capitalized } from '../base/text/words.js';
 
 export type Request =

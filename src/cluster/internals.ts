@@ -1,8 +1,10 @@
 /** What the service and test fixtures need of a running Raft cluster, and its public interface does not offer. */
 import type { Router } from '../consensus/client/router.js';
 import type { RaftCluster } from './cluster.js';
+import type { TestFaults } from './faults/test-faults.js';
 
 export interface ClusterInternals extends Pick<Router, 'advice'> {
+  readonly testFaults: Pick<TestFaults, 'endChaos' | 'endAll' | 'forgetEnded' | 'report'>;
   readonly preferredLeaders: readonly number[];
   /** Makes `ids` the members again. A removed node returns like a wiped one: with its id, as a new member. */
   restoreMembers(ids: readonly number[]): Promise<void>;
@@ -10,3 +12,9 @@ export interface ClusterInternals extends Pick<Router, 'advice'> {
 
 /** It lacks a user's own implementation of `Cluster`. */
 export const clusterInternals = new WeakMap<RaftCluster, ClusterInternals>();
+
+/**
+ * The key of a method that describes the user's state machine of a cluster or of a replica on etcd. Unlike an entry of
+ * the map, it can be reached through the handle of a test's cluster, and by another copy of this package.
+ */
+export const DESCRIBE_MACHINE = Symbol.for('conclave.describeMachine');

@@ -1,4 +1,6 @@
 /** The name that ties stored data to a user's state machine, so that one never reads another's data. */
+import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { ClusterError, invalid } from '../base/errors/errors.js';
 import { exportsOf } from '../base/input/module-exports.js';
 import { importNatively } from '../runtime/native-import.js';
@@ -13,7 +15,7 @@ export interface NamedMachine {
 }
 
 /** Resolves with the exports of a state machine's module. */
-export async function importMachine(module: string): Promise<Readonly<Record<string, unknown>>> {
+async function importMachine(module: string): Promise<Readonly<Record<string, unknown>>> {
   const loaded = await importNatively(module)
     .catch(locateSyntaxError)
     .catch((cause: unknown) => {
@@ -30,4 +32,14 @@ export async function readMachine(module: string, when: string): Promise<NamedMa
   if (typeof name === 'string' && name !== '') return { name, definition: null };
   const advice = create === undefined ? ' It has no default export either. Export the definition as the default.' : '';
   throw invalid(`The state machine's module ${module} must export its name ${when}.${advice}`);
+}
+
+/** The name is the one that users see. */
+export async function describeMachine(module: string): Promise<NamedMachine> {
+  const { default: create, name } = await importMachine(module);
+  if (isDefinition(create)) return { name: create.name, definition: create };
+  const path = fileURLToPath(module);
+  if (typeof create !== 'function')
+    throw invalid(`${path} exports no state machine. Make the result of defineStateMachine() its default export.`);
+  return { name: typeof name === 'string' && name !== '' ? name : basename(path), definition: null };
 }

@@ -1,9 +1,11 @@
 /** Heals all links and brings back all nodes, for work that must follow whatever a test has done to them. */
+import { must } from '../base/errors/assert.js';
 import { ClusterError } from '../base/errors/errors.js';
 import { remainingMs, type Deadline } from '../consensus/client/waiting.js';
 import type { NodeHandle, RaftCluster } from './cluster.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import type { NodeHost } from './hosts/node-host.js';
+import { clusterInternals } from './internals.js';
 
 /** `work` may be repeated. An attempt may fail because of an election, or a call that the last test left running. */
 export async function onRevivedNodes<Result>(
@@ -12,6 +14,7 @@ export async function onRevivedNodes<Result>(
   deadline: Deadline,
   work: () => Promise<Result>,
 ): Promise<Result> {
+  await must(clusterInternals.get(cluster), 'the cluster runs here').testFaults.endAll();
   for (;;) {
     try {
       await host.application.endFaults?.();

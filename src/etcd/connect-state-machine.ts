@@ -11,6 +11,8 @@ import type { CallOptions, ReadOptions } from '../consensus/client/options.js';
 import { createProposer } from '../consensus/client/proposer.js';
 import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../definitions/definition.js';
 import { resolveMachineOptions, type ConnectStateMachineOptions } from './connect-options.js';
+import { DESCRIBE_MACHINE } from '../cluster/internals.js';
+import { describeMachine } from '../cluster/machine-name.js';
 import { startEtcdHost, type TakeSnapshotOptions } from './etcd-host.js';
 import type { EtcdStatus } from './etcd-status.js';
 import type { EngineHandle } from '../cluster/engine-handle.js';
@@ -56,7 +58,8 @@ export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
  * the prefix belongs to another state machine, or if the replay differs from what was acknowledged.
  */
 export async function connectStateMachine(options: ConnectStateMachineOptions): Promise<ConnectedStateMachine> {
-  const host = await startEtcdHost(resolveMachineOptions(options), createMachineRouter);
+  const resolved = resolveMachineOptions(options);
+  const host = await startEtcdHost(resolved, createMachineRouter);
   const proposer = createProposer(host.router);
   // An entry of format 3 would end the processes of release 1.4.0, so only `upgrade()` puts that format in force.
   const clients = new MachineClients(proposer, 2);
@@ -71,5 +74,5 @@ export async function connectStateMachine(options: ConnectStateMachineOptions): 
     close: () => host.close(),
   };
   setReplicaInternals(replica, host);
-  return replica;
+  return Object.assign(replica, { [DESCRIBE_MACHINE]: () => describeMachine(String(resolved.stateMachine)) });
 }

@@ -3,6 +3,7 @@
  * health, counters and events, and either the metadata or a user's state machine. Only the cluster has nodes and links
  * that users can inspect and control.
  */
+import { uncounted } from '../consensus/client/uncounted.js';
 import type {
   Cluster,
   ClusterStatus,
@@ -85,7 +86,7 @@ function contentOf(given: Servable): Pick<Served, 'store' | 'machine' | 'consume
       consumerGroups: () => Promise.resolve([]),
     };
   const { engine, handle } = given;
-  const store = engine === 'embedded' ? handle.store() : handle;
+  const store = engine === 'embedded' ? handle.store(uncounted()) : handle;
   return { store, machine: null, consumerGroups: (options) => handle.consumerGroups(options) };
 }
 

@@ -1,6 +1,7 @@
 /** The rows for the metadata store, its groups and its views. `propose` and `query` stand for all writes and reads. */
 import * as assert from 'uvu/assert';
 import type { GroupApi, MetadataStore, MetadataView } from '../../src/index.js';
+import { codeOf } from '../support/clusters.js';
 import { registerBrokers } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
 import { needsQuorum, onNodes, write } from './raft-rows.js';
@@ -98,6 +99,35 @@ export const GROUPS: MethodRows<GroupApi> = {
 };
 
 export const VIEW: MethodRows<MetadataView> = {
+  waitFor: {
+    'waits for the condition': onNodes(async (cluster) => {
+      using view = await cluster.store().view();
+      const register = async (): Promise<void> => {
+        for (const id of [71, 72]) await cluster.store().registerBroker({ id, addr: `broker-${id}:9092` });
+      };
+      assert.is(
+        (
+          await waitsUntil(
+            view.waitFor(() => view.getBroker(72)),
+            register,
+          )
+        ).id,
+        72,
+      );
+    }),
+    'ends at its timeout, an abort, an error of the condition, and a close': onNodes(async (cluster) => {
+      const view = await cluster.store().view();
+      const waits = [
+        view.waitFor(() => Promise.resolve(false), { timeoutMs: 20 }),
+        view.waitFor(() => false, { signal: AbortSignal.timeout(1) }),
+        view.waitFor(() => view.getBroker('1' as never)),
+      ];
+      const untilClosed = codeOf(view.waitFor(() => false));
+      assert.equal(await Promise.all(waits.map(codeOf)), ['Timeout', 'Aborted', 'InvalidArgument']);
+      view.close();
+      assert.is(await untilClosed, 'Stopped');
+    }),
+  },
   waitForIndex: {
     'waits for the entry': onNodes(async (cluster) => {
       const view = await cluster.store().view();

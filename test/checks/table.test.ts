@@ -5,6 +5,7 @@
  */
 import { suite } from 'uvu';
 import type { Cluster } from '../../src/index.js';
+import * as calls from './call-rows.js';
 import * as kafka from './kafka-rows.js';
 import * as raft from './raft-rows.js';
 import * as requests from './request-rows.js';
@@ -14,7 +15,7 @@ import * as store from './store-rows.js';
 
 const test = suite('waits, faults and checks');
 
-const cluster: MethodRows<Cluster> = { ...raft.CLUSTER, ...kafka.CLUSTER, ...requests.CLUSTER };
+const cluster: MethodRows<Cluster> = { ...raft.CLUSTER, ...calls.CLUSTER, ...kafka.CLUSTER, ...requests.CLUSTER };
 
 const TABLE: Record<string, Record<string, Row>> = {
   cluster,

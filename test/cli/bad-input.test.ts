@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packageVersion } from '../../src/cli/version.js';
+import { packageVersion } from '../../src/base/versions/package-version.js';
 import { allVerbs } from '../support/cli/command-tree.js';
 import { cannedAnswers } from '../support/cli/canned-cluster.js';
 import { runCommand, type CommandResult } from '../support/cli/command.js';

@@ -8,7 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { SHORT_RUN } from '../../bench/kafka/jars.js';
 import { startKafka } from '../../bench/kafka/server.js';
-import { packageVersion } from '../../src/cli/version.js';
+import { packageVersion } from '../../src/base/versions/package-version.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { streamsGroupHeartbeat } from '../../src/kafka/protocol/schemas/streams-groups.js';
 import { withCluster } from './clusters.js';

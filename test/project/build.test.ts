@@ -66,6 +66,7 @@ test.before(() => {
   write('src/cli/command.ts', 'export {};\n');
   for (const program of ['bench/run.ts', 'bench/index.ts', 'src/simulation/command/main.ts'])
     write(program, 'export {};\n');
+  write('src/service/serve.ts', 'export {};\n');
   write('src/simulation/testing.ts', 'export {};\n');
   write('src/definitions/state-machine.ts', 'export {};\n');
   write('src/cli/main.ts', "import { two } from '../runtime/two.js';\nconsole.log(two);\n");

@@ -13,6 +13,7 @@ const EXPORTS = {
   conclave: 'startCluster',
   'conclave/testing': 'simulate',
   'conclave/state-machine': 'defineStateMachine',
+  'conclave/serve': 'serve',
   'conclave/jest': 'testCluster',
   'conclave/node-test': 'testCluster',
   'conclave/uvu': 'testCluster',

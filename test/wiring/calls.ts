@@ -18,7 +18,7 @@ export const PATIENT = { timeoutMs: 120_000 };
 const ATTEMPT_MS = 5_000;
 
 /** These codes promise that the call had no effect. A node may be removed while a read is bound to it. */
-const WITHOUT_EFFECT = ['Timeout', 'NoLeader', 'NotLeader', 'Aborted', 'NodeNotFound'];
+const WITHOUT_EFFECT = ['Timeout', 'NoLeader', 'NotLeader', 'Overloaded', 'Aborted', 'NodeNotFound'];
 
 class HttpError extends Error {
   readonly failure: Failure;

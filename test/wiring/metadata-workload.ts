@@ -88,12 +88,17 @@ export class MetadataWorkload implements Workload {
     const ended = new AbortController();
     try {
       const copy = stateIn(view);
-      const changes = store.watch({ fromIndex: view.index, signal: ended.signal });
+      const watchFrom = (fromIndex: number): AsyncIterable<WatchedChange> =>
+        store.watch({ fromIndex, signal: ended.signal });
+      const changes = watchFrom(view.index);
       await this.#write();
       const { index } = await read((wait) => reader.store().query({ type: 'balance' }, wait));
       await read((wait) => view.waitForIndex(index, wait));
       this.#compare(stateIn(view));
-      const replayed = await outcomeOf(() => replay(changes, copy, stateIn(view)));
+      const replayOf = (watch: typeof changes) => outcomeOf(() => replay(watch, copy, stateIn(view)));
+      let replayed = await replayOf(changes);
+      while ('code' in replayed && replayed.code === 'SlowConsumer')
+        replayed = await replayOf(watchFrom(Number(replayed.details['resumeFrom'])));
       // A node that has started from a snapshot lacks the changes before it.
       if (codeOf(replayed) !== 'Compacted') valueOf(replayed);
     } finally {

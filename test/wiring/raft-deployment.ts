@@ -67,6 +67,11 @@ export class RaftDeployment implements Deployment {
     };
   }
 
+  async withDisturbedCalls(round: () => Promise<void>): Promise<void> {
+    const fault = await this.#cluster.disturbCalls({ rate: 0.1 });
+    await round().finally(() => fault.end());
+  }
+
   async start(options?: ClusterOptions): Promise<void> {
     this.#running = await ServedCluster.start(this.#dataDir, this.#version, options);
     assert.deepEqual(this.#cluster.nodeIds, this.#members);

@@ -16,6 +16,8 @@ export interface Endpoint {
 export type Steps = Readonly<Record<string, () => Promise<void>>>;
 
 export interface Deployment {
+  /** Runs a round while errors are injected into its calls. Only Raft clusters can do that. */
+  withDisturbedCalls?(round: () => Promise<void>): Promise<void>;
   /** They follow the leader. */
   writers(): readonly Endpoint[];
   /** The writers, and each node that runs. */

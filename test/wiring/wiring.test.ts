@@ -55,7 +55,8 @@ async function run(
   try {
     await step('start', () => deployment.start());
     for (const [position, [name, change]] of changes.entries()) {
-      const [calls, round] = rounds[position] as (typeof rounds)[number];
+      const [calls, plain] = rounds[position] as (typeof rounds)[number];
+      const round = (): Promise<void> => deployment.withDisturbedCalls?.(plain) ?? plain();
       if (name in deployment.faults) await step(`${name} during ${calls}`, change, round);
       else {
         await step(name, change);

@@ -12,7 +12,7 @@ import type { LocationRequest } from './location.js';
 import { connect } from '../remote/remote.js';
 import { brokersToRun, runBrokers } from '../up/run-brokers.js';
 import type { Terminal } from '../output/terminal.js';
-import { packageVersion } from '../version.js';
+import { packageVersion } from '../../base/versions/package-version.js';
 
 /** The start timeout. After a crash, brokers read their whole logs before they serve. */
 const START_MS = 600_000;

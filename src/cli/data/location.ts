@@ -11,7 +11,7 @@ import type { Progress } from '../output/progress.js';
 import type { FilledStore } from '../up/provision.js';
 import { connect, segment, type Remote } from '../remote/remote.js';
 import { batchTopics } from './topic-batches.js';
-import { packageVersion } from '../version.js';
+import { packageVersion } from '../../base/versions/package-version.js';
 
 /** A request with this many partitions stays within the size limit, whatever their names are. */
 const PARTITIONS_AT_ONCE = 1_000;

@@ -7,7 +7,7 @@ import type { SendToService, ServiceResponse } from '../../service/direct-calls.
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
 import { demandSameMajor } from '../same-major.js';
-import { packageVersion } from '../version.js';
+import { packageVersion } from '../../base/versions/package-version.js';
 import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
 import type { Launched } from './cluster-pool.js';
 import { asSentence } from '../../base/text/words.js';

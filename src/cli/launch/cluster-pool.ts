@@ -23,7 +23,7 @@ import { wantedTopic } from '../up/up-filling.js';
 import { startServed, type ServedCluster } from '../up/up.js';
 import { GIVEN_VARIABLE, type ClusterRequirements } from './launch-command.js';
 import { asSentence } from '../../base/text/words.js';
-import { packageVersion } from '../version.js';
+import { packageVersion } from '../../base/versions/package-version.js';
 
 /** What a launcher learns about its cluster. */
 export interface Launched {

@@ -197,9 +197,10 @@ function moveLeaderVerb(ask: AskRemote): Command {
     });
 }
 
-function listPath(topic: string | undefined, { reassigning }: ListOptions): string {
+function listPath(topic: string | undefined, { reassigning, underReplicated, offline }: ListOptions): string {
   if (reassigning === true) return '/reassignments';
-  return topic === undefined ? '/partitions' : `/partitions?topic=${encodeURIComponent(topic)}`;
+  if (topic !== undefined) return `/partitions?topic=${encodeURIComponent(topic)}`;
+  return (underReplicated ?? offline) === true ? '/partitions?onlyProblems=true' : '/partitions';
 }
 
 function wanted(topic: string | undefined, options: ListOptions): (partition: PartitionInfo) => boolean {

@@ -5,6 +5,7 @@
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { VerbResult, RemoteFormat } from './verb-result.js';
+import { isToken } from '../../service/access.js';
 import { usageError } from '../errors.js';
 import { secretIn } from '../../base/input/text-input.js';
 import { parseTimeout, withScheme } from '../options.js';
@@ -133,7 +134,7 @@ export function parseToken(given: string): string {
 
 export function parseTokenOf(flag: string, given: string): string {
   const text = secretIn(given);
-  if (/^[\x21-\x7e]*$/.test(text)) return text;
+  if (isToken(text)) return text;
   throw usageError(`${flag} must contain only visible ASCII characters.`);
 }
 

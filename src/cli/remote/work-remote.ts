@@ -11,7 +11,7 @@ import { connect, NotConclave, type Remote } from './remote.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
 import type { RemoteOptions, RemoteRequest } from './verbs.js';
-import { packageVersion } from '../version.js';
+import { packageVersion } from '../../base/versions/package-version.js';
 
 const POLL_INTERVAL_MS = 1_000;
 /** The progress line appears only after this time. */

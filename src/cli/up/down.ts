@@ -10,7 +10,7 @@ import { CommandError, ExitCode, remark, usageError } from '../errors.js';
 import { connect } from '../remote/remote.js';
 import { formatDuration } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
-import { packageVersion } from '../version.js';
+import { packageVersion } from '../../base/versions/package-version.js';
 
 const PROBE_MS = 3_000;
 

@@ -1,8 +1,9 @@
 /** Starts the HTTP service for `up`: its address, its access rules, and the messages about it. */
 import { get } from 'node:http';
-import { createServer, isIP } from 'node:net';
+import { createServer } from 'node:net';
 import { ClusterError } from '../../base/errors/errors.js';
 import { isPortTaken, listen as listenAt } from '../../base/platform/listen.js';
+import { findAccessProblem, type OptionNames } from '../../service/access.js';
 import type { ApplicationOptions, Lending } from '../../service/parts.js';
 import type { Servable } from '../../service/served.js';
 import type { Service } from '../../service/service.js';
@@ -14,6 +15,13 @@ import type { Screen } from '../output/screen.js';
 const DEFAULT_ADDRESS: ListenAddress = { host: '127.0.0.1', port: 7400 };
 /** How long the program on the default port may take to show that it is Conclave. */
 const PROBE_MS = 2_000;
+
+const FLAGS: OptionNames = {
+  host: '--listen',
+  token: '--token',
+  callToken: '--call-token',
+  allowedHosts: '--allow-host',
+};
 
 interface Serving extends ApplicationOptions {
   /** Null: the default address, or any free port if another program has taken it. */
@@ -29,20 +37,19 @@ export function checkServing(options: {
   check?: boolean;
   listen?: ListenAddress;
   token?: string;
+  callToken?: string;
+  allowHost?: string[];
   readOnly?: boolean;
 }): void {
-  const { check = false, listen = DEFAULT_ADDRESS, token, readOnly } = options;
+  const { check = false, listen = DEFAULT_ADDRESS, token, callToken, allowHost, readOnly } = options;
   if (check && (options.listen !== undefined || readOnly === true)) {
     throw usageError('--check does not serve HTTP. Remove --listen and --read-only.');
   }
-  if (token === '') throw usageError('The token is empty.');
-  if (token === undefined && !isLoopback(listen.host)) {
-    throw usageError(`Other machines can reach --listen ${listen.host}, so --token is required.`);
-  }
-}
-
-export function isLoopback(host: string): boolean {
-  return ['localhost', '::1', '[::1]'].includes(host) || (isIP(host) === 4 && host.startsWith('127.'));
+  const problem = findAccessProblem(
+    { host: listen.host, token, callToken, allowedHosts: check ? [] : allowHost },
+    FLAGS,
+  );
+  if (problem !== null) throw usageError(problem);
 }
 
 /** Checks the address before the cluster starts, and throws the same error as `serve`. */

@@ -8,7 +8,7 @@ import { checkAddress, serve } from './serving.js';
 import type { Terminal } from '../output/terminal.js';
 import type { ServingRequest } from './up-command.js';
 import { TimeLimit } from '../time-limit.js';
-import { packageVersion } from '../version.js';
+import { packageVersion } from '../../base/versions/package-version.js';
 import { describeStall, type NamedStall } from '../../cluster/stalled-machine.js';
 import { type Servable } from '../../service/served.js';
 import { stayUp } from './stay-up.js';

@@ -8,7 +8,7 @@ import { coloursFor, type Screen } from '../output/screen.js';
 import { serve } from './serving.js';
 import type { Terminal } from '../output/terminal.js';
 import { UP_DEFAULTS, type ClusterDefaults, type ClusterRequest, type UpRequest } from './up-command.js';
-import { packageVersion } from '../version.js';
+import { packageVersion } from '../../base/versions/package-version.js';
 import type { KafkaRun } from './fill-cluster.js';
 import { noteNewFolder } from './new-state.js';
 import { printState } from './print-cluster.js';

@@ -14,6 +14,7 @@ import type { MetadataStore } from '../../metadata/store/metadata-store.js';
 import { readOptions, type ReadOptions, type Wait } from '../../consensus/client/options.js';
 import { MAX_DELAY_MS, timeoutOption } from '../../consensus/client/start-options.js';
 import { callerDeadline, checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
+import { UNCOUNTED, uncounted } from '../../consensus/client/uncounted.js';
 import { RunningRaftCluster } from '../running-cluster.js';
 import type { KafkaApplication, KafkaHost } from './hosts/kafka-application.js';
 import type { Cluster } from '../cluster.js';
@@ -95,9 +96,8 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     const [ignored] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
     if (ignored !== undefined)
       throw invalid(`store() does not take the option ${ignored}. Pass it to each call instead.`);
-    if (node === undefined) return createMetadataStore(this.#kafka.router);
-    this.node(node);
-    return createMetadataStore(this.#kafka.router, { node });
+    if (node !== undefined) this.node(node);
+    return createMetadataStore(this.#kafka.router, { node, isDisturbable: !(UNCOUNTED in others) });
   }
 
   client(): never {
@@ -257,7 +257,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   async setBaseline(earlier?: Baseline | null): Promise<Baseline | null> {
     return this.#inTurn(async () => {
       this.#host.checkRuns();
-      const baseline = earlier === undefined ? await takeBaseline(this.#host, this.store()) : earlier;
+      const baseline = earlier === undefined ? await takeBaseline(this.#host, this.store(uncounted())) : earlier;
       this.#kafka.isolation.baseline = baseline === null ? null : { handle: baseline, ...contentOf(baseline) };
       return baseline;
     });
@@ -274,7 +274,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   #aged(options: Wait | undefined, what: string): AgedCluster {
     const deadline = callerDeadline(options, this.#reached.timeoutMs, what);
     return {
-      store: this.store(),
+      store: this.#sharedStore(),
       brokers: this.#kafka.brokers,
       clock: REAL_CLOCK,
       deadline,
@@ -283,7 +283,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   }
 
   #sharedStore(): MetadataStore {
-    return (this.#helperStore ??= this.store());
+    return (this.#helperStore ??= this.store(uncounted()));
   }
 
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -304,7 +304,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
 
   async countMessages(topics: readonly string[]): Promise<(number | null)[]> {
     const { countMessages } = await import('./helpers/count-messages.js');
-    return countMessages(this.store(), (partitions) => this.#kafka.brokers.endOffsets(partitions), topics);
+    return countMessages(this.#sharedStore(), (partitions) => this.#kafka.brokers.endOffsets(partitions), topics);
   }
 
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
@@ -321,7 +321,12 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
   }
 
   async resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]> {
-    return (await import('./helpers/reset-offsets.js')).resetOffsets(this.#reached, this.store(), groupId, options);
+    return (await import('./helpers/reset-offsets.js')).resetOffsets(
+      this.#reached,
+      this.#sharedStore(),
+      groupId,
+      options,
+    );
   }
 
   findings(): Finding[] {
@@ -342,7 +347,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     if (brokerId !== undefined) this.broker(brokerId);
     this.#kafka.brokers.advisor.noteFault();
     const { moveCoordinator } = await import('./faults/move-coordinator.js');
-    return moveCoordinator(this.#reached, this.store(), { target, brokerId, brokerIds: this.brokerIds });
+    return moveCoordinator(this.#reached, this.#sharedStore(), { target, brokerId, brokerIds: this.brokerIds });
   }
 
   async moveLeader(topicPartition: unknown, brokerId?: number): Promise<number> {
@@ -350,7 +355,7 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
     if (hasBrokers && brokerId !== undefined) this.broker(brokerId);
     return (await import('./faults/move-leader.js')).moveLeader(
       hasBrokers ? this.#kafka.brokers : null,
-      this.store(),
+      this.#sharedStore(),
       topicPartition,
       brokerId,
     );
@@ -358,18 +363,23 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
 
   async evictMember(groupId: string, member?: string): Promise<string> {
     this.#kafka.brokers.advisor.noteFault();
-    return (await import('./faults/group-faults.js')).evictMember(this.store(), groupId, member);
+    return (await import('./faults/group-faults.js')).evictMember(this.#sharedStore(), groupId, member);
   }
 
   async rebalanceGroup(groupId: string, options?: Wait): Promise<void> {
     this.#kafka.brokers.advisor.noteFault();
-    return (await import('./faults/group-faults.js')).rebalanceGroup(this.#reached, this.store(), groupId, options);
+    return (await import('./faults/group-faults.js')).rebalanceGroup(
+      this.#reached,
+      this.#sharedStore(),
+      groupId,
+      options,
+    );
   }
 
   async expireTransaction(transactionalId: string): Promise<void> {
     return (await import('./faults/expire-transaction.js')).expireTransaction(
       this.#reached,
-      this.store(),
+      this.#sharedStore(),
       transactionalId,
     );
   }
@@ -425,11 +435,16 @@ export class RunningCluster extends RunningRaftCluster implements Cluster {
 
   async consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]> {
     const { brokers } = this.#kafka;
-    return consumerGroups(this.store().groups, (partitions) => brokers.endOffsets(partitions), options);
+    return consumerGroups(this.#sharedStore().groups, (partitions) => brokers.endOffsets(partitions), options);
   }
 
   async rebalances(groupId: string, options?: ReadOptions): Promise<Rebalance[]> {
-    return (await import('./report/rebalances.js')).listRebalances(this.store(), this.#kafka.brokers, groupId, options);
+    return (await import('./report/rebalances.js')).listRebalances(
+      this.#sharedStore(),
+      this.#kafka.brokers,
+      groupId,
+      options,
+    );
   }
 }
 

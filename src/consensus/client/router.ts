@@ -33,6 +33,7 @@ import {
   type LostMajority,
 } from './outcomes.js';
 import { AttachedNode, type NodeAttachment, type Target, NodeEvent } from './attached-node.js';
+import type { ErrorInjector, InjectedError } from './injected-errors.js';
 import { LoadGate, type LoadHost, type Overload } from './load-gate.js';
 import type { CallArguments } from './options.js';
 import { OverloadReport } from './overload-report.js';
@@ -40,7 +41,7 @@ import { Proposals, type Explain, type Trace } from './proposals.js';
 import { Reads } from './reads.js';
 import type { Read, ReadLane, ReadLink } from './reads.js';
 import type { ExtensionHost, RouterExtension } from './router-extension.js';
-import type { EncodedCommand, Write, Writer } from './write.js';
+import type { EncodedCommand, Settlement, Write, Writer } from './write.js';
 import { INDEX_REQUEST } from '../engine.js';
 
 export interface RouterOptions extends Pick<LoadHost, 'maxPendingCalls' | 'roundTripMs'> {
@@ -77,6 +78,8 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   problem: ErrorValue | null = null;
   /** Sentences that a test fixture adds to refusals, by their code. */
   readonly advice = new Map<ErrorCode, (error: ClusterError) => string | undefined>();
+  /** Null until a test disturbs the user's calls. */
+  injector: ErrorInjector | null = null;
   /** The number of writes that were called so far. */
   writeCount = 0;
   /** Whether an envelope with a request id has the time of its call. */
@@ -230,11 +233,27 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     const caller = new Caller(this.options.callSites?.capture(call.calledAtMs), this.options.onWritten, call.isWrapped);
     this.writeCount += 1;
     const refusal = this.#refusal(call, false);
-    if (refusal === null) {
-      this.#proposals.submit(writer, command, call, { form, caller });
-      this.#deadlines.add(call.deadline);
-    } else caller.reject(refusal);
+    const injected = refusal === null ? this.#inject(call, 'write', writer.nodeId === null) : null;
+    if (refusal !== null) caller.reject(refusal);
+    else if (injected === null) this.#submit(writer, command, call, { form, caller });
+    else {
+      const { error, sendWithId: requestId } = injected;
+      this.#proposals.failures.counted(error);
+      if (requestId === undefined) failSoon(caller, error);
+      else this.#submit(writer, command, { ...call, requestId }, { form: () => toClusterError(error), caller });
+    }
     return caller.promise;
+  }
+
+  #submit(writer: Writer, command: EncodedCommand, call: CallArguments, settlement: Settlement): void {
+    this.#proposals.submit(writer, command, call, settlement);
+    this.#deadlines.add(call.deadline);
+  }
+
+  #inject(call: CallArguments, kind: 'write' | 'read', needsLeader: boolean): InjectedError | null {
+    if (this.injector === null) return null;
+    const { method = '', requestId, isCounted = false, isDisturbable = isCounted } = call;
+    return isDisturbable ? this.injector.hitCall({ method, kind, needsLeader, requestId }) : null;
   }
 
   /** `nodeId`: only this node is asked. */
@@ -246,7 +265,9 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
       isWrapped,
     );
     const refusal = this.#refusal(call, local);
-    if (refusal === null) {
+    const injected = refusal === null ? this.#inject(call, 'read', !local) : null;
+    if (injected !== null) failSoon(caller, injected.error);
+    else if (refusal === null) {
       const toController = this.extension.isControllerRequest(request);
       const lane = this.#reads.laneOf({ nodeId, local, toController, isCounted });
       this.#reads.submit(lane, request, { calledAtMs, method, deadline, signal, form, caller });
@@ -442,4 +463,9 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     this.#proposals.nodeEnded(link.id, this.options.crashOf?.(link.id) ?? null);
     this.#reads.linkEnded(link);
   }
+}
+
+/** In a later turn, so that a loop of retries cannot starve the timer that would end the fault. */
+function failSoon(caller: Caller, error: ErrorValue): void {
+  setImmediate(() => caller.fail(error));
 }

@@ -2,7 +2,7 @@
 import type { Fields, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 import { majorOf } from '../../cli/same-major.js';
-import { packageVersion } from '../../cli/version.js';
+import { packageVersion } from '../../base/versions/package-version.js';
 
 const PLAIN = {
   string: 'string',

@@ -473,6 +473,8 @@ type AlterTopicConfigsOptions struct {
 type ListPartitionsOptions struct {
 	// Only those of this topic. Default: all topics.
 	Topic string `json:"topic,omitempty"`
+	// Only those that are offline or under-replicated.
+	OnlyProblems bool `json:"onlyProblems,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }

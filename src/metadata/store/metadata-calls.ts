@@ -18,7 +18,13 @@ import { listExpected, withCondition } from './conditions.js';
 import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';
 import { METHOD_FORMS } from './method-forms.js';
 import type { MetadataView } from './metadata-view.js';
-import { readCallArguments, readFlag, readWatchOptions, unreadable } from '../../consensus/client/options.js';
+import {
+  readCallArguments,
+  readFlag,
+  readWatchOptions,
+  unreadable,
+  type CallArguments,
+} from '../../consensus/client/options.js';
 import { outcomeUnknown, stopped } from '../../consensus/client/outcomes.js';
 import { pick, plainCopy } from './arguments.js';
 import { OPERATION, OPERATIONS, QUERIES, type Shape } from './known-arguments.js';
@@ -95,6 +101,12 @@ interface Method {
   readonly more?: readonly string[];
 }
 
+export interface CallsOptions {
+  readonly encoding?: Encoding;
+  /** Whether these are a user's calls, which `disturbCalls()` may hit. */
+  readonly isDisturbable?: boolean;
+}
+
 const CONDITION_OPTIONS = ['expect'];
 
 export class MetadataCalls {
@@ -104,9 +116,12 @@ export class MetadataCalls {
   readonly #views: StoreViews;
   readonly #writeForms: Forms<Write>;
   readonly #readForms: Forms<Read>;
+  readonly #isDisturbable: boolean;
   #closed = false;
 
-  constructor(router: MetadataRouter, nodeId: number | null, encoding: Encoding = router.extension.encoding) {
+  constructor(router: MetadataRouter, nodeId: number | null, options: CallsOptions = {}) {
+    const { encoding = router.extension.encoding, isDisturbable = false } = options;
+    this.#isDisturbable = isDisturbable;
     this.#router = router;
     this.#encoding = encoding;
     this.#writer = { nodeId, session: null };
@@ -180,14 +195,16 @@ export class MetadataCalls {
       const plainData = plainCopy(data(), OPERATIONS[type]);
       const command = encodeOperation({ type, data: plainData }, this.#encoding);
       if (this.#closed) throw stopped();
-      return this.#router.propose(this.#writer, command, call, this.#writeForms.valueAlone).then((written) => {
-        const { query, failed } = sequel(plainData as never, written as never);
-        return this.#router
-          .read(this.#writer.nodeId, query, { ...call, local: false }, this.#readForms.valueAlone)
-          .catch((error: unknown) => {
-            throw error instanceof ClusterError ? failed(error) : error;
-          });
-      }) as Promise<Value>;
+      return this.#router
+        .propose(this.#writer, command, this.#marked(call), this.#writeForms.valueAlone)
+        .then((written) => {
+          const { query, failed } = sequel(plainData as never, written as never);
+          return this.#router
+            .read(this.#writer.nodeId, query, { ...call, local: false }, this.#readForms.valueAlone)
+            .catch((error: unknown) => {
+              throw error instanceof ClusterError ? failed(error) : error;
+            });
+        }) as Promise<Value>;
     } catch (thrown) {
       return refuse(thrown, METHOD_FORMS[type]);
     }
@@ -207,7 +224,15 @@ export class MetadataCalls {
   watch(options: unknown): Watch {
     const { fromIndex, signal } = readWatchOptions(options);
     if (this.#closed) throw stopped();
-    return this.#router.extension.watches.open({ store: this, nodeId: this.#writer.nodeId, fromIndex, signal });
+    const injectError = (lastIndex: number): ClusterError | null =>
+      this.#isDisturbable ? (this.#router.injector?.hitWatch(lastIndex) ?? null) : null;
+    return this.#router.extension.watches.open({
+      store: this,
+      nodeId: this.#writer.nodeId,
+      fromIndex,
+      signal,
+      injectError,
+    });
   }
 
   view(options: unknown): Promise<MetadataView> {
@@ -245,6 +270,11 @@ export class MetadataCalls {
     return this.#ask(validate, options, method);
   }
 
+  /** The read that follows a write stays unmarked, since its error would deny the write's effect. */
+  #marked(call: CallArguments): CallArguments {
+    return this.#isDisturbable && this.#router.injector !== null ? { ...call, isDisturbable: true } : call;
+  }
+
   #forms<Asked extends Call>(holding: Holding<Asked>): Forms<Asked> {
     const form = (valueOf: ValueOf): ResultForm<Asked> => {
       return (index, result, call) => {
@@ -273,7 +303,7 @@ export class MetadataCalls {
         fixed === undefined
           ? usualForm
           : (index, result, write) => usualForm(index, blameFixedField(result as OperationResult, fixed), write);
-      return this.#router.propose(this.#writer, command, call, checkedForm) as Promise<Value>;
+      return this.#router.propose(this.#writer, command, this.#marked(call), checkedForm) as Promise<Value>;
     } catch (thrown) {
       return refuse(thrown, usage);
     }
@@ -284,7 +314,12 @@ export class MetadataCalls {
       const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
       const request = plainQuery(query());
       if (this.#closed) throw stopped();
-      return this.#router.read(this.#writer.nodeId, request, call, this.#readForms[form]) as Promise<Value>;
+      return this.#router.read(
+        this.#writer.nodeId,
+        request,
+        this.#marked(call),
+        this.#readForms[form],
+      ) as Promise<Value>;
     } catch (thrown) {
       return refuse(thrown, usage);
     }

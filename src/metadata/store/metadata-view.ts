@@ -7,8 +7,11 @@ import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
 import type { CallLimits, Interruption } from '../../consensus/client/call.js';
 import { readCallArguments, readLogIndex, unreadable } from '../../consensus/client/options.js';
 import type { Wait } from '../../consensus/client/options.js';
+import { callerDeadline, checkDeadline, timeoutMessage } from '../../consensus/client/waiting.js';
 import type { MetadataRouter } from './metadata-router.js';
 import type { ViewFeed } from './view-feed.js';
+
+type Truthy<Value> = Exclude<Value, false | 0 | '' | null | undefined>;
 
 /**
  * A local copy of the metadata, never older than any result that its store has returned. Reads are synchronous and send
@@ -32,6 +35,11 @@ export interface MetadataView extends Disposable {
   listPartitions(topic: string): readonly Readonly<PartitionInfo>[];
   /** Resolves once the view has reached `index`. Rejects with `Timeout`, `NoLeader`, `Aborted` or `Stopped`. */
   waitForIndex(index: number, o?: Wait): Promise<void>;
+  /**
+   * Calls `condition` now and after each change, and resolves with its first truthy value. Rejects with `Timeout`,
+   * `Aborted`, `Stopped`, or the error of `condition`.
+   */
+  waitFor<Value>(condition: (view: MetadataView) => Value, o?: Wait): Promise<Truthy<Awaited<Value>>>;
   /** May be called more than once. */
   close(): void;
 }
@@ -105,6 +113,22 @@ export class OpenView implements MetadataView {
       throw unreadable(thrown);
     }
     await this.reach(index, options);
+  }
+
+  async waitFor<Value>(condition: (view: MetadataView) => Value, o?: Wait): Promise<Truthy<Awaited<Value>>> {
+    if (typeof condition !== 'function') throw invalid('waitFor() takes a function, such as () => view.getBroker(1).');
+    const { router } = this.#options;
+    const deadline = callerDeadline(o, router.options.proposalTimeoutMs, "the view's condition to hold");
+    const errorOf = (cause: Interruption): ClusterError =>
+      cause === 'Timeout' ? new ClusterError(cause, timeoutMessage(deadline)) : router.neverSent(cause);
+    const limits = { waiter: this, deadline: deadline.at, signal: deadline.signal ?? undefined, errorOf };
+    for (;;) {
+      const { index } = this;
+      const value = await condition(this);
+      if (value) return value as Truthy<Awaited<Value>>;
+      checkDeadline(deadline);
+      await this.feed.waitForIndex({ ...limits, index: index + 1 });
+    }
   }
 
   reach(index: number, { deadline, signal }: CallLimits): Promise<void> {

@@ -24,11 +24,10 @@ import type {
 import type { AlterIsr } from '../operations.js';
 import type { WatchedChange } from '../watching/posted-changes.js';
 import type { ConditionalOptions } from './conditions.js';
-import type { Encoding } from './encode-operation.js';
 import type { GroupApi } from './group-calls.js';
 import { GroupCalls } from './group-calls.js';
 import type { TopicResult } from './metadata-calls.js';
-import { MetadataCalls } from './metadata-calls.js';
+import { MetadataCalls, type CallsOptions } from './metadata-calls.js';
 import type { MetadataStore } from './metadata-store.js';
 import type { MetadataView } from './metadata-view.js';
 import type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from '../../consensus/client/options.js';
@@ -40,23 +39,26 @@ import type { MetadataRouter } from './metadata-router.js';
  * `node`: only this node is asked. Writes reject with `NotLeader` unless it leads, and with `OutcomeUnknown` if it ends
  * before it answers.
  */
-export function createMetadataStore(router: MetadataRouter, options: { readonly node?: number } = {}): MetadataStore {
-  return new RoutedStore(router, options.node ?? null);
+export function createMetadataStore(
+  router: MetadataRouter,
+  options: CallsOptions & { readonly node?: number | undefined } = {},
+): MetadataStore {
+  return new RoutedStore(router, options.node ?? null, options);
 }
 
 /**
  * For the host's own operations. The log refuses a malformed one, so a start need not load the code that applies them.
  */
 export function createHostStore(router: MetadataRouter): MetadataStore {
-  return new RoutedStore(router, null, { ...router.extension.encoding, refuseMalformed: null });
+  return new RoutedStore(router, null, { encoding: { ...router.extension.encoding, refuseMalformed: null } });
 }
 
 export class RoutedStore implements MetadataStore {
   readonly groups: GroupApi;
   readonly #calls: MetadataCalls;
 
-  constructor(router: MetadataRouter, nodeId: number | null, encoding?: Encoding) {
-    this.#calls = new MetadataCalls(router, nodeId, encoding);
+  constructor(router: MetadataRouter, nodeId: number | null, options?: CallsOptions) {
+    this.#calls = new MetadataCalls(router, nodeId, options);
     this.groups = new GroupCalls(this.#calls);
   }
 

@@ -25,6 +25,8 @@ export class Watch implements AsyncIterableIterator<WatchedChange, undefined>, F
   readonly store: object;
   readonly nodeId: number | null;
   readonly signal: AbortSignal | undefined;
+  /** Returns the error that a test has put in place of the next change, if any. */
+  readonly injectError: (lastIndex: number) => ClusterError | null;
   /** The next change to read in its feed. */
   sequence = 0;
   /** Everything up to this index was delivered, or not requested. */
@@ -36,7 +38,11 @@ export class Watch implements AsyncIterableIterator<WatchedChange, undefined>, F
   #ended = false;
   #error: ClusterError | null = null;
 
-  constructor(owner: WatchOwner, { store, nodeId, signal }: Pick<Watch, 'store' | 'nodeId' | 'signal'>) {
+  constructor(
+    owner: WatchOwner,
+    { store, nodeId, signal, injectError }: Pick<Watch, 'store' | 'nodeId' | 'signal' | 'injectError'>,
+  ) {
+    this.injectError = injectError;
     this.#owner = owner;
     this.store = store;
     this.nodeId = nodeId;
@@ -128,6 +134,11 @@ export class Watch implements AsyncIterableIterator<WatchedChange, undefined>, F
     for (let change = feed.ring.get(this.sequence); change !== undefined; change = feed.ring.get(this.sequence)) {
       this.sequence += 1;
       if (change.index <= this.lastIndex) continue;
+      const injected = this.#ended ? null : this.injectError(this.lastIndex);
+      if (injected !== null) {
+        this.end(injected);
+        return null;
+      }
       this.lastIndex = change.index;
       return change;
     }

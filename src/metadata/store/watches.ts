@@ -27,6 +27,7 @@ export interface OpenWatchOptions {
   /** Undefined: begin now. */
   readonly fromIndex: number | undefined;
   readonly signal: AbortSignal | undefined;
+  readonly injectError: Watch['injectError'];
 }
 
 export class Watches implements WatchOwner {
@@ -42,10 +43,10 @@ export class Watches implements WatchOwner {
   }
 
   /** Throws `Stopped`, and `NoLeader` if a majority is lost for good. */
-  open({ store, nodeId, fromIndex, signal }: OpenWatchOptions): Watch {
+  open({ store, nodeId, fromIndex, signal, injectError }: OpenWatchOptions): Watch {
     if (this.#stopped) throw stopped();
     this.#host.checkNotLost();
-    const watch = new Watch(this, { store, nodeId, signal });
+    const watch = new Watch(this, { store, nodeId, signal, injectError });
     if (signal?.aborted === true) {
       watch.end(null);
       return watch;

@@ -2,6 +2,7 @@
  * How launchers change the baseline of a served cluster. A set-up adds its changes, and a scope around a class, a
  * module or a fixture reverts them when it ends.
  */
+import { uncounted } from '../../consensus/client/uncounted.js';
 import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
 import { contentOf, makeBaseline } from '../../cluster/kafka/isolation/baseline.js';
 import { clusterInternals } from '../../cluster/internals.js';
@@ -60,7 +61,7 @@ class Baselines {
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
     this.#nodeIds = cluster.nodeIds;
-    this.#store = cluster.store();
+    this.#store = cluster.store(uncounted());
     this.messages = new SetUpMessages(cluster);
     this.faults = new SetUpFaults(cluster);
   }

@@ -2,6 +2,8 @@
 import {
   ClusterError,
   effectiveSettingsOf,
+  type BrowsedTopic,
+  type BrowsePage,
   type ConfigChange,
   type MetadataStore,
   type NewPartition,
@@ -11,11 +13,12 @@ import {
   type Wait,
 } from '../../index.js';
 import { isObject } from '../../base/input/objects.js';
-import { waitOf } from '../requests/body.js';
+import { readFlag, waitOf } from '../requests/body.js';
 import { errorBody, invalid } from '../requests/error-response.js';
 import { withSettings, type ServedSetting, type ServedTopic } from '../results/served-topics.js';
 import type { Parts } from '../parts.js';
 import type { RouteTable } from '../requests/route-table.js';
+import { MAX_ROWS } from './browse-routes.js';
 
 export function addMetadataRoutes(app: RouteTable, { store }: Parts): void {
   app.get('/v1/metadata', (context) => context.longJson(() => store.metadata(waitOf(context))));
@@ -100,7 +103,12 @@ export function addPartitionRoutes(app: RouteTable, { store }: Parts): void {
   app.get('/v1/partitions', (context) => {
     const topic = context.req.query('topic');
     const wait = waitOf(context);
-    return context.longJson(() => (topic === undefined ? listAll(store, wait) : listOf(store, topic, wait)));
+    if (readFlag(context, 'onlyProblems') !== true)
+      return context.longJson(() => (topic === undefined ? listAll(store, wait) : listOf(store, topic, wait)));
+    return context.longJson(async () => {
+      const partitions = await (topic === undefined ? listSuspects(store, wait) : listOf(store, topic, wait));
+      return partitions.filter(hasProblem);
+    });
   });
   app.post('/v1/partitions', async (context) => {
     const { partitions } = context.var.body;
@@ -121,6 +129,18 @@ async function listOf(store: MetadataStore, topic: string, wait: Wait): Promise<
   const [info, partitions] = await Promise.all([store.getTopic(topic, wait), store.listPartitions(topic, wait)]);
   if (info === undefined) throw topicNotFound(topic);
   return partitions;
+}
+
+function hasProblem({ leader, isr, replicas, addingReplicas = [] }: PartitionInfo): boolean {
+  return leader === 0 || isr.length < replicas.length - addingReplicas.length;
+}
+
+/** Includes the partitions of every topic with a problem. Further pages could skip a topic, while others recover. */
+async function listSuspects(store: MetadataStore, wait: Wait): Promise<PartitionInfo[]> {
+  const { value } = await store.query({ type: 'browse', of: 'topics', onlyProblems: true, limit: MAX_ROWS }, wait);
+  const { rows, total } = value as BrowsePage<BrowsedTopic>;
+  if (rows.length < total) return listAll(store, wait);
+  return (await Promise.all(rows.map(({ name }) => store.listPartitions(name, wait)))).flat();
 }
 
 /** Sorted by topic, and then by number. */

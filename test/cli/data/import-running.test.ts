@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packageVersion } from '../../../src/cli/version.js';
+import { packageVersion } from '../../../src/base/versions/package-version.js';
 import { readKcatMetadata, startCluster, type Cluster } from '../../../src/index.js';
 import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';

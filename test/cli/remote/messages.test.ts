@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { formatMessage, parseOutputFormat, type OutputFormat } from '../../../src/cli/remote/message-formats.js';
-import { packageVersion } from '../../../src/cli/version.js';
+import { packageVersion } from '../../../src/base/versions/package-version.js';
 import type { Cluster } from '../../../src/index.js';
 import { startTestCluster } from '../../support/clusters.js';
 import { startService, type Service } from '../../../src/service/service.js';

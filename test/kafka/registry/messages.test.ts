@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packageVersion } from '../../../src/cli/version.js';
+import { packageVersion } from '../../../src/base/versions/package-version.js';
 import { connectKafka, type Cluster } from '../../../src/index.js';
 import type { ServedMessage } from '../../../src/service/results/served-messages.js';
 import { startTestCluster, withCluster } from '../../support/clusters.js';

@@ -2,7 +2,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packageVersion } from '../../../src/cli/version.js';
+import { packageVersion } from '../../../src/base/versions/package-version.js';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { printed } from '../../support/cli/command.js';

@@ -169,6 +169,8 @@ test('partitions of one topic, or of all in order; elections; reassignments', as
   const partitions = [{ topic: 'placed', partition: 0, replicas: [3, 1], isr: [1], leader: 1 }];
   const [placed] = (await expectStatus(201, 'POST /v1/partitions', { partitions })).body as { isr: number[] }[];
   assert.equal(placed?.isr, [1]);
+  assert.equal(await get('/v1/partitions?onlyProblems=true'), [placed]);
+  assert.equal(await get('/v1/partitions?onlyProblems=true&topic=orders'), []);
   await expectError(409, 'PartitionExists', 'POST /v1/partitions', { partitions });
   await expectStatus(204, 'DELETE /v1/topics/placed');
 

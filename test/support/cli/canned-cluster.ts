@@ -172,6 +172,7 @@ export const cannedAnswers: Readonly<Record<string, unknown>> = {
   'PATCH /topics/audit/configs': topics[0],
   'POST /topics/orders/partitions': [partition(1)],
   'GET /partitions': partitions,
+  'GET /partitions?onlyProblems=true': partitions,
   'GET /partitions?topic=orders': partitions,
   'GET /reassignments': [partition(0, { addingReplicas: [4], removingReplicas: [2] })],
   'POST /reassignments': [partition(0, { replicas: [4, 1, 3, 2], addingReplicas: [4], removingReplicas: [2] })],

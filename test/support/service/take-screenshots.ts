@@ -10,7 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Kafka, logLevel, Partitioners, type Consumer } from 'kafkajs';
 import type { Browser, Page } from 'playwright-core';
-import { packageVersion } from '../../../src/cli/version.js';
+import { packageVersion } from '../../../src/base/versions/package-version.js';
 import { must } from '../../../src/base/errors/assert.js';
 import { startCluster, type Cluster, type DrillReport } from '../../../src/index.js';
 import bank from '../machines/bank-machine.js';

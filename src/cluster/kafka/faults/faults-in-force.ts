@@ -1,4 +1,6 @@
 /** Lists the active faults, for the live page, the CLI and test reports. */
+import { describeCallFault } from '../../faults/call-fault-text.js';
+import type { DisturbedCalls } from '../../faults/disturbed-calls.js';
 import { faultPhrase } from '../../faults/link-fault-text.js';
 import type { Cluster } from '../../cluster.js';
 import type { BrokerLinkHandle, BrokerLinkStatus, BrokerMetrics } from '../cluster.js';
@@ -31,6 +33,7 @@ export function listFaults(cluster: Cluster, status: ClusterStatus, metrics: Clu
 export function faultsBesideHealth(cluster: Cluster, status: ClusterStatus): FaultInForce[] {
   const links = linksOf(cluster).map((link) => link.status());
   return [
+    ...cluster.callDisturbances().map(ofCalls),
     ...cluster.disturbances().map(ofRequests),
     ...cluster.registryDisturbances().map(ofRegistry),
     ...links.filter(({ ends }) => ends.every((id) => isMember(status, id))).flatMap(ofBrokerLink),
@@ -112,6 +115,10 @@ function ofRequests({ id, fault, left, hits }: DisturbedRequests): FaultInForce 
     remedy: 'end',
     hits,
   };
+}
+
+function ofCalls(fault: DisturbedCalls): FaultInForce {
+  return { text: describeCallFault(fault), path: `/v1/call-disturbances/${fault.id}`, remedy: 'end', hits: fault.hits };
 }
 
 function ofRegistry({ id, fault, left, hits }: DisturbedRegistry): FaultInForce {

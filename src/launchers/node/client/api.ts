@@ -443,6 +443,8 @@ export interface AlterTopicConfigsOptions {
 export interface ListPartitionsOptions {
   /** Only those of this topic. Default: all topics. */
   topic?: string;
+  /** Only those that are offline or under-replicated. */
+  onlyProblems?: boolean;
   /** How long the call may wait. */
   timeoutMs?: number;
   /** Ends the call with the error Aborted. */

@@ -474,6 +474,8 @@ class AlterTopicConfigsOptions(TypedDict, total=False):
 class ListPartitionsOptions(TypedDict, total=False):
     topic: str
     """Only those of this topic. Default: all topics."""
+    only_problems: bool
+    """Only those that are offline or under-replicated."""
     timeout_ms: int
     """How long the call may wait."""
 

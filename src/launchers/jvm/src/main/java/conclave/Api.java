@@ -278,6 +278,8 @@ public final class Api {
   public static final class ListPartitionsOptions extends Options {
     /** Only those of this topic. Default: all topics. */
     public ListPartitionsOptions topic(String value) { set("topic", value); return this; }
+    /** Only those that are offline or under-replicated. */
+    public ListPartitionsOptions onlyProblems(boolean value) { set("onlyProblems", value); return this; }
     /** How long the call may wait. */
     public ListPartitionsOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }

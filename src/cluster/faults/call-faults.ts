@@ -1,0 +1,86 @@
+/** Checks the options of `disturbCalls()` against the calls that a cluster has. Pure. */
+import { invalid } from '../../base/errors/errors.js';
+import { refuseUnknown, unknownName } from '../../base/input/known-names.js';
+import { isObject } from '../../base/input/objects.js';
+import { versionsOf } from '../../definitions/calls/methods.js';
+import type { StateMachineDefinition } from '../../definitions/definition.js';
+import { OPERATIONS } from '../../metadata/store/known-arguments.js';
+import { METHOD_FORMS } from '../../metadata/store/method-forms.js';
+import type { CallError, CallFault } from './disturbed-calls.js';
+
+export type CallKind = 'write' | 'read' | 'watch';
+
+/** A name may have two kinds, as a group's heartbeat, which reads and then may write. */
+export type KnownCalls = readonly (readonly [name: string, kind: CallKind])[];
+
+export const ERRORS_OF: Readonly<Record<CallKind, readonly CallError[]>> = {
+  write: ['Timeout', 'NoLeader', 'Overloaded', 'OutcomeUnknown'],
+  read: ['Timeout', 'NoLeader', 'Overloaded'],
+  watch: ['SlowConsumer'],
+};
+
+const ERRORS: readonly string[] = [...ERRORS_OF.write, ...ERRORS_OF.watch];
+const WITH_BYTES: KnownCalls = [
+  ['propose', 'write'],
+  ['query', 'read'],
+];
+
+export function callsOfStore(): KnownCalls {
+  const methods = Object.entries(METHOD_FORMS).map(
+    ([type, form]) => [form.replace(/\(.*/, ''), type in OPERATIONS ? 'write' : 'read'] as const,
+  );
+  return [...methods, ...WITH_BYTES, ['watch', 'watch']];
+}
+
+/** `definition`: null for a state machine with bytes. */
+export function callsOfMachine(definition: StateMachineDefinition | null): KnownCalls {
+  const methods = (definition === null ? [] : versionsOf(definition)).flatMap(({ commands, queries }) => [
+    ...Object.keys(commands).map((name) => [name, 'write'] as const),
+    ...Object.keys(queries).map((name) => [name, 'read'] as const),
+  ]);
+  return [...methods, ...WITH_BYTES];
+}
+
+/** Returns a copy. Throws `InvalidArgument`. */
+export function checkCallFault(given: unknown, known: KnownCalls): CallFault {
+  if (!isObject(given)) throw invalid("disturbCalls() takes an object, such as { error: 'Timeout' }.");
+  refuseUnknown(given, ['calls', 'error', 'afterEffect', 'count', 'rate'], 'option');
+  const fault: CallFault = { ...given };
+  checkAmounts(fault);
+  checkError(fault);
+  checkCalls(fault, known);
+  return Object.freeze(Array.isArray(fault.calls) ? { ...fault, calls: [fault.calls].flat() } : fault);
+}
+
+function checkAmounts({ count = 1, rate = 1 }: CallFault): void {
+  if (!(Number.isInteger(count) && count > 0) && count !== Number.POSITIVE_INFINITY)
+    throw invalid(`count must be an integer from 1, or Infinity, but got ${String(count)}.`);
+  if (typeof rate !== 'number' || !(rate > 0 && rate <= 1))
+    throw invalid(`rate must be a share above 0 and up to 1, such as 0.1, but got ${String(rate)}.`);
+}
+
+function checkError({ error = 'OutcomeUnknown', afterEffect = false }: CallFault): void {
+  if (typeof error !== 'string') throw invalid(`error must be one of these codes: ${ERRORS.join(', ')}.`);
+  if (!ERRORS.includes(error)) throw invalid(unknownName(error, ERRORS, 'error'));
+  if (typeof afterEffect !== 'boolean') throw invalid('afterEffect must be true or false.');
+  if (afterEffect && error !== 'OutcomeUnknown')
+    throw invalid(`${error} promises that the call has had no effect. With afterEffect, use OutcomeUnknown.`);
+}
+
+function checkCalls(
+  { calls, afterEffect, error = afterEffect === true ? 'OutcomeUnknown' : undefined }: CallFault,
+  known: KnownCalls,
+): void {
+  const fitting = known.filter(([, kind]) => error === undefined || ERRORS_OF[kind].includes(error));
+  if (fitting.length === 0) throw invalid(`Only the store's watch() gives ${error}, and this cluster has no store.`);
+  if (calls === undefined) return;
+  const names: unknown[] = [calls].flat();
+  if (names.length === 0 || !names.every((name) => typeof name === 'string'))
+    throw invalid('calls must list at least one name of a method. To hit all calls, leave it out.');
+  for (const name of names) {
+    const kind = known.find(([other]) => other === name)?.[1];
+    if (kind === undefined) throw invalid(unknownName(name, [...new Set(known.map(([other]) => other))], 'call'));
+    if (!fitting.some(([other]) => other === name))
+      throw invalid(`${name}() cannot fail with ${error}. Its errors are: ${ERRORS_OF[kind].join(', ')}.`);
+  }
+}

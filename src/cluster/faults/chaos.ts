@@ -1,0 +1,138 @@
+/** Causes the faults of `chaos-plan.ts`, one at a time, through the cluster's public methods. */
+import { createRandom } from '../../base/random/random.js';
+import { clearTimeout, Date, setTimeout } from '../../base/time/real-time.js';
+import type { Wait } from '../../consensus/client/options.js';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
+import type { NodeHandle, RaftCluster } from '../cluster.js';
+import { drawStep, type PlannedStep } from './chaos-plan.js';
+import type { Chaos, ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls } from './disturbed-calls.js';
+import type { LinkFaults } from './link-faults.js';
+
+interface Surroundings {
+  readonly cluster: RaftCluster;
+  readonly electionTimeoutMs: number;
+  readonly hasStopped: () => boolean;
+  /** The fault of calls, which ends with the chaos. */
+  readonly calls: DisturbedCalls | null;
+}
+
+export class RunningChaos implements Chaos {
+  readonly seed: number;
+  readonly faults: readonly ChaosFault[];
+  readonly history: ChaosStep[] = [];
+  readonly #surroundings: Surroundings;
+  readonly #ending = new AbortController();
+  /** Resolves once the last fault is undone, with the error that has ended the faults early, if any. */
+  readonly #finished: Promise<{ readonly error: unknown } | null>;
+
+  constructor({ seed, faults }: Required<ChaosOptions>, surroundings: Surroundings) {
+    this.seed = seed;
+    this.faults = faults;
+    this.#surroundings = surroundings;
+    this.#finished = this.#run().then(
+      () => null,
+      (error: unknown) => ({ error }),
+    );
+    void surroundings.cluster.ended.then(() => this.end());
+  }
+
+  get hasEnded(): boolean {
+    return this.#ending.signal.aborted;
+  }
+
+  /** Undoes the faults, without waiting for a healthy cluster. Never rejects. */
+  async end(): Promise<void> {
+    this.#ending.abort();
+    this.#surroundings.calls?.end();
+    await this.#finished;
+  }
+
+  async stop(options?: Wait): Promise<void> {
+    await this.end();
+    const failure = await this.#finished;
+    if (this.#surroundings.hasStopped()) return;
+    if (failure !== null) throw failure.error;
+    await this.#surroundings.cluster.waitForHealthy(options);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  async #run(): Promise<void> {
+    const { cluster } = this.#surroundings;
+    const faults = this.faults.filter((fault) => fault !== 'calls');
+    const random = createRandom(this.seed);
+    while (faults.length > 0) {
+      // In memory, a killed node loses its log. Only a healthy cluster has every acknowledged write on all nodes again.
+      const status = await cluster
+        .waitForHealthy({ timeoutMs: MAX_DELAY_MS, signal: this.#ending.signal })
+        .catch((error: unknown) => {
+          if (this.hasEnded) return null;
+          throw error;
+        });
+      const leader = status?.leader ?? null;
+      if (this.hasEnded || leader === null) return;
+      const step = drawStep(random, faults, { leader, followers: cluster.nodeIds.filter((id) => id !== leader) });
+      if (step.nodes.length > 0) await this.#cause(step);
+      await this.#sleep(1);
+    }
+  }
+
+  async #cause({ fault, nodes, electionTimeouts }: PlannedStep): Promise<void> {
+    this.history.push({ at: Date.now(), fault, nodes });
+    const undo = await (fault === 'kill' || fault === 'pause'
+      ? this.#strikeNodes(fault, nodes)
+      : this.#strikeLinks(fault, nodes));
+    await this.#sleep(electionTimeouts);
+    await undo();
+  }
+
+  /** The test may have restarted or removed a node meanwhile. */
+  async #strikeNodes(fault: 'kill' | 'pause', ids: readonly number[]): Promise<() => Promise<unknown>> {
+    const { cluster } = this.#surroundings;
+    await Promise.all(ids.map((id) => cluster.node(id)[fault]()));
+    const revive = async (node: NodeHandle): Promise<void> => {
+      const { stopReason, paused } = await node.status();
+      if (fault === 'kill' && stopReason === 'killed') await node.restart();
+      if (fault === 'pause' && paused) await node.resume();
+    };
+    return () => Promise.all(ids.filter((id) => cluster.nodeIds.includes(id)).map((id) => revive(cluster.node(id))));
+  }
+
+  /** Afterwards the links get back the faults that the test has set. */
+  async #strikeLinks(fault: 'partition' | 'delay', ids: readonly number[]): Promise<() => Promise<unknown>> {
+    const { cluster, electionTimeoutMs } = this.#surroundings;
+    const { links: all } = await cluster.metrics({ metadata: false });
+    const links = all.filter(({ ends: [a, b] }) => ids.includes(a) !== ids.includes(b));
+    if (fault === 'partition') await cluster.partition([ids, cluster.nodeIds.filter((id) => !ids.includes(id))]);
+    else
+      await Promise.all(
+        links.map(({ ends }) =>
+          cluster.link(...ends).setFaults({ delayMs: [electionTimeoutMs / 4, electionTimeoutMs] }),
+        ),
+      );
+    const restore = async ({ ends, directions }: (typeof links)[number]): Promise<void> => {
+      if (!ends.every((id) => cluster.nodeIds.includes(id))) return;
+      await cluster.link(...ends).heal();
+      for (const { from, faults } of directions)
+        if (Object.keys(faults).length > 0) await cluster.link(...ends).setFaults(faults as LinkFaults, { from });
+    };
+    return () => Promise.all(links.map(restore));
+  }
+
+  /** Resolves early when the chaos ends. */
+  #sleep(electionTimeouts: number): Promise<void> {
+    const { signal } = this.#ending;
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        clearTimeout(timer);
+        signal.removeEventListener('abort', wake);
+        resolve();
+      };
+      const timer = setTimeout(wake, electionTimeouts * this.#surroundings.electionTimeoutMs).unref();
+      signal.addEventListener('abort', wake);
+      if (signal.aborted) wake();
+    });
+  }
+}

@@ -1,0 +1,57 @@
+/** The public types of `disturbCalls()` and `chaos()`. */
+import type { Wait } from '../../consensus/client/options.js';
+
+export type CallError = 'Timeout' | 'NoLeader' | 'Overloaded' | 'OutcomeUnknown' | 'SlowConsumer';
+
+export interface CallFault {
+  /** Names of methods, such as `createTopic`, `groups.join`, `watch` or a command of your definition. Default: all. */
+  calls?: string | readonly string[];
+  /**
+   * Only calls that can really give this error are hit: writes by `OutcomeUnknown`, and the store's `watch` by
+   * `SlowConsumer`. Default: each hit draws one, from the cluster's `seed`.
+   */
+  error?: CallError;
+  /** True: the write is applied, and then rejects with `OutcomeUnknown`. False: nothing is sent. Default: drawn. */
+  afterEffect?: boolean;
+  /** How many calls to hit. Default: 1, or `Infinity` with `rate`. */
+  count?: number;
+  /** The share of the calls to hit, above 0 and up to 1. Default: 1. */
+  rate?: number;
+}
+
+export interface DisturbedCalls {
+  readonly id: number;
+  /** The options with which the fault was created. */
+  readonly fault: Readonly<CallFault>;
+  /** How many calls it may still hit. */
+  readonly left: number;
+  /** How many calls it has hit. */
+  readonly hits: number;
+  end(): void;
+}
+
+export type ChaosFault = 'kill' | 'pause' | 'partition' | 'delay' | 'calls';
+
+export interface ChaosOptions {
+  /** One seed gives one order of faults. Default: the cluster's `seed`. */
+  seed?: number;
+  /** Default: all. */
+  faults?: readonly ChaosFault[];
+}
+
+/** One fault of nodes or links. */
+export interface ChaosStep {
+  /** Unix ms. */
+  readonly at: number;
+  readonly fault: Exclude<ChaosFault, 'calls'>;
+  readonly nodes: readonly number[];
+}
+
+export interface Chaos extends AsyncDisposable {
+  readonly seed: number;
+  readonly faults: readonly ChaosFault[];
+  /** The faults of nodes and links so far, the oldest first. */
+  readonly history: readonly ChaosStep[];
+  /** Ends the faults, and waits until the cluster is healthy. May be called more than once. */
+  stop(options?: Wait): Promise<void>;
+}

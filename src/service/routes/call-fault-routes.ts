@@ -1,0 +1,15 @@
+/** The route with which the console ends a fault of calls that the served cluster's program has begun. */
+import type { CommonParts } from '../parts.js';
+import { readInteger } from '../requests/body.js';
+import type { RouteTable } from '../requests/route-table.js';
+
+export function addCallFaultRoutes(app: RouteTable, { served: { cluster } }: CommonParts): void {
+  app.delete('/v1/call-disturbances/:id', (context) => {
+    const id = readInteger(context.req.param('id'), 'The disturbance id');
+    cluster
+      ?.callDisturbances()
+      .find((fault) => fault.id === id)
+      ?.end();
+    return context.noContent();
+  });
+}

@@ -1,0 +1,11 @@
+/** The rows for the faults of a user's calls, and for chaos. */
+import type { Cluster } from '../../src/index.js';
+import { PLAIN, shownBy, type MethodRows } from './rows.js';
+
+export const CLUSTER = {
+  disturbCalls: {
+    'makes a call fail': shownBy('cluster/faults/disturbed-calls', 'an unknown outcome has', '.disturbCalls('),
+  },
+  callDisturbances: PLAIN,
+  chaos: { 'causes each fault': shownBy('cluster/faults/chaos', 'no acknowledged write is lost', '.chaos(') },
+} satisfies Partial<MethodRows<Cluster>>;

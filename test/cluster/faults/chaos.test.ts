@@ -1,0 +1,73 @@
+/**
+ * `chaos()`: its faults on real threads, what it leaves alone, and its end.
+ * @long Each fault lasts for a few election timeouts.
+ */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
+import { runAsTest, withTestStore } from '../../support/fixtures.js';
+
+const test = suite('chaos');
+
+const QUICK = { nodes: 3, electionTimeoutMs: 100, proposalTimeoutMs: 60_000 };
+const FAULTS = ['kill', 'pause', 'partition', 'delay'] as const;
+
+test("no acknowledged write is lost in memory, and stop() leaves a healthy cluster with the test's own faults", () =>
+  withCluster('chaos', QUICK, async (cluster) => {
+    for (const other of [2, 3]) await cluster.link(1, other).setFaults({ delayMs: 1 });
+    const chaos = await cluster.chaos({ seed: 4, faults: FAULTS });
+    await rejects(cluster.chaos(), /already running/);
+    let count = 0;
+    while (new Set(chaos.history.map(({ fault }) => fault)).size < FAULTS.length)
+      await cluster.store().registerBroker({ id: (count += 1), addr: `broker-${count}:9092` });
+    await chaos.stop();
+    const { healthy, links } = await cluster.status();
+    assert.ok(healthy);
+    assert.equal(
+      links.map(({ delays = [] }) => delays.map(({ delayMs }) => delayMs).join()),
+      ['1,1', '1,1', ''],
+    );
+    assert.is((await cluster.store().listBrokers()).length, count);
+  }));
+
+test('it neither restarts a node that the test has killed, nor strikes another meanwhile', () =>
+  withCluster('own kill', QUICK, async (cluster) => {
+    await cluster.node(2).kill();
+    const chaos = await cluster.chaos();
+    await rejects(chaos.stop({ timeoutMs: 300 }), { code: 'Timeout' });
+    assert.equal([chaos.history, (await cluster.node(2).status()).role], [[], 'stopped']);
+  }));
+
+test('below three nodes it takes only calls, and it ends with its cluster', () =>
+  withCluster('alone', { nodes: 1 }, async (cluster) => {
+    await rejects(cluster.chaos(), /pass faults: \['calls'\]/);
+    await rejects(cluster.chaos({ faults: ['kil' as 'kill'] }), /Unknown fault "kil"/);
+    const chaos = await cluster.chaos({ faults: ['calls'] });
+    assert.is(cluster.callDisturbances()[0]?.fault.rate, 0.1);
+    await cluster.stop();
+    await chaos.stop();
+    assert.equal(cluster.callDisturbances(), []);
+  }));
+
+test("it ends with its test, also in a kept cluster, and only that test's report names it", () =>
+  withTestStore({ ...QUICK, betweenTests: 'keep' }, async (fixture) => {
+    const { cluster } = fixture;
+    const report = await runAsTest(fixture, async () => {
+      await cluster.disturbCalls({ calls: ['getTopic'], error: 'Timeout' });
+      await rejects(cluster.store().getTopic('a'));
+      const chaos = await cluster.chaos({ seed: 9, faults: ['pause', 'calls'] });
+      await eventually(() => chaos.history.length > 0, 'the first fault');
+      return (await fixture.explain('a test')).join('\n');
+    });
+    assert.match(report, /chaos\({ seed: 9, faults: \['pause', 'calls'\] }\)\n +Caused +pause \d/);
+    assert.match(report, 'calls of getTopic fail with Timeout; hits: 1');
+    await runAsTest(fixture, async () => {
+      assert.not.ok((await cluster.status()).nodes.some(({ paused }) => paused));
+      assert.equal(cluster.callDisturbances(), []);
+      assert.not.match((await fixture.explain('a test')).join(), 'injected');
+    });
+  }));
+
+test.run();
