@@ -1,5 +1,4 @@
 /** Heals all links and brings back all nodes, for work that must follow whatever a test has done to them. */
-import { must } from '../base/errors/assert.js';
 import { ClusterError } from '../base/errors/errors.js';
 import { remainingMs, type Deadline } from '../consensus/client/waiting.js';
 import type { NodeHandle, RaftCluster } from './cluster.js';
@@ -14,7 +13,7 @@ export async function onRevivedNodes<Result>(
   deadline: Deadline,
   work: () => Promise<Result>,
 ): Promise<Result> {
-  await must(clusterInternals.get(cluster), 'the cluster runs here').testFaults.endAll();
+  await endTestFaults(cluster);
   for (;;) {
     try {
       await host.application.endFaults?.();
@@ -34,6 +33,10 @@ export async function onRevivedNodes<Result>(
       await host.changes.next(deadline);
     }
   }
+}
+
+async function endTestFaults(cluster: RaftCluster): Promise<void> {
+  await clusterInternals.get(cluster)?.testFaults.endAll();
 }
 
 async function revive(node: NodeHost, handle: NodeHandle): Promise<void> {

@@ -18,7 +18,7 @@ async function callsFor(state: object): Promise<string[]> {
   const cluster = { heal: () => undefined, node: () => handle };
   const host = {
     nodes: new Map([[1, node]]),
-    extension: { endFaults: () => undefined },
+    application: { endFaults: () => undefined },
     checkMajority: () => undefined,
   };
   const work = async () => calls.push('work');
