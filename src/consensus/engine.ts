@@ -77,7 +77,9 @@ export type EngineToStore =
     }
   /** The results that other processes of the shared log have acknowledged. */
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
-  /** Any process has saved this snapshot in the shared log. `isOwn`: this one. */
+  /** The results up to `index` may be acknowledged, since the shared log has their hashes, or cannot take any. */
+  | { readonly kind: 'hashesPublished'; readonly index: number }
+  /** Any process has saved this snapshot in the shared log. */
   | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number }
   /** An attempt to save this store's snapshot at `index` in the shared log has failed. The engine tries again later. */
   | { readonly kind: 'snapshotFailed'; readonly index: number; readonly error: ErrorValue }
@@ -107,7 +109,7 @@ export type ResultHashes = readonly (readonly [index: number, hash: number, of?:
 export type StoreToSharedLog =
   /** The results of reads that the engine has forwarded from another process. */
   | AnsweredReads
-  /** Publishes the results that this process has acknowledged. */
+  /** Publishes the results that this process will acknowledge. The response is `hashesPublished`. */
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
   /** Whether a result of this store differs from the acknowledged one. */
   | { readonly kind: 'divergence'; readonly isDiverged: boolean }

@@ -66,6 +66,15 @@ onCluster('a process notices a differing result, live and in a replay, and saves
   assert.match(warnings.join(), /the command "pay" at log index \d+ has another result.*may be the wrong one/);
 });
 
+onCluster('etcd has the hash of each command before it is acknowledged, so that a kill loses none', async (etcd) => {
+  await using writer = await connect(etcd, '/killed', 'fixed');
+  for (let count = 1; count <= 20; count += 1) {
+    await writer.client(till).pad(1);
+    const hashes = await keysInEtcd(etcd.endpoints[0] ?? '', '/killed/result-hashes/');
+    assert.ok(hashes.length >= count, `${hashes.length} hashes after ${count} commands`);
+  }
+});
+
 onCluster('a process that closes at once has published its results, which are trimmed with the log', async (etcd) => {
   const stateMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
   const options = { ...optionsAt(etcd, 0, { prefix: '/closes', trailingEntries: 0 }), stateMachine };

@@ -23,6 +23,8 @@ export interface StoreChecksOptions {
   readonly resultFile: ResultFile | undefined;
   /** Gets the first difference from another process, or null once the user has accepted this state. */
   readonly setDivergence: (difference: ResultDifference | null) => void;
+  /** Gets the last index of the hashes that are being published. */
+  readonly onPublishing: (index: number) => void;
 }
 
 export class StoreChecks {
@@ -119,7 +121,10 @@ export class StoreChecks {
   #openResultCheck(): ResultCheck {
     return new ResultCheck({
       definition: this.#options.definition,
-      publish: (hashes) => this.#shell.postNode({ kind: 'resultHashes', hashes }),
+      publish: (hashes) => {
+        this.#options.onPublishing(hashes.at(-1)?.[0] ?? 0);
+        this.#shell.postNode({ kind: 'resultHashes', hashes });
+      },
       found: this.#options.setDivergence,
     });
   }

@@ -8,7 +8,6 @@
  */
 import { must } from '../../base/errors/assert.js';
 import { EntryKind, packPayloads, payloadAt, type PackedPayloads } from '../../consensus/raft/entries.js';
-import type { HashPublishing } from './hash-publishing.js';
 import type { EtcdLogConfig } from './inputs.js';
 import type { KeyValue, KvFailure, KvOperation, TxnResult } from './kv.js';
 import { get, put, unconditional } from './kv.js';
@@ -52,7 +51,6 @@ interface InFlight {
 export interface AppenderOptions extends Pick<EtcdLogConfig, 'writer' | 'firstRules' | 'stateMachine'> {
   readonly outbox: Outbox;
   readonly tail: LogTail;
-  readonly hashes: HashPublishing;
   readonly turns: Turns;
   /** Whether a claim that is sent now belongs to a forced snapshot. */
   readonly isForcing: () => boolean;
@@ -85,7 +83,7 @@ export class Appender {
   }
 
   /** Whether proposals wait to be sent. */
-  get hasQueued(): boolean {
+  get #hasQueued(): boolean {
     return this.#queue.length > 0;
   }
 
@@ -113,7 +111,7 @@ export class Appender {
 
   /** Infinity if nothing waits for time to pass. */
   nextDueAt(): number {
-    const isWaiting = this.#inFlight === null && this.hasQueued;
+    const isWaiting = this.#inFlight === null && this.#hasQueued;
     return isWaiting ? this.#options.turns.nextDueAt() : Number.POSITIVE_INFINITY;
   }
 
@@ -179,7 +177,7 @@ export class Appender {
   }
 
   #send(next: InFlight, expected: Head): void {
-    const { outbox, hashes, turns, now, failed, stateMachine } = this.#options;
+    const { outbox, turns, now, failed, stateMachine } = this.#options;
     const { batch } = next;
     this.#inFlight = next;
     const then: KvOperation[] = [
@@ -191,14 +189,11 @@ export class Appender {
     const request = isClaim(batch) ? [] : turns.request(batch.data.length);
     const otherwise = [missed, get(keys.head), ...request];
     if (isClaim(batch)) then.push(put(keys.controller, encodeController({ ...batch, resigned: false, beat: 0 })));
-    const publication = hashes.takeForAppend();
-    then.push(...(publication?.operations ?? []));
     const sentAt = now();
     outbox.request(
       { compare: [{ key: keys.head, value: encodeHead(expected, stateMachine) }], then, else: otherwise },
       {
         answered: (result) => {
-          publication?.settle(result.succeeded);
           turns.attempted(now() - sentAt);
           if (!result.succeeded && request.length > 0) turns.awaitRequest();
           this.#answered(next, result);

@@ -87,7 +87,7 @@ export class EtcdLog {
     this.#failureTracker = new FailureTracker(shared);
     this.#hashes = new HashPublishing(shared);
     const isForcing = (): boolean => controller.takeover === 'waiting';
-    this.#appender = new Appender({ ...shared, hashes: this.#hashes, turns, isForcing });
+    this.#appender = new Appender({ ...shared, turns, isForcing });
     this.#barrier = new ReadBarrier({ ...shared, confirmed: (batches, head) => this.#confirm(batches, head) });
     this.#following = new Following({ ...shared, controller, calls, saving, turns });
     this.#joining = new Joining({
@@ -115,6 +115,7 @@ export class EtcdLog {
     try {
       this.#take(input);
       this.#settle();
+      if (!this.#joined || this.#failureTracker.pausesWrites) this.#hashes.releaseAll();
     } catch (error) {
       if (!(error instanceof UnreadableLog)) throw error;
       this.#outbox.add({ kind: 'end', error: toErrorValue(error.toClusterError()) });
@@ -132,7 +133,6 @@ export class EtcdLog {
     return Math.min(
       this.#failureTracker.nextDueAt,
       this.#appender.nextDueAt(),
-      this.#appender.hasQueued ? Number.POSITIVE_INFINITY : this.#hashes.nextDueAt(),
       this.#appender.claiming ? Number.POSITIVE_INFINITY : this.#controller.nextDueAt(head),
       this.#maintenance.nextDueAt(),
       this.#saving.nextDueAt(),
@@ -329,7 +329,7 @@ export class EtcdLog {
     }
     this.#controller.heartbeatIfDue(head);
     this.#appender.flush();
-    if (!this.#appender.hasQueued) this.#hashes.flush();
+    this.#hashes.flush();
   }
 
   // ------------------------------------------------------------ failures

@@ -224,6 +224,20 @@ test('on etcd too, a start saves its replay only if each command has had an equa
   assert.equal([isSavedAfter('+ab'), isSavedAfter('+a'), isSavedAfter('+ab', 2)], [true, false, false]);
 });
 
+test('on etcd, results wait in their order until their hashes are published', () => {
+  const driven = new DrivenStore(SHARED).commit('+a').commit('b');
+  const answers = (): number => driven.toHost.filter(({ kind }) => kind === 'answers').length;
+  const counts = driven.toEngine('resultHashes').map(({ hashes }) => {
+    const before = answers();
+    driven.store.receiveFromNode({ kind: 'hashesPublished', index: hashes.at(-1)?.[0] ?? 0 });
+    return [before, answers()];
+  });
+  assert.equal(counts, [
+    [0, 1],
+    [1, 2],
+  ]);
+});
+
 test('a store that has diverged tells its host before any later result, and publishes no hash', () => {
   const [hashes] = new DrivenStore(SHARED).commit('+a').toEngine('resultHashes');
   const driven = new DrivenStore(SHARED, '!').commit('+a', { answer: false });

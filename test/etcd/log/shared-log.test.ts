@@ -148,6 +148,18 @@ for (const [name, disturb] of Object.entries<(log: DrivenLog, prefix: Prefix) =>
   });
 }
 
+test('results are released once etcd has their hashes, or takes no writes', () => {
+  for (const kind of [null, 'unavailable', 'noSpace'] as const) {
+    const { prefix, other } = start(BANK);
+    other.write(['a']);
+    prefix.wait();
+    other.failure = kind && { kind, isPerformed: false };
+    other.fromStore({ kind: 'resultHashes', hashes: [[2, 22]] });
+    prefix.wait(1);
+    assert.equal(other.toStore('hashesPublished'), [{ kind: 'hashesPublished', index: 2 }], String(kind));
+  }
+});
+
 test('a process that cannot read the log says why, confirms no read, and joins once it can', () => {
   const { prefix, other } = start();
   for (const kind of ['unavailable', 'refused'] as const) {

@@ -75,6 +75,7 @@ export class StoreDouble {
         this.#learn(message.leadership);
         return;
       case 'resultHashes':
+      case 'hashesPublished':
       case 'snapshotFailed':
       case 'stateAccepted':
         return;
