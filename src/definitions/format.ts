@@ -50,6 +50,8 @@ export interface Description {
   readonly name: string;
   /** The version in force. */
   readonly version: number;
+  /** Whether an upgrade would put a newer format in force. */
+  readonly hasOlderFormat: boolean;
   /** Why a command outside `commands` cannot be called. */
   readonly limitedBy: 'definition' | 'version' | 'missingPrevious';
   readonly commands: readonly string[];

@@ -182,13 +182,13 @@ export class DefinedReplica implements Replica<object> {
   }
 
   #describe(): Description {
-    const { name } = this.#definition;
-    const { version, commands: recorded } = this.#inForce;
+    const { format, version, commands: recorded } = this.#inForce;
+    const common = { name: this.#definition.name, version, hasOlderFormat: format < NEWEST_FORMAT, recorded };
     const running = findVersion(this.#definition, version);
-    if (running === undefined) return { name, version, limitedBy: 'missingPrevious', commands: [], recorded };
+    if (running === undefined) return { ...common, limitedBy: 'missingPrevious', commands: [] };
     const commands = Object.keys(running.commands).filter((command) => recorded?.includes(command) ?? true);
     const limitedBy = recorded === null && running === this.#definition ? 'definition' : 'version';
-    return { name, version, limitedBy, commands, recorded };
+    return { ...common, limitedBy, commands };
   }
 
   #execute(entry: Uint8Array, index: number): Outcome {

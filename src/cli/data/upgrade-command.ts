@@ -65,19 +65,27 @@ function throughProcess(options: ParsedUpgrade, url: string): RemoteRequest {
   );
 }
 
+const NEWER_FORMAT = "this release's format, which ends the processes of earlier releases";
+
 const askToUpgrade: Work = async (remote, _print, takeOver) => {
   const { warnings: _shown, ...change } = await showWarnings(remote.postSlow('/upgrade'), takeOver);
   return done(change, describePrefix(remote.url, change));
 };
 
 const askToTry: Work = async (remote, _print, takeOver) => {
-  const { from, to, warnings = [] } = await showWarnings(remote.postSlow('/upgrade/dry-run'), takeOver);
+  const { warnings = [], ...change } = await showWarnings(remote.postSlow('/upgrade/dry-run'), takeOver);
+  const { from, to, changesFormat } = change;
   const outcome = warnings.length === 0 ? 'passed' : `gave ${counted(warnings.length, 'warning')}`;
-  const line =
+  const lines = [
     from === to
-      ? describePrefix(remote.url, { from, to })
-      : `the trials of version ${to} ${outcome}; the prefix of ${remote.url} still has version ${from}`;
-  return { ...done({ from, to, warnings }, line), exitCode: warnings.length === 0 ? ExitCode.ok : ExitCode.failure };
+      ? `the prefix of ${remote.url} already has version ${to}`
+      : `the trials of version ${to} ${outcome}; the prefix of ${remote.url} still has version ${from}`,
+    ...(changesFormat ? [`the upgrade would switch it to ${NEWER_FORMAT}`] : []),
+  ];
+  return {
+    ...done({ ...change, warnings }, lines.join('; ')),
+    exitCode: warnings.length === 0 ? ExitCode.ok : ExitCode.failure,
+  };
 };
 
 /** Prints the warnings of the trials, whether the request succeeds or not. */
@@ -96,16 +104,8 @@ async function showWarnings(request: Promise<unknown>, takeOver: () => Terminal)
   }
 }
 
-function describePrefix(url: string, change: VersionChange): string {
-  const hint = change.from === change.to ? '; for a later one, first restart that process with its code' : '';
-  return `the prefix of ${url} ${describeVersionChange(change)}${hint}`;
-}
-
-interface VersionChange {
-  readonly from: number;
-  readonly to: number;
-}
-
-function describeVersionChange({ from, to }: VersionChange): string {
-  return from === to ? `already has version ${to}` : `now has version ${to}; it had version ${from}`;
+function describePrefix(url: string, { from, to, changesFormat }: UpgradeResponse): string {
+  const version = from === to ? `already has version ${to}` : `now has version ${to}; it had version ${from}`;
+  if (changesFormat) return `the prefix of ${url} ${version}; it is now in ${NEWER_FORMAT}`;
+  return `the prefix of ${url} ${version}${from === to ? '; for a later one, first restart that process with its code' : ''}`;
 }

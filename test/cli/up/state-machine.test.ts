@@ -20,6 +20,8 @@ import { repositoryRoot } from '../../support/project/repository.js';
 import { ask, codeIn, withService } from '../../support/service/service.js';
 import { SEATS_MODULE } from '../../support/machines/seats-machine.js';
 import { moduleOf, v1, type v2 } from '../../support/machines/till.js';
+import { putInEtcd } from '../../support/etcd/etcd-gateway.js';
+import { storedKeys } from '../../support/machines/stored-bank.js';
 
 const test = suite('up --state-machine');
 const withEtcd = onEtcd(test, 'a state machine of the command on etcd', { size: 1 });
@@ -214,6 +216,22 @@ withEtcd('--max-pending-calls reaches both engines, and the warning of an overlo
       service.child.kill();
       await service.ended;
     }
+  }
+});
+
+withEtcd('upgrade --url says that it changes only the format, and so does its dry run', async (etcd) => {
+  const { endpoint } = await etcd.leader();
+  for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/format/${key}`, value);
+  const module = fileURLToPath(new URL('../../support/machines/bank-machine.js', import.meta.url));
+  const service = await up('--engine=etcd', '--endpoints', endpoint, '--prefix=/format', '--state-machine', module);
+  const upgrade = async (...flags: string[]) => (await inProcess('upgrade', '--url', service.url, ...flags)).stdout;
+  try {
+    assert.match(await upgrade('--dry-run'), "would switch it to this release's format");
+    assert.match(await upgrade(), "is now in this release's format");
+    assert.not.match(await upgrade(), 'format');
+  } finally {
+    service.child.kill();
+    await service.ended;
   }
 });
 
