@@ -9,6 +9,9 @@ import type { FormatRules } from './format-rules.js';
 /** The clock advances, so that a loop which waits for a time ends. */
 const READS_PER_MS = 1_000;
 
+const NEVER_STORED =
+  'If the value is never stored or returned, set checkDeterminism: false in a new version. Its commands then also get the real Date and Math.random(), and must use this.now.';
+
 /** What the wrappers of `entry-globals.ts` ask while an entry runs. Null stands for the real value. */
 export interface EntryInputs {
   now(): number | null;
@@ -55,7 +58,7 @@ class DeterministicInputs implements EntryInputs {
   beforeCrypto(name: string): never {
     throw new TypeError(
       `crypto.${name}() would give each replica another value. Pass the random value as an argument, or use this.index as an id. ` +
-        'If the value is never stored or returned, set checkDeterminism: false in the definition.',
+        NEVER_STORED,
     );
   }
 
@@ -77,6 +80,10 @@ function realInputs(warn: Warn): EntryInputs {
   return {
     now: () => read('Date'),
     random: () => read('Math.random()'),
-    beforeCrypto: (name) => void read(`crypto.${name}()`),
+    beforeCrypto: (name) =>
+      warn(
+        'a real random id',
+        `crypto.${name}() gives each replica another value, and will fail its command once the format of this release is in force. Pass the random value as an argument. ${NEVER_STORED}`,
+      ),
   };
 }

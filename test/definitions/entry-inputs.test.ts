@@ -53,14 +53,14 @@ test('a random id fails its command, while a pool can still be filled', () => {
   assert.is(randomUUID().length, 36, 'a failed command leaves the functions real');
 });
 
-test('an entry of format 2 keeps the real values, with one warning, until format 3 is in force', () => {
+test('an entry of format 2 keeps the real values, with one warning each, until format 3 is in force', () => {
   const replica = replicaOf(() => [Date.now() > 1e12, Date.now() > 1e12 && randomUUID().length]);
   const warnings: string[] = [];
   definedOf(replica).warnWith((_, message) => warnings.push(message));
   for (const index of [7, 8]) assert.equal(apply(replica, { format: 2, index }), [true, 36]);
   assert.match(
     warnings.join('|'),
-    /^In the command run\(\) at log index 7: Date has its real value[^|]*upgrade\(\)\.$/,
+    /^In the command run\(\) at log index 7: Date has its real value[^|]*upgrade\(\)\.\|[^|]*randomUUID[^|]*will fail its command[^|]*checkDeterminism: false[^|]*$/,
   );
   replica.apply(must(definedOf(replica).prepareUpgrade(true, 0), 'the upgrade'), { index: 9, term: 1 });
   assert.equal(apply(replica, { format: 2, index: 10 }), [false, false]);

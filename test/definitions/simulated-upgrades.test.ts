@@ -114,6 +114,9 @@ test('a migrate that throws, or that its trial refuses, fails the check "upgrade
   const refused = simulate({ stateMachine: forgetful, ...quick, fromPrevious: true }).failure;
   assert.equal([refused?.check, namesOf(refused?.calls)], ['upgrade', ['upgrade']]);
   assert.match(refused?.message ?? '', 'lacks state.total');
+  const misspelt = tillWith(() => ({ total: 0, cnets: [] }) as never);
+  const typo = simulate({ stateMachine: misspelt, ...quick, fromPrevious: true }).failure;
+  assert.match(typo?.message ?? '', 'has state.cnets, which state() lacks, but not state.cents');
 });
 
 test('a bug of the newest version alone is shown without the switch', () => {

@@ -33,7 +33,7 @@ export function refuseReplay(difference: ResultDifference, source: 'folder' | 'e
   return invalid(
     `The start is refused, since its replay of the log differs: ${describeDifference(difference)}. Nothing was saved. ` +
       'To keep the acknowledged state, start the former code with its libraries and environment, such as the time zone, and stop it cleanly. ' +
-      `If this error then returns, ${save} before that stop. ` +
+      `If this error returns afterwards, start the former code again, ${save}, and then stop it. ` +
       `To accept the state that this code computes instead, ${ADVICE.startUncompared}, ${save}, and stop cleanly.`,
     { reason: 'replayDiffers', method: 'apply', index: difference.index },
   );

@@ -158,10 +158,21 @@ function migrateTo(
   const lost = oldFields.find((name) => isTrial && Object.hasOwn(initial, name) && !Object.hasOwn(migrated, name));
   if (lost !== undefined)
     throw new TypeError(`Its result lacks state.${lost}, which both versions have. Return that field too`);
+  if (isTrial) refuseMisspeltField(migrated, initial, oldFields);
   const merged = { ...initial, ...migrated };
   if (run === 'first trial') warnOfLostFields(migrated, STATE, warn);
   const state = (run === 'first trial' ? copyToStore(merged, STATE, warn) : copyValue(merged, STATE)) as typeof merged;
   if (isTrial) return { declared, state, hash: null };
   const returned = Object.keys(migrated).map((name) => [name, hashValue(state[name])]);
   return { declared, state, hash: hashResult([before.hash, Object.fromEntries(returned)]) };
+}
+
+/** A new field that `state()` lacks, while one of its fields would start empty. */
+function refuseMisspeltField(migrated: object, initial: object, oldFields: readonly string[]): void {
+  const unknown = Object.keys(migrated).find((name) => !Object.hasOwn(initial, name) && !oldFields.includes(name));
+  const missing = Object.keys(initial).find((name) => !Object.hasOwn(migrated, name));
+  if (unknown === undefined || missing === undefined) return;
+  throw new TypeError(
+    `Its result has state.${unknown}, which state() lacks, but not state.${missing}, which would start empty. Correct the name, or declare that field in state()`,
+  );
 }

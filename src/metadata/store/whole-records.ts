@@ -75,7 +75,7 @@ export function conditionOfRecord(
   if (!isVersioned && given.length === 0)
     throw invalid(
       'This record has no version, so writing it back could undo newer changes. ' +
-        'Pass only the fields that you want to change, or also pass the record that you have read as the option expect.',
+        'Pass only the fields that you want to change. In the library, you can instead pass the record that you have read as the option expect.',
     );
   const valuesOf = (fields: readonly string[]): ExpectedField[] =>
     fields.map((field) => ({ field, value: change[field] })).filter(({ value }) => value !== undefined);
