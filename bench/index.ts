@@ -2,6 +2,7 @@
 /// <reference types="node" preserve="true" />
 export { benchmark } from './harness/benchmark.js';
 export { compare, formatTable, type CompareOptions, type RowComparison } from './harness/comparison-report.js';
+export type { Change } from './report/compare.js';
 export { formatCsv } from './harness/csv.js';
 export { drawCurves } from './harness/curves.js';
 export { formatProfile, type ActorProfile } from './harness/profile.js';

@@ -5,7 +5,7 @@ import { optionTable, rowsOf } from './options.js';
 
 /** The routes that need neither brokers nor Kafka's metadata. */
 const OF_EVERY_CLUSTER =
-  / \/(livez|readyz|metrics|v1\/(openapi|health|status|actors|events|faults|calls|state|verify|snapshot|nodes|log|links|partition|heal))\b/;
+  / \/(livez|readyz|metrics|v1\/(openapi|health|status|actors|events|faults|calls|state|verify|snapshot|upgrade|nodes|log|links|partition|heal))\b/;
 
 export function describeRoutes(): string {
   return describeSubjects((route) => OF_EVERY_CLUSTER.test(route), { requests: 'Faults' });
