@@ -6,6 +6,7 @@ import { simulate as simulateSeed } from '../../src/simulation/simulation.js';
 import { simulate } from '../../src/simulation/testing.js';
 import type { Replica } from '../../src/definitions/definition.js';
 import { encodeCall } from '../../src/definitions/format.js';
+import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.js';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 import { createUpgradeWorkload } from '../simulation/detectors/upgrades.js';
 import { v1, v2, v2Alone, v3 } from '../support/machines/till.js';
@@ -208,7 +209,7 @@ test('the names of a version are recorded once, and any other command is refused
 test('format 1 stays in force until an upgrade, which needs no new version', () => {
   const replica = v2();
   replica.apply(encodeCall('pay', [5], 0, 1), AT);
-  assert.is(headerOf(replica.snapshot()), 'conclave/1');
+  assert.is(decodeSnapshot(replica.snapshot()).inForce.format, 1);
   const same = restoredFrom(replica.snapshot(), v1);
   assert.is(headerOf(upgrade(same)), 'conclave/3');
   assert.equal([headerOf(same.snapshot()), definedOf(same).version(), query(same, 'euros')], ['conclave/3', 1, 5]);

@@ -6,6 +6,7 @@ import { startTestCluster } from '../../support/clusters.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
 import { ask, metadata } from '../../support/kafka/kafka-client.js';
+import { packageVersion } from '../../../src/base/versions/package-version.js';
 
 const test = suite('helpers on the command line');
 
@@ -15,7 +16,7 @@ test.before(async () => {
   cluster = await startTestCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 2 });
   service = await startService(
     { engine: 'embedded', handle: cluster },
-    { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '0.1.0' },
+    { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: packageVersion() },
   );
 });
 test.after(async () => {

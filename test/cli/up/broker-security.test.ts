@@ -25,12 +25,12 @@ test('a file of users has a name and a password on each line', async () => {
       await readSecurity({ tls: null, saslUsers: usersFile, superUsers: null }, ignore).catch(String),
     );
   };
-  const users = { alice: 'a:b = c', bob: ' x' };
-  assert.equal(JSON.parse(await read('\ufeffalice:a:b = c\r\n\r\nbob: x\n')), { sasl: { users } });
-  assert.match(await read('alice:one\nhidden\n'), `${usersFile}:2: The line must be NAME:PASSWORD."`);
+  const users = { alice: 'a:b = c', bob: 'x' };
+  assert.equal(JSON.parse(await read('\ufeffalice:a:b = c\r\n\r\nbob:x\n')), { sasl: { users } });
+  assert.match(await read('alice:one\nhidden\n'), `${usersFile}:2: The line must be NAME:PASSWORD,`);
   assert.match(await read('alice:one\nalice:hidden'), `${usersFile}:2: User \\"alice\\" appears twice."`);
   assert.match(await read(''), 'must name at least one user');
-  assert.match(await read(Uint8Array.of(0xff, 0xff)), `Cannot read ${usersFile}: it is not a text file`);
+  assert.match(await read(Uint8Array.of(0xff, 0xff)), `Cannot read ${usersFile}: it is not UTF-8 text`);
   const missing = readSecurity({ tls: null, saslUsers: join(folder, 'none'), superUsers: null }, ignore);
   assert.match(await missing.then(() => '', String), /Cannot read .*none: no such file\./);
 });

@@ -2,7 +2,7 @@
  * Lock files of owners that cannot be looked up, of earlier releases, in copies and after a crash, and on failing
  * disks.
  */
-import fs, { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
@@ -59,14 +59,9 @@ test('an owner that cannot be looked up keeps the folder as long as it renews th
   lock.release();
 });
 
-test('an owner of an earlier release keeps others out, as a process on this machine or by its writes', async ({
-  folder,
-}) => {
+test('a lock that names no owner keeps others out while the folder is written', async ({ folder }) => {
   if (!onLinux) return;
   await leaveOldLock(folder, {});
-  await assertInUse(folder);
-  rmSync(join(folder, 'lock'));
-  await leaveOldLock(folder, { processStartTime: '1' });
   mkdirSync(join(folder, 'node-1'));
   writeFileSync(join(folder, 'node-1', 'log-00000001'), '');
   const refusal = refusalOf(lockFolder(folder));

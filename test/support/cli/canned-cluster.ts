@@ -195,6 +195,8 @@ export const cannedAnswers: Readonly<Record<string, unknown>> = {
     ],
     lag: 8,
     waiting: 15,
+    rebalances: [],
+    earlierRebalances: 0,
   },
   'DELETE /groups/billing': undefined,
   'POST /topics/orders/empty': undefined,
