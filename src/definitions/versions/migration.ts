@@ -167,11 +167,12 @@ function migrateTo(
   return { declared, state, hash: hashResult([before.hash, Object.fromEntries(returned)]) };
 }
 
-/** A new field that `state()` lacks, while one of its fields would start empty. */
+/** A field was renamed to one that `state()` lacks, while one of its fields would start empty. */
 function refuseMisspeltField(migrated: object, initial: object, oldFields: readonly string[]): void {
   const unknown = Object.keys(migrated).find((name) => !Object.hasOwn(initial, name) && !oldFields.includes(name));
   const missing = Object.keys(initial).find((name) => !Object.hasOwn(migrated, name));
-  if (unknown === undefined || missing === undefined) return;
+  const hasDropped = oldFields.some((name) => !Object.hasOwn(migrated, name));
+  if (!hasDropped || unknown === undefined || missing === undefined) return;
   throw new TypeError(
     `Its result has state.${unknown}, which state() lacks, but not state.${missing}, which would start empty. Correct the name, or declare that field in state()`,
   );
