@@ -77,7 +77,7 @@ async function startCluster(plan: Plan, time: VirtualTime) {
   const state = new IsolationState(store);
   const watched = { store, brokers, state, clock: time, sleep: (ms: number) => time.sleep(ms) };
   const own = connectOwnCluster(
-    { extension: { brokers, isolation: state }, options: { proposalTimeoutMs: NEVER.timeoutMs } } as never,
+    { application: { brokers, isolation: state }, options: { proposalTimeoutMs: NEVER.timeoutMs } } as never,
     () => store.groups,
     time,
   );
