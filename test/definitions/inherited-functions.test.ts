@@ -3,7 +3,7 @@ import { runInThisContext } from 'node:vm';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { command } from './replicas.js';
+import { command, query } from './replicas.js';
 
 const test = suite('writes to inherited functions');
 
@@ -39,6 +39,13 @@ for (const [write, error] of [
   ['words.constructor.keys.text = 1', 'state.words.constructor is a function'],
   ['list.constructor.prototype.text = 1', 'state.list.constructor is a function'],
   ['words.constructor.name = "ann"', 'Cannot set the field name of the function Object'],
+  [
+    '((words.en ??= {}).constructor ??= {}).text = 1',
+    'The command has written the field "text" below the key "constructor"',
+  ],
+  ['const all = {}; (all.valueOf ??= {}).text = 1; words.en = all', 'The command has written the field "text" below'],
+  ['words.en = {}; words.en.__proto__.text = 1', 'The command has written the field "text" below the key "__proto__"'],
+  ['({}).constructor.text = 1; throw new Error("refused")', 'refused'],
   ['words.constructor.text = 1; throw new Error("refused")', 'refused'],
 ] as const) {
   test(`${write} fails, each time`, () => {
@@ -68,6 +75,27 @@ test('inherited functions can be read and called, also after a polyfill has chan
   } finally {
     Reflect.deleteProperty(Object, 'polyfill');
   }
+});
+
+test('a command may install a polyfill', () => {
+  try {
+    assert.equal(run('Object.polyfill ??= () => 7; return Object.polyfill()'), [7, 1]);
+  } finally {
+    Reflect.deleteProperty(Object, 'polyfill');
+  }
+});
+
+test('a query leaves no field behind, which would spare a command on one replica', () => {
+  const group = runInThisContext('(function () { ({}).constructor.text = 1; })') as () => void;
+  const replica = defineStateMachine({
+    name: 'words',
+    state: () => ({}),
+    commands: { group },
+    queries: { list: group },
+  })();
+  command(replica, 'group');
+  query(replica, 'list');
+  assert.match(String(command(replica, 'group')), 'threw: The command has written the field "text"');
 });
 
 test.run();

@@ -21,6 +21,7 @@ import type { History } from '../snapshots/history.js';
 import { copyToStore, warnOfLostFields } from '../values/lost-fields.js';
 import { childPath, copyValue, isPrimitive, valueError, type Path } from '../values/values.js';
 import { InheritedFunctions } from './inherited-functions.js';
+import { StrayFields } from './stray-fields.js';
 import { hashChanges, noteAddition, noteRemovedKey, noteSplice } from './write-hash.js';
 
 const NO_CONTAINERS = new Map<unknown, Container>();
@@ -39,6 +40,7 @@ export class Transaction implements StateAccess {
   readonly root: object;
   readonly #history: History | null;
   readonly #createDraft: TransactionOptions['createDraft'];
+  readonly #strayFields: StrayFields | null;
   /** By their content. */
   #containers = new Map<unknown, Container>();
   /** The copies that a query has got of dates, bytes, and collections with objects as keys. */
@@ -55,6 +57,7 @@ export class Transaction implements StateAccess {
     this.warn = warn;
     this.#history = history;
     this.#createDraft = createDraft;
+    this.#strayFields = rules.refusesLostWrites ? new StrayFields() : null;
     this.root = this.#open(state, null, 'state');
   }
 
@@ -158,6 +161,7 @@ export class Transaction implements StateAccess {
       checked.push(write);
     }
     this.#inherited?.refuseWrites();
+    this.#strayFields?.refuse();
     const hash = this.rules.hashesWrites ? hashChanges(checked, this.#changed, this.#containers) : 0;
     for (const write of checked) write.container.store(write);
     for (const container of this.#changed) container.finish();
@@ -173,6 +177,7 @@ export class Transaction implements StateAccess {
     this.#hasEnded = true;
     this.#inherited?.end(this.warn);
     this.#inherited = null;
+    this.#strayFields?.remove();
     this.#containers = NO_CONTAINERS;
     this.#copies = null;
     this.#changed = [];
