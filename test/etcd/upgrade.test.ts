@@ -68,6 +68,28 @@ onCluster('a prefix gets entries of format 2, which release 1.4.0 reads, until u
   assert.ok((await formats()).has('conclave/3'));
 });
 
+onCluster('a request id gets its time only after upgrade(), since release 1.4.0 would misread it', async (etcd) => {
+  const { endpoint } = await etcd.leader();
+  for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/timed/${key}`, value);
+  const options = optionsAt(etcd, 0, { prefix: '/timed', proposalTimeoutMs: 60_000 });
+  const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+  await using replica = await connectStateMachine({ ...options, stateMachine });
+  const bytesAfterId = async (requestId: string): Promise<number> => {
+    await replica.client(bank, { requestId }).deposit('bob', 1);
+    const log = Buffer.concat((await valuesInEtcd(endpoint, '/timed/entries/')).map(({ value }) => value));
+    return log.subarray(log.indexOf(requestId) + requestId.length).indexOf('conclave/');
+  };
+  assert.is(await bytesAfterId('early payment'), 0);
+  await replica.upgrade();
+  assert.is(await bytesAfterId('late payment'), 4);
+});
+
+onCluster('a timeout above the longest timer works', async (etcd) => {
+  const options = optionsAt(etcd, 0, { prefix: '/patient', proposalTimeoutMs: Number.MAX_SAFE_INTEGER });
+  await using replica = await connectStateMachine({ ...options, stateMachine: moduleOf('v2') });
+  assert.equal([await replica.upgrade(), await replica.client(v2).refund()], [{ version: 2 }, -1]);
+});
+
 onCluster('a watch ends with the error that has ended its replica', async (etcd) => {
   await using older = await connect(etcd, '/watched', 'v1');
   await using newer = await connect(etcd, '/watched', 'v2');
