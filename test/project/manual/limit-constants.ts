@@ -22,6 +22,7 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'service/limits requestsPerSecond',
     'service/limits burstRequests',
   ],
+  'The bodies of requests': ['body-budget BUDGET_BYTES'],
   'scopes of the baseline': [
     'service/limits scopes',
     'service/limits setUps',
@@ -76,7 +77,7 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   '| headers of a message': ['client/reading MAX_HEADERS'],
   '| one operation, entry or request': ['consensus/client/limits maxOperationBytes'],
   '| writes that wait': ['consensus/client/limits maxPendingOperations', 'consensus/client/limits maxPendingBytes'],
-  '| reads that wait': ['consensus/client/limits maxPendingReads'],
+  '| reads that wait': ['consensus/client/limits maxPendingReads', 'consensus/client/limits maxPendingBytes'],
   '| nesting of one argument': ['consensus/client/limits maxArgumentDepth'],
   '| broker ids': ['metadata/limits MAX_BROKER_ID'],
   '| partitions of one topic |': ['metadata/limits MAX_PARTITIONS_PER_TOPIC'],
