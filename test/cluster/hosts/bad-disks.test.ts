@@ -80,6 +80,17 @@ test('a kill ends a restart whose folder is not ready yet', () =>
     }),
   ));
 
+test('a kill or a stop ends the restart of a broker whose files are being deleted', () =>
+  withDataDir((dataDir) =>
+    withCluster('early end', { dataDir, nodes: 1, brokers: 1 }, async (cluster) => {
+      const broker = cluster.broker(1);
+      await broker.kill();
+      for (const end of ['kill', 'stop'] as const)
+        await Promise.all([rejects(broker.restart({ wipe: true }), { code: 'Stopped' }), broker[end]()]);
+      await broker.restart();
+    }),
+  ));
+
 test('a removed node leaves cluster.json at once, never restarts, and a later start deletes its folder', () =>
   withSlowDisks(async ({ dataDir, whileStalled }) => {
     const options = { ...OPTIONS, dataDir, nodes: 3 };

@@ -36,9 +36,9 @@ export interface BrokerHostOptions extends IncarnationOptions {
 
 export class BrokerHost {
   readonly id: number;
-  /** Whether a thread is deleting the broker's files. */
-  isWiping = false;
   readonly #options: BrokerHostOptions;
+  /** The deletion of the broker's files that precedes a start. */
+  #wiping: { readonly done: Promise<void>; isCancelled: boolean } | null = null;
   /** The latest incarnation, which may have ended. */
   #latest: BrokerIncarnation | undefined;
   /** Once the broker has first started, these hold the ports that it actually bound. */
@@ -71,6 +71,10 @@ export class BrokerHost {
     return this.#live !== undefined || this.#isLaunching;
   }
 
+  get isWiping(): boolean {
+    return this.#wiping !== null;
+  }
+
   get isServing(): boolean {
     return this.#latest?.state === 'running' && this.#latest.hasJoined;
   }
@@ -98,8 +102,12 @@ export class BrokerHost {
   async launch(wipe = false): Promise<void> {
     this.#isLaunching = true;
     try {
-      this.isWiping = wipe;
-      if (wipe) await this.#wipe().finally(() => (this.isWiping = false));
+      if (wipe) {
+        const wiping = { done: this.#wipe().finally(() => (this.#wiping = null)), isCancelled: false };
+        this.#wiping = wiping;
+        await wiping.done;
+        if (wiping.isCancelled) throw this.#stoppedError();
+      }
       await this.start();
       await this.register(this.#options.callTimeoutMs);
     } catch (error) {
@@ -159,6 +167,13 @@ export class BrokerHost {
     else valueOf(await inFolderThread(system, must(config.lock, 'a lock'), (thread) => thread.wipeBroker(folder)));
   }
 
+  /** Keeps a running wipe from starting the broker, and waits for its end. */
+  async #cancelLaunch(): Promise<void> {
+    if (this.#wiping === null) return;
+    this.#wiping.isCancelled = true;
+    await this.#wiping.done.catch(() => undefined);
+  }
+
   /** Undoes changes to the broker's metadata record. Returns false if that requires a restart. */
   async restoreRegistration(record: BrokerInfo | undefined): Promise<boolean> {
     return this.isServing && this.#running().restoreRegistration(this.address, record);
@@ -192,6 +207,7 @@ export class BrokerHost {
 
   /** Like kill -9. */
   async kill(): Promise<void> {
+    if (this.isWiping) return this.#cancelLaunch();
     await this.#options.disturbances.collect(this, true);
     // A restart may replace the incarnation during the next await.
     const fenced = this.#latest?.fenced;
@@ -200,7 +216,7 @@ export class BrokerHost {
   }
 
   async stop(): Promise<void> {
-    if (this.#live === undefined) return;
+    if (this.#live === undefined) return this.#cancelLaunch();
     const { actor, fenced } = this.#live;
     await this.#options.store.updateBroker(this.id, { status: 'draining' });
     await this.#options.disturbances.collect(this, true);
