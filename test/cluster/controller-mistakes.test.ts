@@ -60,15 +60,17 @@ test('a record with a changed field that the call cannot set is invalid, so that
   const topic = await store.createTopic('fixed', SHAPE);
   const partition = must(await store.getPartition('fixed', 0), 'the partition');
   const grown = { ...topic, numPartitions: 6, config: { retentionMs: 5 } };
+  const widened = { ...topic, replicationFactor: topic.replicationFactor + 1 };
   const moving = { ...partition, addingReplicas: [3] };
   const codes = [
     store.updateTopic('fixed', grown),
+    store.updateTopic('fixed', widened),
     store.updateTopic('fixed', grown, { expect: topic }),
     store.updateTopic('fixed', grown, { expect: { config: topic.config } }),
     store.updatePartition('fixed', 0, moving),
     store.updatePartition('fixed', 0, moving, { expect: partition }),
   ].map(codeOf);
-  assert.equal(await Promise.all(codes), Array(5).fill('InvalidArgument'));
+  assert.equal(await Promise.all(codes), Array(6).fill('InvalidArgument'));
   assert.equal(await store.getTopic('fixed'), topic);
 });
 

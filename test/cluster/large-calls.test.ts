@@ -21,6 +21,7 @@ test('waiting queries are limited in bytes, and so are those that a hung node ke
     assert.is(await codes.at(-1), 'Overloaded');
     await cluster.node(1).resume();
     assert.is((await Promise.all(codes)).filter((code) => code === '').length, 67);
+    assert.is(await codeOf(client.echo(large)), '');
   }));
 
 test('queries whose callers have gone count only against their own replica', () =>

@@ -108,7 +108,12 @@ test('the limit counts only after the first readiness, and again after each reco
 
 test('the limit never ends a diverged process on etcd, which may hold the only right state', async () => {
   const stopping = new AbortController();
-  const diverged = { engine: 'etcd', divergence: { index: 7 }, reasons: ['diverged'], problems: ['it has diverged'] };
+  const diverged = {
+    engine: 'etcd',
+    divergence: { index: 7 },
+    reasons: [{ reason: 'diverged' }],
+    problems: ['it has diverged'],
+  };
   const statuses = [{ leader: 1, reasons: [], problems: [] }, diverged, diverged, diverged, diverged];
   const status = (): Promise<unknown> => {
     if (statuses.length === 1) stopping.abort();

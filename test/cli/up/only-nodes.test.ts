@@ -12,6 +12,7 @@ import { printedInProcess, runInProcess } from '../../support/cli/in-process.js'
 import { registerBrokers, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { ask, codeIn } from '../../support/service/service.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('up --brokers 0');
 
@@ -62,22 +63,26 @@ test('commands set every part of a partition, until a broker runs', async () => 
   });
 });
 
-test('after its first heartbeat, a silent broker is fenced until its next one', async () => {
-  await whileUp(['--brokers=0'], async (url) => {
-    const beat = (...words: string[]) => runInProcess(['broker', 'heartbeat', ...words, '--url', url]);
-    await ask({ url }, 'POST /v1/brokers', { body: { id: 1, addr: 'broker-1:9092' } });
-    assert.match((await beat('1', '--epoch=999')).stderr, 'not 999');
-    await beat('1');
-    await eventually(
-      async () => (await (await fetch(`${url}/v1/brokers/1`)).text()).includes('unreachable'),
-      'fencing',
-    );
-    assert.is((await beat('1')).stdout, 'broker 1 sent a heartbeat\n');
-    assert.is(codeIn(await ask({ url }, 'POST /v1/brokers/2/heartbeat')), 'BrokerNotFound');
-    await ask({ url }, 'POST /v1/brokers/add', { body: { id: 2 } });
-    assert.is(codeIn(await ask({ url }, 'POST /v1/brokers/2/heartbeat')), 'BrokersRunning');
-  });
-});
+test('after its first heartbeat, a silent broker is fenced until its next one', () =>
+  withDataDir(async (dataDir) => {
+    // The address is one that `up` gives its own brokers.
+    await withCluster('program', { nodes: 1, dataDir }, async (cluster) => {
+      await cluster.store().registerBroker({ id: 1, addr: '127.0.0.1:9092' });
+    });
+    await whileUp(['--brokers=0', '--data', dataDir], async (url) => {
+      const beat = (...words: string[]) => runInProcess(['broker', 'heartbeat', ...words, '--url', url]);
+      assert.match((await beat('1', '--epoch=999')).stderr, 'not 999');
+      await beat('1');
+      await eventually(
+        async () => (await (await fetch(`${url}/v1/brokers/1`)).text()).includes('unreachable'),
+        'fencing',
+      );
+      assert.is((await beat('1')).stdout, 'broker 1 sent a heartbeat\n');
+      assert.is(codeIn(await ask({ url }, 'POST /v1/brokers/2/heartbeat')), 'BrokerNotFound');
+      await ask({ url }, 'POST /v1/brokers/add', { body: { id: 2 } });
+      assert.is(codeIn(await ask({ url }, 'POST /v1/brokers/2/heartbeat')), 'BrokersRunning');
+    });
+  }));
 
 test('status shows a network partition once', async () => {
   await whileUp(['--brokers=0', '--nodes=3'], async (url) => {
