@@ -251,7 +251,8 @@ withEtcd(
         const sent: Txn[] = [];
         const txn = async (next: Txn) => {
           sent.push(next);
-          for (const earlier of sent) await keyed.txn(earlier);
+          // In their first order, later copies would repair what an earlier one has deleted.
+          for (const earlier of sent.toReversed()) await keyed.txn(earlier);
           return keyed.txn(next);
         };
         await importState({ prefix: keyed.prefix, txn }, state);
