@@ -80,7 +80,7 @@ test('an upgrade that keeps a call without its args is refused, but such a versi
 
 test('the hash of a migration covers what migrate returns, but no field that state() adds', () => {
   function hashOf(returned: unknown, added = {}): unknown {
-    const state = () => ({ cents: 0, returned: null, ...added });
+    const state = () => ({ cents: 0, returned: null as unknown, ...added });
     const replica = defineStateMachine({ ...v2, state, migrate: () => ({ cents: 0, returned }) })();
     upgrade(replica);
     return definedOf(replica).lastMigration();
