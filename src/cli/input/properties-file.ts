@@ -12,7 +12,7 @@ export type Properties = ReadonlyMap<string, string>;
 export async function readProperties(path: string): Promise<Properties> {
   const text = await readTextFile(path);
   const properties = attempt(() => getProperties(text)) ?? refuseEscape(path);
-  return new Map(Object.entries(properties).map(([name, value]) => [name, value.trim()]));
+  return new Map(Object.entries(properties).map(([name, value]) => [name.trim(), value.trim()]));
 }
 
 /** Parses a string as one property's value. An unescaped line break, which would normally end the value, is kept. */

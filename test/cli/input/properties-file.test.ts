@@ -25,6 +25,8 @@ test('lines are read as java.util.Properties reads them, and values are trimmed'
     ['a=1,\\\n   2,\\\n #3\nb=4\\', { a: '1,2,#3', b: '4' }],
     ['a=C:\\\\\nb=2\\\\\\\n3', { a: 'C:\\', b: '2\\3' }],
     ['a=1\\\n\nb=2', { a: '1', b: '2' }],
+    // Pasted from a web page, with no-break spaces.
+    ['\u00a0a=1\nb\u00a0=\u00a02', { a: '1', b: '2' }],
     ['a\\ b\\:c=\\u00e9\\tx\\=\na=1\na=2', { 'a b:c': 'é\tx=', a: '2' }],
   ];
   for (const [text, expected] of forms)
