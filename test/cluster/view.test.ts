@@ -13,7 +13,7 @@ import {
   type MetadataView,
   type Operation,
 } from '../../src/index.js';
-import { leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.js';
+import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.js';
 import { changeLeadersUntilStopped, writesGoOn } from '../support/storage/writers.js';
 
 type Records = Pick<ClusterMetadata, 'brokers' | 'topics' | 'partitions'>;
@@ -136,5 +136,20 @@ test('a view ends with its cluster', async () => {
     (thrown: unknown) => thrown instanceof ClusterError && thrown.code === 'Stopped',
   );
 });
+
+test('waitFor() sees a change during an asynchronous condition, and ends while one hangs', () =>
+  withCluster('waitFor', { nodes: 1, proposalTimeoutMs: 20_000 }, async (cluster) => {
+    const store = cluster.store();
+    using view = await store.view();
+    const found = await view.waitFor(async () => {
+      const broker = view.getBroker(1);
+      if (broker === undefined) await store.registerBroker({ id: 1, addr: 'broker-1:9092' });
+      return broker;
+    });
+    assert.is(found.id, 1);
+    const hang = (): Promise<boolean> => new Promise(() => undefined);
+    assert.is(await codeOf(view.waitFor(hang, { timeoutMs: 20 })), 'Timeout');
+    assert.is(await codeOf(view.waitFor(hang, { signal: AbortSignal.timeout(1) })), 'Aborted');
+  }));
 
 test.run();

@@ -7,7 +7,7 @@ import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
 import type { CallLimits, Interruption } from '../../consensus/client/call.js';
 import { readCallArguments, readLogIndex, unreadable } from '../../consensus/client/options.js';
 import type { Wait } from '../../consensus/client/options.js';
-import { callerDeadline, checkDeadline, timeoutMessage } from '../../consensus/client/waiting.js';
+import { callerDeadline, checkDeadline, endsBy, timeoutMessage } from '../../consensus/client/waiting.js';
 import type { MetadataRouter } from './metadata-router.js';
 import type { ViewFeed } from './view-feed.js';
 
@@ -124,7 +124,7 @@ export class OpenView implements MetadataView {
     const limits = { waiter: this, deadline: deadline.at, signal: deadline.signal ?? undefined, errorOf };
     for (;;) {
       const { index } = this;
-      const value = await condition(this);
+      const value = await endsBy(Promise.resolve(condition(this)), deadline);
       if (value) return value as Truthy<Awaited<Value>>;
       checkDeadline(deadline);
       await this.feed.waitForIndex({ ...limits, index: index + 1 });
