@@ -359,7 +359,7 @@ async function moves(source: Cluster, url: string): Promise<void> {
 test('topics, messages and groups move, although the first run is killed', () =>
   withCluster(
     'migration',
-    { nodes: 1, brokers: 2, proposalTimeoutMs: 30_000 },
+    { nodes: 1, brokers: { count: 2, strict: false }, proposalTimeoutMs: 30_000 },
     (source) =>
       withService(source, { version: packageVersion(), deadlineMs: DEADLINE_MS }, ({ url }) => moves(source, url)),
     DEADLINE_MS,

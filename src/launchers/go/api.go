@@ -836,7 +836,7 @@ func (h *Cluster) Age(ms int64, options ...WaitOptions) error {
 	return err
 }
 
-// Findings lists what clients did that Apache Kafka would have refused.
+// Findings lists what clients did that Apache Kafka refuses.
 func (h *Cluster) Findings() ([]Finding, error) {
 	return call[[]Finding](h.client, request{"GET /v1/findings", []any{}, members{}, nil})
 }

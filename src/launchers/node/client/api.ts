@@ -770,7 +770,7 @@ export class ClusterCalls {
     await this.client.call<unknown>('POST /v1/age', [], { ...options, ms });
   }
 
-  /** Lists what clients did that Apache Kafka would have refused. */
+  /** Lists what clients did that Apache Kafka refuses. */
   async findings(): Promise<Array<Finding>> {
     checkArguments('findings()', arguments);
     return await this.client.call<Array<Finding>>('GET /v1/findings', [], {});

@@ -761,7 +761,7 @@ class ClusterCalls:
     age_async = awaitable(age)
 
     def findings(self) -> list[Finding]:
-        """Lists what clients did that Apache Kafka would have refused."""
+        """Lists what clients did that Apache Kafka refuses."""
         return load(list[Finding], self._client.call("GET /v1/findings", [], {}))
     findings_async = awaitable(findings)
 

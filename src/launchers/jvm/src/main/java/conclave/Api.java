@@ -597,7 +597,7 @@ public final class Api {
       client.call("POST /v1/age", List.of(), Options.of(new WaitOptions(), options, Map.of("ms", ms)));
     }
 
-    /** Lists what clients did that Apache Kafka would have refused. */
+    /** Lists what clients did that Apache Kafka refuses. */
     public List<Finding> findings() {
       return Json.loadAll(Finding.class, client.call("GET /v1/findings", List.of(), Map.of()));
     }
