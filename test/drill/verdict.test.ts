@@ -245,6 +245,7 @@ test('a lost message fails the drill, although the test has passed or ended earl
   } as const;
   const [merged] = gated([withRun(unexplained, result)], { failOn: 'any', known: new Set() });
   assert.equal([merged?.outcome, merged?.evidence], ['failed', result.evidence]);
+  assert.equal([isUnproven(unexplained), isUnproven({ ...unexplained, hasLoss: true })], [true, false]);
   assertSeen(result, 'acknowledged and lost', null);
 });
 

@@ -1,4 +1,5 @@
 /** Every file and pipe is read once, and later readers get the same content. */
+import { rejects } from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -46,6 +47,9 @@ test('a pipe gives the same text under each of its names, at once and later', as
   assert.equal(await withDeadline('the pipe', 20_000, reading), ['a=1', 'a=1', 'a=1']);
   assert.is(await withDeadline('the pipe', 20_000, readTextFile(`${folder}/./pipe`)), 'a=1');
 });
+
+test('UTF-16 is refused without a byte-order mark too, although its bytes are valid UTF-8', () =>
+  rejects(readTextFile(file('wide', Buffer.from('ann:secret', 'utf16le'))), /wide: .*save it as UTF-8/));
 
 test('a file of topics that changes later keeps its first content', async () => {
   const path = file('topics', 'kind: KafkaTopic\rmetadata:\r  name: orders\r');

@@ -40,6 +40,18 @@ test('it neither restarts a node that the test has killed, nor strikes another m
     assert.equal([chaos.history, (await cluster.node(2).status()).role], [[], 'stopped']);
   }));
 
+test('it leaves a node that it has killed to the test that has restarted and stopped it', () =>
+  withCluster('taken over', { ...QUICK, electionTimeoutMs: 20_000 }, async (cluster) => {
+    const chaos = await cluster.chaos({ faults: ['kill'] });
+    await eventually(() => chaos.history.length > 0, 'the first fault');
+    const node = cluster.node(chaos.history[0]?.nodes[0] ?? 0);
+    await eventually(async () => (await node.status()).stopReason === 'killed', 'the kill');
+    await node.restart();
+    await node.stop();
+    await rejects(chaos.stop({ timeoutMs: 100 }), { code: 'Timeout' });
+    assert.is((await node.status()).role, 'stopped');
+  }));
+
 test('below three nodes it takes only calls, and it ends with its cluster', () =>
   withCluster('alone', { nodes: 1 }, async (cluster) => {
     await rejects(cluster.chaos(), /pass faults: \['calls'\]/);

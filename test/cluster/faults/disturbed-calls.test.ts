@@ -63,6 +63,24 @@ test('a retryable error has had no effect, and a store write is repeated under i
     }
   }));
 
+test('a call that waits after its write is not hit again, since that error would deny the write', () =>
+  withCluster('join', { ...STORE, seed: 1 }, async (cluster) => {
+    const { groups } = cluster.store();
+    const protocols = [{ name: 'range', metadata: '' }];
+    const member = {
+      memberId: '',
+      sessionTimeoutMs: 60_000,
+      rebalanceTimeoutMs: 60_000,
+      protocolType: 'own',
+      protocols,
+    };
+    const fault = await cluster.disturbCalls({ calls: 'groups.join', error: 'Timeout', rate: 0.5 });
+    let count = 0;
+    const codes = await codesOf(30, () => groups.join({ ...member, groupId: `group-${(count += 1)}` }));
+    assert.ok(fault.hits > 0);
+    assert.is((await groups.list()).length, codes.filter((code) => code === 'ok').length);
+  }));
+
 test('each call gets only the errors that it can really give', () =>
   withCluster('kinds', { ...STORE, seed: 1 }, async (cluster) => {
     const store = cluster.store();

@@ -14,6 +14,7 @@ import { MalformedMessage } from '../../../src/kafka/protocol/bytes.js';
 import { decompress } from '../../../src/kafka/protocol/compression.js';
 import { ContentTooLarge, MAX_DECOMPRESSED_BYTES } from '../../../src/kafka/protocol/decompressed-bytes.js';
 import { decompressZstd } from '../../../src/kafka/protocol/zstd.js';
+import { withReplaced } from '../../../src/simulation/workloads/user-globals.js';
 
 const test = suite('limits of requests and batches');
 
@@ -21,6 +22,8 @@ const LZ4 = 3;
 
 const read = (chunks: readonly Uint8Array[]): unknown => readRequest(Buffer.concat(chunks).subarray(4), APIS).message;
 const times = <T>(length: number, item: T): T[] => Array.from({ length }, () => item);
+/** A Zstandard frame whose blocks each repeat one byte to 128 KiB. */
+const runs = (blocks: number): Buffer => Buffer.from(`28b52ffd0080${'02001061'.repeat(blocks - 1)}03001061`, 'hex');
 
 test('entries, items and bytes are counted over the whole request', () => {
   const groups = (names: string[]): unknown => read(writeRequest(describeGroups, 0, { groups: names }));
@@ -68,13 +71,31 @@ test('Zstandard with many tiny blocks in a large window is read, and too much co
   const unpack = (hex: string): string => Buffer.from(decompressZstd(Buffer.from(hex, 'hex'))).toString();
   assert.is(unpack(`${frame(2)}502a4d1801000000ff${frame(3)}`), 'abaab');
   assert.is(unpack(frame(1) + frame(100_000)).length, 100_001);
-  const runs = (blocks: number): Buffer => Buffer.from(`28b52ffd0080${'02001061'.repeat(blocks - 1)}03001061`, 'hex');
   assert.is(decompressZstd(runs(512)).length, MAX_DECOMPRESSED_BYTES);
   assert.throws(
     () => decompressZstd(runs(513)),
     (error: unknown) => error instanceof ContentTooLarge,
   );
   assert.is(unpack(frame(2)), 'ab');
+});
+
+test('one Zstandard decoder serves all small batches, and one that has grown is not kept', () => {
+  decompressZstd(runs(1));
+  const wasm = Reflect.get(globalThis, 'WebAssembly') as { Instance: new () => object };
+  let created = 0;
+  const Instance = new Proxy(wasm.Instance, {
+    construct(target, given) {
+      created += 1;
+      return Reflect.construct(target, given) as object;
+    },
+  });
+  withReplaced(wasm, { Instance }, () => {
+    for (let batch = 0; batch < 200; batch += 1) decompressZstd(runs(1));
+    assert.is(created, 0);
+    decompressZstd(runs(200));
+    decompressZstd(runs(1));
+    assert.is(created, 1);
+  });
 });
 
 test('a Zstandard frame with a wrong checksum or size is refused like Kafka does, but stays readable', () => {
