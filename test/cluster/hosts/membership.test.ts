@@ -91,6 +91,21 @@ test('after a majority in memory is killed, calls fail with NoLeader until it re
     assert.ok(after.term > before.term, 'no second leader is elected in the term of the killed one');
   }));
 
+test('a wiped node that is killed before its promotion votes after its next restart', () =>
+  withCluster('killed learner', {}, async (cluster) => {
+    const { leader, followers } = await leaderAndFollowers(cluster);
+    const [id = 0, other = 0] = followers;
+    const node = cluster.node(id);
+    await node.kill();
+    await cluster.partition([[id], [leader, other]]);
+    await node.restart({ wipe: true });
+    await node.kill();
+    await cluster.heal();
+    await node.restart();
+    await cluster.waitForHealthy({ timeoutMs: 20_000 });
+    assert.is((await node.status()).voter, true);
+  }));
+
 test('a wiped majority is a permanent NoLeader, at once', () =>
   withCluster('lost for good', {}, async (cluster) => {
     const store = cluster.store();
