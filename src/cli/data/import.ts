@@ -18,7 +18,7 @@ import { completed as ended, isReassigning, reassigned as begun } from '../../me
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { ImportRequest } from './file-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
-import { reviewTopics } from '../input/topic-review.js';
+import { reviewInternalTopics, withDefaults, type BrokerDefaults } from '../input/topic-review.js';
 import { TimeLimit } from '../time-limit.js';
 import { locationOf, type ImportedStore } from './location.js';
 import { createProgress } from '../output/progress.js';
@@ -68,11 +68,11 @@ export async function importFile(request: ImportRequest, terminal: Terminal): Pr
     progress.begin(`Reading ${request.file} and ${location.name}`);
     const warnings: string[] = [];
     const warn = (line: string): void => void warnings.push(line);
-    const file = await readImportFile(request.file, request.brokerOffset, warn);
+    const read = await readImportFile(request.file, request.brokerOffset, warn);
     const found = await location.metadata();
     progress.begin('Comparing the file with the cluster');
-    if (file.format !== 'reassignment')
-      reviewTopics(missingFrom(found, file.filling).topics, await location.runningBrokers(found), warn);
+    const file = applyDefaults(read, await location.brokerDefaults(found));
+    if (file.format !== 'reassignment') reviewInternalTopics(missingFrom(found, file.filling).topics, false, warn);
     const plan = await planOf(file, found, request.dryRun, wait);
     progress.stop();
     for (const line of [...warnings, ...plan.remarks]) remark(stderr, line);
@@ -86,6 +86,12 @@ export async function importFile(request: ImportRequest, terminal: Terminal): Pr
     limit.end();
     progress.stop();
   }
+}
+
+function applyDefaults(file: ImportFile, defaults: BrokerDefaults | null): ImportFile {
+  if (file.format !== 'strimzi' || defaults === null) return file;
+  const topics = file.filling.topics.map((topic) => withDefaults(topic, defaults));
+  return { ...file, filling: { ...file.filling, topics } };
 }
 
 /** Prints a line for each refusal, and throws the last one. */

@@ -6,7 +6,7 @@
 import { readMetadata, startCluster } from '../../index.js';
 import type { BrokerInfo, ClusterMetadata, MetadataStore, PartitionInfo, Wait } from '../../index.js';
 import { WITHOUT_HEARTBEATS } from '../up/heartbeats.js';
-import type { RunningBrokers } from '../input/topic-review.js';
+import type { BrokerDefaults } from '../input/topic-review.js';
 import type { Progress } from '../output/progress.js';
 import type { FilledStore } from '../up/provision.js';
 import { connect, segment, type Remote } from '../remote/remote.js';
@@ -27,8 +27,8 @@ export interface Location {
   name: string;
   /** The complete metadata at one moment. */
   metadata(): Promise<ClusterMetadata>;
-  /** For warnings. Null if none runs, or if the cluster does not say what their defaults are. */
-  runningBrokers(found: ClusterMetadata): Promise<RunningBrokers | null>;
+  /** Null if no broker runs. */
+  brokerDefaults(found: ClusterMetadata): Promise<BrokerDefaults | null>;
   /** Runs calls on the store. `wait` applies to all of them together. */
   change(wait: Wait, progress: Progress, calls: (store: ImportedStore) => Promise<void>): Promise<void>;
 }
@@ -43,7 +43,7 @@ function folder(dataDir: string): Location {
   return {
     name: dataDir,
     metadata: async () => (await readMetadata(dataDir)).state,
-    runningBrokers: () => Promise.resolve(null),
+    brokerDefaults: () => Promise.resolve(null),
     async change(wait, progress, calls) {
       progress.begin(`Starting the nodes of ${dataDir}`);
       const cluster = await startCluster({ ...WITHOUT_HEARTBEATS, dataDir, ...startLimits(wait) });
@@ -69,12 +69,11 @@ function running(remote: Remote): Location {
   return {
     name: remote.url,
     metadata: async () => (await remote.get('/metadata')) as ClusterMetadata,
-    async runningBrokers({ brokers }) {
+    async brokerDefaults({ brokers }) {
       const count = Object.values(brokers).filter(
         ({ logs, status }) => logs !== undefined && status === 'alive',
       ).length;
-      const defaults = count === 0 ? null : await remote.get('/topic-defaults').catch(() => null);
-      return defaults === null ? null : { ...(defaults as object), count, skipsInternalTopics: false };
+      return count === 0 ? null : { ...((await remote.get('/topic-defaults')) as object), count };
     },
     async change(_, progress, calls) {
       progress.begin(`Importing into ${remote.url}`);

@@ -46,8 +46,8 @@ export interface WantedTopic {
   placed: readonly NewPartition[] | null;
   /** What requested this topic, for messages. Default: a file. */
   source?: string;
-  /** Present if a KafkaTopic leaves counts to the brokers. `place`: its file and line. */
-  absent?: { place: string; fields: readonly ('partitions' | 'replicas')[] };
+  /** A KafkaTopic has left the number of partitions to the brokers. */
+  hasDefaultPartitions?: boolean;
 }
 
 /**
@@ -87,13 +87,7 @@ async function readTopics(path: string, text: string, warn: (line: string) => vo
     onWarning: (message, line) => warn(`${path}:${line}: ${message}`),
     onDefaultPartitions: (name) => withoutPartitions.add(name),
   });
-  return topics.map((topic) => {
-    const fields = [
-      ...(withoutPartitions.has(topic.name) ? (['partitions'] as const) : []),
-      ...(topic.replicationFactor === undefined ? (['replicas'] as const) : []),
-    ];
-    return { ...topic, placed: null, ...(fields.length > 0 && { absent: { place: `${path}:${topic.line}`, fields } }) };
-  });
+  return topics.map((topic) => ({ ...topic, placed: null, hasDefaultPartitions: withoutPartitions.has(topic.name) }));
 }
 
 /** What is neither of the two formats in JSON is read as YAML. */

@@ -8,7 +8,7 @@ import type { Heartbeats } from './heartbeats.js';
 import { MAX_TIMEOUT_MS } from '../options.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
 import { brokersToRun, isPortInUse, runBrokers, type OwnBroker, type Ports } from './run-brokers.js';
-import { reviewTopics, type RunningBrokers } from '../input/topic-review.js';
+import { reviewInternalTopics } from '../input/topic-review.js';
 import type { NodesRun } from './start-nodes.js';
 import { countsText, type RecordCounts } from '../output/tables.js';
 import type { ClusterDefaults, ClusterRequest } from './up-command.js';
@@ -65,7 +65,9 @@ export async function fillCluster(
   const lacking = missingFrom(found, filling);
   const partitions = lacking.topics.reduce((sum, topic) => sum + topic.partitions, recovered.partitions);
   const running = chooseRunning(run, [...Object.values(found.brokers), ...lacking.brokers], partitions);
-  const topics = reviewTopics(lacking.topics, describeRunning(run, running), (line) => remark(terminal.stderr, line));
+  const topics = reviewInternalTopics(lacking.topics, ownsInternalTopics(run, running), (line) =>
+    remark(terminal.stderr, line),
+  );
   const missing = { ...lacking, topics };
   const brokers = recovered.brokers + missing.brokers.length;
   if (options.runsOnlyNodes === true) checkTopicsHaveBrokers(missing.topics.length, brokers);
@@ -105,21 +107,8 @@ async function beginHeartbeats(run: KafkaRun, cluster: Cluster, store: MetadataS
   run.heartbeats.begin(store, standing.filter(isOwn));
 }
 
-function describeRunning(
-  { options, config }: KafkaRun,
-  { length: count }: readonly OwnBroker[],
-): RunningBrokers | null {
-  if (count === 0) return null;
-  const given = (name: string): number | undefined => {
-    const value = config.settings[0]?.[name];
-    return value === undefined ? undefined : Number(value);
-  };
-  return {
-    count,
-    skipsInternalTopics: options.strict,
-    partitions: given('num.partitions'),
-    replicationFactor: given('default.replication.factor'),
-  };
+function ownsInternalTopics({ options }: KafkaRun, running: readonly OwnBroker[]): boolean {
+  return running.length > 0 && options.strict;
 }
 
 function checkTopicsHaveBrokers(topics: number, brokers: number): void {

@@ -21,7 +21,7 @@ import { withAdvice } from '../etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
 import { isNewPrefix, noteNewPrefix } from './new-state.js';
 import { logWriter } from '../output/log-lines.js';
-import { reviewTopics } from '../input/topic-review.js';
+import { reviewInternalTopics } from '../input/topic-review.js';
 import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
 import { coloursFor } from '../output/screen.js';
 import { countsText, factLines, topicTable } from '../output/tables.js';
@@ -97,7 +97,7 @@ async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): P
       'Topics need brokers for their replicas, but this store has none. Add --brokers 3 to register some.',
     );
   for (const line of differencesFrom(found, wanted)) remark(terminal.stderr, line);
-  reviewTopics(missingFrom(found, wanted).topics, null, (line) => remark(terminal.stderr, line));
+  reviewInternalTopics(missingFrom(found, wanted).topics, false, (line) => remark(terminal.stderr, line));
   for (; ; found = await store.metadata(wait)) {
     const missing = missingFrom(found, wanted);
     const { brokers, topics } = missing;

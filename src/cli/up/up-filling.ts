@@ -5,6 +5,7 @@ import { ClusterError, topicConfigOf, type ClusterMetadata, type NewBroker } fro
 import type { NamedTopic } from './broker-config-options.js';
 import { usageError } from '../errors.js';
 import { readImportFile, type ProvisioningPlan, type WantedTopic } from '../input/import-file.js';
+import { withDefaults, type BrokerDefaults } from '../input/topic-review.js';
 import { addressOf, localBrokers } from './provision.js';
 import { MAX_RUNNING_BROKERS } from '../../kafka/broker/settings/catalog.js';
 import type { ClusterDefaults, UpWork } from './up-command.js';
@@ -46,7 +47,7 @@ export async function fillingOf(
   });
   const brokers = [...listed, ...requested.filter(({ id }) => !listed.some((broker) => broker.id === id))];
   const topicsFor = (alive: number): WantedTopic[] => [
-    ...(isSample ? file.topics.map((topic) => fitted(topic, alive)) : file.topics),
+    ...file.topics.map((topic) => (isSample ? fitted(topic, alive) : withDefaults(topic, defaultsOf(config, alive)))),
     ...config.topics.map((topic) => wantedTopic(topic, config.settings[0], alive)),
   ];
   const plan = { brokers, fenced: file.fenced, topics: topicsFor(brokers.length - file.fenced.length) };
@@ -61,6 +62,11 @@ export async function fillingOf(
     return isSample ? { ...kept, topics: [] } : kept;
   };
   return { ...plan, hasGivenIds, forStore };
+}
+
+function defaultsOf({ settings: [given] }: UpConfig, count: number): BrokerDefaults {
+  const read = (name: string): number | undefined => (given?.[name] === undefined ? undefined : Number(given[name]));
+  return { count, partitions: read('num.partitions'), replicationFactor: read('default.replication.factor') };
 }
 
 async function readFilling(

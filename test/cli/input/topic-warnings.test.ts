@@ -1,4 +1,4 @@
-/** The commands print the warnings of a topic file. */
+/** The commands make of a topic file what Kafka would, and print its warnings. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -17,15 +17,28 @@ test('strict brokers skip an internal topic of --topics, and an import creates i
       await writeFile(join(folder, `${name}.yaml`), resourceOf(name));
       return join(folder, `${name}.yaml`);
     };
-    const flags = ['--strict', '--nodes=1', '--brokers=1', '--set=num.partitions=4', '--topics', await fileOf('first')];
+    const flags = ['--strict', '--nodes=1', '--brokers=1', '--topics', await fileOf('first')];
     const command = [process.execPath, mainFile, 'import', await fileOf('second')];
     const { stdout, stderr } = await runCommand(['run', ...flags, '--', ...command]);
-    for (const name of ['first', 'second']) {
-      assert.match(stderr, `${name}.yaml:3: The field "owner" is ignored`);
-      assert.match(stderr, `${name}.yaml:1: Topic "${name}" has no spec.partitions`);
-    }
+    for (const name of ['first', 'second']) assert.match(stderr, `${name}.yaml:3: The field "owner" is ignored`);
     assert.match(stderr, /"__transaction_state" of the file is skipped[^]*"__transaction_state" .*ordinary topic/);
     assert.match(stdout, '2 topics created');
+  }));
+
+test('a topic without counts gets the settings of the brokers, from --topics and from an import', () =>
+  withDataDir(async (folder) => {
+    for (const name of ['first', 'second'])
+      await writeFile(join(folder, name), `kind: KafkaTopic\nmetadata: { name: ${name} }\n`);
+    const settings = ['--set=num.partitions=4', '--set=default.replication.factor=2'];
+    const flags = ['--nodes=1', '--brokers=2', ...settings, '--topics', join(folder, 'first')];
+    const script = '"$0" "$1" import "$2" >&2 && "$0" "$1" topic list -o json';
+    const command = ['sh', '-c', script, process.execPath, mainFile, join(folder, 'second')];
+    const { stdout } = await runCommand(['run', ...flags, '--', ...command]);
+    const topics = JSON.parse(stdout) as { name: string; numPartitions: number; replicationFactor: number }[];
+    assert.equal(
+      topics.map(({ name, numPartitions, replicationFactor }) => `${name} ${numPartitions} ${replicationFactor}`),
+      ['first 4 2', 'second 4 2'],
+    );
   }));
 
 test.run();
