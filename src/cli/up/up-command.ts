@@ -269,7 +269,7 @@ function addEmbeddedOptions(command: Command): Command {
         .argParser(parseIds)
         .default([], 'none'),
     )
-    .option('--strict', 'refuse what Apache Kafka refuses (the default)')
+    .option('--strict', 'refuse what Apache Kafka refuses (default: on)')
     .option('--no-strict', 'accept what Apache Kafka refuses, and only report it')
     .option('--eager', "skip waits that only slow a test, such as a closing consumer's last fetch");
 }

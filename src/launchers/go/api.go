@@ -2,7 +2,7 @@
 
 package conclavetest
 
-const majorVersion = "1"
+const majorVersion = "2"
 
 // NodeStatus is a result of a call.
 type NodeStatus struct {

@@ -7,12 +7,17 @@ import { optionTable, rowsOf } from './options.js';
 const OF_EVERY_CLUSTER =
   / \/(livez|readyz|metrics|v1\/(openapi|health|status|actors|events|faults|calls|state|verify|snapshot|upgrade|nodes|log|links|partition|heal))\b/;
 
+/** Only launchers call these routes, so only the OpenAPI document describes them. */
+const OF_LAUNCHERS = / \/v1\/(tests|set-ups|scopes|loans)\b/;
+
 export function describeRoutes(): string {
   return describeSubjects((route) => OF_EVERY_CLUSTER.test(route), { requests: 'Faults' });
 }
 
 export function describeKafkaRoutes(): string {
-  return describeSubjects((route) => !OF_EVERY_CLUSTER.test(route), { cluster: 'Metadata, tests and schemas' });
+  return describeSubjects((route) => !OF_EVERY_CLUSTER.test(route) && !OF_LAUNCHERS.test(route), {
+    cluster: 'Metadata, tests and schemas',
+  });
 }
 
 /** `headings`: for the subjects whose names do not fit the selected routes. */
