@@ -29,7 +29,7 @@ export async function readUsers(path: string, warn: (line: string) => void): Pro
   if (ending === '.json' && parseJson(text) === undefined)
     throw usageError(`${path}: The file must be valid JSON, such as { "NAME": "PASSWORD" }.`);
   const isYaml = ['.json', '.yaml', '.yml'].includes(ending);
-  const entries = isYaml ? await entriesInYaml(text, report) : entriesInLines(text, report);
+  const entries = isYaml ? await entriesInYaml(text, ending === '.json', report) : entriesInLines(text, report);
   if (entries.length === 0) throw usageError(`${path}: The file must name at least one user, with a password.`);
   return checked(entries, report);
 }
@@ -73,7 +73,7 @@ function usersInJaas(written: string, path: string): Record<string, string> {
 }
 
 /** It reads JSON too, since `JSON.parse` would turn 1.10 into 1.1, and overlook a user who appears twice. */
-async function entriesInYaml(text: string, { refuse }: Report): Promise<Entry[]> {
+async function entriesInYaml(text: string, isJson: boolean, { refuse }: Report): Promise<Entry[]> {
   const { isMap, isScalar, LineCounter, parseDocument } = await import('yaml');
   const lineCounter = new LineCounter();
   const lineOf = (offset = 0): number => lineCounter.linePos(offset).line;
@@ -87,7 +87,8 @@ async function entriesInYaml(text: string, { refuse }: Report): Promise<Entry[]>
   return contents.items.map(({ key, value }) => {
     const offset = isScalar(key) ? key.range[0] : contents.range[0];
     if (!isScalar(key) || !isScalar(value) || /^[“”„‘’|>]/.test(text.charAt(value.range[0]))) return refuseAt(offset);
-    return [String(key.value), String(value.value), lineOf(offset)];
+    const isNull = isJson && text.startsWith('null', value.range[0]);
+    return [String(key.value), isNull ? '' : String(value.value), lineOf(offset)];
   });
 }
 

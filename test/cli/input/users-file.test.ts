@@ -51,6 +51,14 @@ test('every value is text', async () => {
   });
 });
 
+test('a null in JSON is a missing password, and not the password "null"', async () => {
+  assert.match(
+    String(await read('.json', '{\n"a": "x",\n"b": null }')),
+    /json:3: Each user must have a name and a password/,
+  );
+  assert.equal(await read('.json', '{ "a": "null" }'), { a: 'null' });
+});
+
 test('a line that may be meant in another way keeps every character, with a warning', async () => {
   for (const password of ['"hidden"', 'hidden # billing', 'hidden\u200b']) {
     const warnings: string[] = [];
