@@ -169,6 +169,7 @@ test('the errors of JavaScript, Node, Conclave and assertions fail, and those th
   const raise = (error: Error): never => {
     throw error;
   };
+  const early = { range: RangeError, type: TypeError };
   const recurse = (): number => recurse() + 1;
   const throwers = {
     date: () => new Date(Number.NaN).toISOString(),
@@ -192,6 +193,8 @@ test('the errors of JavaScript, Node, Conclave and assertions fail, and those th
     withoutNew: () => raise(TypeError('refused')),
     subclass: () => raise(new WrongAmount('refused')),
     constant: () => raise(constant),
+    earlyReference: () => raise(new early.range('Division by zero')),
+    earlyWithoutNew: () => raise(early.type('refused')),
   };
   const commands = { ...throwers, ...refusers };
   const stateMachine = defineStateMachine({ name: 'errors', state: () => ({}), commands });

@@ -1,6 +1,8 @@
 /** Tells an error that shows a bug from one with which a user's handler refuses a call. */
+import { attempt } from '../../base/errors/attempt.js';
 import { userFramesOf } from '../../base/errors/user-frames.js';
 import { isObject } from '../../base/input/objects.js';
+import { observeCalls } from '../../base/platform/constructor-calls.js';
 import type { Failure } from '../../definitions/format.js';
 import { withReplaced } from './user-globals.js';
 
@@ -10,12 +12,15 @@ const ALWAYS_BUGS = new Set(['ReferenceError', 'AssertionError', 'Assertion']);
 export class UnexpectedErrors {
   /** What the latest handler has thrown. Undefined if it has returned, although Conclave may then refuse its result. */
   #thrown: unknown;
+  /** Whether the breakpoint has seen the latest handler construct an error. */
+  #hasConstructed = false;
   /** By name and stack frames: whether the user's code constructs the error at that place. */
   readonly #isOwn = new Map<string, boolean>();
 
   /** Every handler must run through this. */
   watch<Result>(handler: () => Result): Result {
     this.#thrown = undefined;
+    this.#hasConstructed = false;
     try {
       return handler();
     } catch (error) {
@@ -34,7 +39,9 @@ export class UnexpectedErrors {
     // A user's subclass inherits the name.
     if (thrown.constructor.name !== name) return false;
     const key = `${name} ${frames || String(thrown['message'])}`;
-    const isOwn = this.#isOwn.get(key) ?? this.#isConstructedByUser(name, thrown, repeat);
+    const isOwn =
+      this.#isOwn.get(key) ??
+      (this.#isConstructedByUser(name, thrown, repeat) || this.#isConstructedByReference(thrown, repeat));
     this.#isOwn.set(key, isOwn);
     return !isOwn;
   }
@@ -44,9 +51,7 @@ export class UnexpectedErrors {
     // An error that is thrown twice was made in advance, such as a constant of the module.
     const own = new Set<unknown>([thrown]);
     const noted = (error: object, trap: (...given: never[]) => unknown): object => {
-      const site = { stack: '' };
-      Error.captureStackTrace(site, trap);
-      if (userFramesOf(Object.assign(new Error(), site)).includes(site.stack.split('\n')[1] ?? '')) own.add(error);
+      if (isCalledByUser(trap)) own.add(error);
       return error;
     };
     const Original = globalThis[name];
@@ -57,4 +62,20 @@ export class UnexpectedErrors {
     withReplaced(globalThis, { [name]: new Proxy(Original, { construct, apply }) }, repeat);
     return own.has(this.#thrown);
   }
+
+  /** A reference that was taken earlier bypasses the global name. This check comes last, since it starts a debugger. */
+  #isConstructedByReference({ constructor }: object, repeat: () => void): boolean {
+    const onCall = (): void => {
+      this.#hasConstructed ||= isCalledByUser(constructor);
+    };
+    attempt(() => observeCalls(constructor, onCall, repeat));
+    return this.#hasConstructed;
+  }
+}
+
+/** Whether the user's code has made the call of `callee` that is under way. */
+function isCalledByUser(callee: object): boolean {
+  const site = { stack: '' };
+  Error.captureStackTrace(site, callee as () => void);
+  return userFramesOf(Object.assign(new Error(), site)).includes(site.stack.split('\n')[1] ?? '');
 }
