@@ -20,6 +20,11 @@ export const ERRORS_OF: Readonly<Record<CallKind, readonly CallError[]>> = {
 };
 
 const ERRORS: readonly string[] = [...ERRORS_OF.write, ...ERRORS_OF.watch];
+/** Methods that may exist although they are not among the known calls. */
+const NEVER_HIT = new Map([
+  ['view', 'Views are never hit'],
+  ['watch', 'The watches of a state machine are never hit'],
+]);
 const WITH_BYTES: KnownCalls = [
   ['propose', 'write'],
   ['query', 'read'],
@@ -27,7 +32,8 @@ const WITH_BYTES: KnownCalls = [
 
 export function callsOfStore(): KnownCalls {
   const methods = Object.entries(METHOD_FORMS).map(
-    ([type, form]) => [form.replace(/\(.*/, ''), type in OPERATIONS ? 'write' : 'read'] as const,
+    ([type, form]) =>
+      [form.replace(/\(.*/, ''), type in OPERATIONS || type === 'broker_heartbeat' ? 'write' : 'read'] as const,
   );
   return [...methods, ...WITH_BYTES, ['watch', 'watch']];
 }
@@ -79,8 +85,14 @@ function checkCalls(
     throw invalid('calls must list at least one name of a method. To hit all calls, leave it out.');
   for (const name of names) {
     const kind = known.find(([other]) => other === name)?.[1];
-    if (kind === undefined) throw invalid(unknownName(name, [...new Set(known.map(([other]) => other))], 'call'));
+    if (kind === undefined) throw invalid(describeUnknownCall(name, known));
     if (!fitting.some(([other]) => other === name))
       throw invalid(`${name}() cannot fail with ${error}. Its errors are: ${ERRORS_OF[kind].join(', ')}.`);
   }
+}
+
+function describeUnknownCall(name: string, known: KnownCalls): string {
+  const reason = NEVER_HIT.get(name);
+  if (reason !== undefined) return `${reason}. Remove "${name}" from calls.`;
+  return unknownName(name, [...new Set(known.map(([other]) => other))], 'call');
 }

@@ -46,11 +46,11 @@ export class CallInjector implements ErrorInjector {
     const hit = this.#hit(name, kind, needsLeader);
     if (hit === null) return null;
     const { code, active } = hit;
-    const injected = `This error was injected into ${name}() by fault ${active.id} of calls.`;
+    const injected = describeInjection(code, name);
     if (code !== 'OutcomeUnknown')
       return { error: { code, message: `${injected} The call has had no effect.`, details: { injected: true } } };
     const id = requestId ?? randomUUID();
-    const message = `${injected} The write may have taken effect. ${ADVICE.requestId}`;
+    const message = `${injected} ${ADVICE.requestId}`;
     const error = { code, message, details: { requestId: id, cause: 'Timeout', injected: true } };
     return (active.fault.afterEffect ?? drawChance(active.random, 0.5)) ? { error, sendWithId: id } : { error };
   }
@@ -58,7 +58,7 @@ export class CallInjector implements ErrorInjector {
   hitWatch(lastIndex: number): ClusterError | null {
     const hit = this.#hit('watch', 'watch', false);
     if (hit === null) return null;
-    const message = `This error was injected into watch() by fault ${hit.active.id} of calls. Watch again from details.resumeFrom.`;
+    const message = `${describeInjection(hit.code, 'watch')} Watch again from details.resumeFrom.`;
     return new ClusterError('SlowConsumer', message, { resumeFrom: lastIndex, injected: true });
   }
 
@@ -75,6 +75,10 @@ export class CallInjector implements ErrorInjector {
     }
     return null;
   }
+}
+
+function describeInjection(code: CallError, method: string): string {
+  return `${code} was injected into ${method}() by disturbCalls() or chaos().`;
 }
 
 function allows({ error, afterEffect }: CallFault, code: CallError): boolean {

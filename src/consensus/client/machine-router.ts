@@ -9,6 +9,7 @@ function unexpected(): never {
 
 const NO_EXTENSION: RouterExtension = {
   isControllerRequest: () => false,
+  mayWrite: () => false,
   collectResult: unexpected,
   unpack: unexpected,
   received: unexpected,

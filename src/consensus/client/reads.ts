@@ -24,7 +24,7 @@ import type { Caller } from './call-sites.js';
 import { ResultMeter } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import type { LoadGate, LoadHost, Overload } from './load-gate.js';
-import { beyondPendingCalls, notLeader, overloaded } from './outcomes.js';
+import { beyondPendingCalls, notLeader, overloaded, unansweredHeartbeat } from './outcomes.js';
 
 /** One incarnation of a node, as reads see it. */
 export interface ReadLink {
@@ -75,15 +75,19 @@ export interface ReadLane {
 export interface PendingReadOptions extends TimedCall {
   readonly caller: Caller;
   readonly form: ResultForm<Read>;
+  /** Set only if the read can make the controller write. */
+  readonly requestId?: string | undefined;
 }
 
 export interface Read extends Call, TimedCall {
   readonly request: unknown;
   readonly lane: ReadLane;
   readonly form: ResultForm<Read>;
+  /** See `PendingReadOptions`. */
+  readonly requestId: string | undefined;
   /** The node that was asked. Null while the read waits. */
   link: ReadLink | null;
-  /** The number with which it was last sent. */
+  /** The number with which it was last sent, or 0. */
   number: number;
   /** Null unless this is a user's query. */
   readonly ticket: Ticket | null;
@@ -141,7 +145,7 @@ export class Reads {
   }
 
   submit(lane: ReadLane, request: unknown, options: PendingReadOptions): void {
-    const { calledAtMs, method, deadline, signal, form, caller } = options;
+    const { calledAtMs, method, deadline, signal, form, caller, requestId } = options;
     const refusal = this.#findRefusal(lane, request);
     if (refusal !== null) {
       // Names what would make the pending reads time out, such as a stalled disk.
@@ -157,6 +161,7 @@ export class Reads {
       deadline,
       signal,
       form,
+      requestId,
       link: null,
       number: 0,
       ticket: lane.isCounted ? this.#openTicket(lane, options) : null,
@@ -459,7 +464,10 @@ export class Reads {
     if (!this.#pending.has(read)) return;
     const link = read.link ?? this.#host.route(read.lane);
     const overload = link?.queryGate.interrupted(read.ticket, cause) ?? null;
-    this.#fail(read, this.#host.explain(this.#host.neverSent(cause), cause, read, overload));
+    this.#fail(
+      read,
+      this.#host.explain(findUnknownOutcome(read, cause) ?? this.#host.neverSent(cause), cause, read, overload),
+    );
   }
 
   #fail(read: Read, error: ErrorValue): void {
@@ -481,6 +489,11 @@ export class Reads {
     if (read.signal !== undefined) this.#host.aborts.remove(read.signal, read);
     return true;
   }
+}
+
+/** `Timeout` and `NoLeader` would promise that the read has had no effect. */
+export function findUnknownOutcome({ requestId, number }: Read, cause: Interruption): ErrorValue | null {
+  return cause === 'Timeout' && requestId !== undefined && number > 0 ? unansweredHeartbeat(requestId) : null;
 }
 
 /** The size of a user's query, which a watch wraps in an object. Other requests are small. */

@@ -7,6 +7,8 @@ import type { ResultCollector } from './reads.js';
 
 export interface RouterExtension {
   isControllerRequest(request: unknown): boolean;
+  /** Whether this read can make the controller write. */
+  mayWrite(request: unknown): boolean;
   collectResult(): ResultCollector;
   unpack(results: PackedResults): ListedResults;
   received(message: SubscriptionMessage): void;

@@ -11,6 +11,7 @@ import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '.
 import { unflattenAnswers, type FlatAnswers } from '../ports/flat-messages.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
 import { warn } from '../../base/errors/warn.js';
+import { randomUuid } from '../../base/random/random-uuid.js';
 import { REAL_CLOCK, type Clock } from '../../base/time/clock.js';
 import { Date, nextTick, performance, setImmediate } from '../../base/time/real-time.js';
 import {
@@ -265,12 +266,15 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
       isWrapped,
     );
     const refusal = this.#refusal(call, local);
-    const injected = refusal === null ? this.#inject(call, 'read', !local) : null;
-    if (injected !== null) failSoon(caller, injected.error);
+    const mayWrite = this.extension.mayWrite(request);
+    const injected = refusal === null ? this.#inject(call, mayWrite ? 'write' : 'read', !local) : null;
+    if (injected !== null && injected.sendWithId === undefined) failSoon(caller, injected.error);
     else if (refusal === null) {
       const toController = this.extension.isControllerRequest(request);
       const lane = this.#reads.laneOf({ nodeId, local, toController, isCounted });
-      this.#reads.submit(lane, request, { calledAtMs, method, deadline, signal, form, caller });
+      const requestId = mayWrite ? (call.requestId ?? randomUuid()) : undefined;
+      const sentForm = injected === null ? form : failingWith(injected.error, form);
+      this.#reads.submit(lane, request, { calledAtMs, method, deadline, signal, form: sentForm, caller, requestId });
       this.#deadlines.add(deadline);
     } else caller.reject(refusal);
     return caller.promise;
@@ -468,4 +472,15 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
 /** In a later turn, so that a loop of retries cannot starve the timer that would end the fault. */
 function failSoon(caller: Caller, error: ErrorValue): void {
   setImmediate(() => caller.fail(error));
+}
+
+/** Replaces the result of a read with `error`. After `NotLeader`, the read is repeated as usual. */
+function failingWith(error: ErrorValue, form: ResultForm<Read>): ResultForm<Read> {
+  const fail = (): Promise<never> => Promise.reject(toClusterError(error));
+  return (index, result, read) => {
+    const value = form(index, result, read);
+    return value instanceof ClusterError && value.code === 'NotLeader'
+      ? value
+      : Promise.resolve(value).then(fail, fail);
+  };
 }

@@ -28,7 +28,7 @@ import {
 import { outcomeUnknown, stopped } from '../../consensus/client/outcomes.js';
 import { pick, plainCopy } from './arguments.js';
 import { OPERATION, OPERATIONS, QUERIES, type Shape } from './known-arguments.js';
-import type { Read } from '../../consensus/client/reads.js';
+import { findUnknownOutcome, type Read } from '../../consensus/client/reads.js';
 import type { MetadataRouter } from './metadata-router.js';
 import { StoreViews } from './store-views.js';
 import type { Holding } from './store-views.js';
@@ -130,7 +130,10 @@ export class MetadataCalls {
     this.#readForms = this.#forms<Read>({
       held: () => undefined,
       released: () => undefined,
-      errorOf: (read, cause) => router.neverSent(cause, read),
+      errorOf: (read, cause) => {
+        const unknown = findUnknownOutcome(read, cause);
+        return unknown === null ? router.neverSent(cause, read) : router.explain(unknown, cause, read);
+      },
     });
   }
 

@@ -35,6 +35,11 @@ class MetadataExtension implements RouterExtension {
     this.#subscriptions = subscriptions;
   }
 
+  /** A broker's heartbeat can fence or unfence it. Those of groups only renew a timer in the leader's memory. */
+  mayWrite(request: unknown): boolean {
+    return isControllerRequest(request) && request.type === 'broker_heartbeat';
+  }
+
   collectResult(): CollectedResult {
     return new CollectedResult();
   }

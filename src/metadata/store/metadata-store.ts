@@ -40,7 +40,7 @@ export interface MetadataStore extends AsyncDisposable {
   /**
    * Sends a heartbeat to the leader's controller. Call it several times within `brokerSessionTimeoutMs`. After its
    * first heartbeat, a broker that is silent for that long is fenced ('unreachable') until its next one. Rejects with
-   * `BrokerNotFound` or `StaleEpoch`.
+   * `BrokerNotFound` or `StaleEpoch`, and with `OutcomeUnknown` if it times out after it was sent. Repeat it then.
    */
   heartbeat(beat: BrokerHeartbeat, o?: CallOptions): Promise<HeartbeatAnswer>;
 

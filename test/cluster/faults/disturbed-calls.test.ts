@@ -4,6 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { inCommandTerms } from '../../../src/cli/rewording.js';
 import type { Cluster, ClusterError } from '../../../src/index.js';
 import { codeOf, withCluster } from '../../support/clusters.js';
 import bank from '../../support/machines/bank-machine.js';
@@ -42,7 +43,8 @@ test('an unknown outcome has the chosen effect, and a repeat with its id leaves 
       await cluster.client(bank).note('spared');
       const { code, message, details, stack } = await errorOf(cluster.client(bank).deposit(account, 5));
       assert.equal([code, fault.hits, fault.left], ['OutcomeUnknown', 1, 0]);
-      assert.match(message, 'injected into deposit()');
+      assert.match(message, 'OutcomeUnknown was injected into deposit()');
+      assert.is(inCommandTerms({ code, message, details }).match(/ effect/g)?.length, 1);
       assert.match(stack ?? '', 'disturbed-calls.test');
       assert.is(await cluster.client(bank).balance(account), afterEffect ? 6 : 1);
       assert.is(await cluster.client(bank, { requestId: String(details['requestId']) }).deposit(account, 5), 6);
@@ -94,6 +96,27 @@ test('each call gets only the errors that it can really give', () =>
     assert.is(await kindsOf(() => store.listTopics({ consistency: 'local' })), 'Overloaded,Timeout');
   }));
 
+test("a broker's heartbeat has an unknown outcome once it is sent, and that error can be injected", () =>
+  withCluster('heartbeat', { nodes: 3, electionTimeoutMs: 2_000, proposalTimeoutMs: 60_000 }, async (cluster) => {
+    const store = cluster.store();
+    const beatOf = async (id: number) => {
+      const { brokerEpoch } = await store.registerBroker(brokerOf(id));
+      return { brokerId: id, brokerEpoch, shuttingDown: true };
+    };
+    const first = await beatOf(1);
+    const second = await beatOf(2);
+    for (const afterEffect of [false, true]) {
+      await cluster.disturbCalls({ calls: ['heartbeat'], error: 'OutcomeUnknown', afterEffect });
+      assert.is(await codeOf(store.heartbeat(first)), 'OutcomeUnknown');
+      assert.is((await store.getBroker(1))?.status === 'alive', !afterEffect);
+    }
+    const { id } = await cluster.waitForLeader();
+    for (const other of cluster.nodeIds) if (other !== id) await cluster.link(id, other).setFaults({ delayMs: 300 });
+    const { code, details } = await errorOf(store.heartbeat(second, { timeoutMs: 200, requestId: 'mine' }));
+    assert.equal([code, details['requestId']], ['OutcomeUnknown', 'mine']);
+    assert.is(await codeOf(store.getBroker(2, { timeoutMs: 50 })), 'Timeout');
+  }));
+
 test('one seed gives one series of errors, at about the rate', async () => {
   const series = (seed: number): Promise<string[]> =>
     withCluster('seeded', { ...STORE, seed }, async (cluster) => {
@@ -139,9 +162,9 @@ test('a wrong name or combination is refused', async () => {
     assert.match((await errorOf(cluster.disturbCalls(fault))).message, expected);
   await withCluster('store', STORE, async (cluster) => {
     await refuses(cluster, { calls: ['getTopik'] }, 'Did you mean "getTopic"?');
-    await refuses(cluster, { calls: ['view'] }, 'Unknown call');
+    await refuses(cluster, { calls: ['view'] }, 'Views are never hit');
     await refuses(cluster, { calls: [] }, 'at least one');
-    await refuses(cluster, { calls: ['heartbeat'], error: 'OutcomeUnknown' }, 'heartbeat() cannot fail with');
+    await refuses(cluster, { calls: ['groups.heartbeat'], error: 'OutcomeUnknown' }, 'heartbeat() cannot fail with');
     await refuses(cluster, { calls: ['watch'], error: 'Timeout' }, 'Its errors are: SlowConsumer');
     await refuses(cluster, { error: 'Timeout', afterEffect: true }, 'no effect');
     await refuses(cluster, { error: 'Stopped' }, 'Unknown error');
@@ -152,6 +175,7 @@ test('a wrong name or combination is refused', async () => {
   await withCluster('bank', BANK, async (cluster) => {
     await refuses(cluster, { calls: ['balance'], afterEffect: true }, 'balance() cannot fail with');
     await refuses(cluster, { error: 'SlowConsumer' }, 'has no store');
+    await refuses(cluster, { calls: ['watch'] }, 'watches of a state machine are never hit');
   });
 });
 
