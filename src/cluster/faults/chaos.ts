@@ -1,9 +1,12 @@
 /** Causes the faults of `chaos-plan.ts`, one at a time, through the cluster's public methods. */
+import { ClusterError } from '../../base/errors/errors.js';
+import { throwAtCaller } from '../../base/errors/user-frames.js';
 import { createRandom } from '../../base/random/random.js';
 import { clearTimeout, Date, setTimeout } from '../../base/time/real-time.js';
 import type { Wait } from '../../consensus/client/options.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import type { NodeHandle, RaftCluster } from '../cluster.js';
+import { mayBeTransient } from '../status.js';
 import { drawStep, type PlannedStep } from './chaos-plan.js';
 import type { Chaos, ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls } from './disturbed-calls.js';
 import type { LinkFaults } from './link-faults.js';
@@ -22,6 +25,9 @@ export class RunningChaos implements Chaos {
   readonly history: ChaosStep[] = [];
   readonly #surroundings: Surroundings;
   readonly #ending = new AbortController();
+  #onStruck = (): void => undefined;
+  /** Resolves once the first fault of nodes or links is in force. */
+  readonly #struck = new Promise<void>((resolve) => (this.#onStruck = resolve));
   /** Resolves once the last fault is undone, with the error that has ended the faults early, if any. */
   readonly #finished: Promise<{ readonly error: unknown } | null>;
 
@@ -40,6 +46,19 @@ export class RunningChaos implements Chaos {
     return this.#ending.signal.aborted;
   }
 
+  /** Waits for the first fault, unless the test's own faults keep the cluster unhealthy. Never rejects. */
+  async begun(): Promise<void> {
+    const { cluster } = this.#surroundings;
+    const waitForFault = async (): Promise<void> => {
+      const status = await cluster.status();
+      if (!status.healthy && !mayBeTransient(status)) return;
+      // This wait has a timeout, unlike that before each fault.
+      if (!status.healthy) await cluster.waitForHealthy({ signal: this.#ending.signal });
+      await this.#struck;
+    };
+    await Promise.race([this.#struck, this.#finished, waitForFault().catch(() => undefined)]);
+  }
+
   /** Undoes the faults, without waiting for a healthy cluster. Never rejects. */
   async end(): Promise<void> {
     this.#ending.abort();
@@ -52,11 +71,20 @@ export class RunningChaos implements Chaos {
     const failure = await this.#finished;
     if (this.#surroundings.hasStopped()) return;
     if (failure !== null) throw failure.error;
-    await this.#surroundings.cluster.waitForHealthy(options);
+    await this.#surroundings.cluster.waitForHealthy(options).catch((error: unknown) => this.#explain(error));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  async #explain(error: unknown): Promise<never> {
+    if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
+    const { nodes } = await this.#surroundings.cluster.status();
+    const names = nodes.filter(({ role, paused }) => role === 'stopped' || paused).map(({ id }) => `node ${id}`);
+    if (names.length === 0) throw error;
+    const cause = `The chaos undoes only its own faults, and it has not stopped ${names.join(' or ')}. Call restart() or resume() before chaos.stop().`;
+    return throwAtCaller(new ClusterError('Timeout', `${error.message} ${cause}`, error.details));
   }
 
   async #run(): Promise<void> {
@@ -75,6 +103,7 @@ export class RunningChaos implements Chaos {
       if (this.hasEnded || leader === null) return;
       const step = drawStep(random, faults, { leader, followers: cluster.nodeIds.filter((id) => id !== leader) });
       if (step.nodes.length > 0) await this.#cause(step);
+      else this.#onStruck();
       await this.#sleep(1);
     }
   }
@@ -84,6 +113,7 @@ export class RunningChaos implements Chaos {
     const undo = await (fault === 'kill' || fault === 'pause'
       ? this.#strikeNodes(fault, nodes)
       : this.#strikeLinks(fault, nodes));
+    this.#onStruck();
     await this.#sleep(electionTimeouts);
     await undo();
   }

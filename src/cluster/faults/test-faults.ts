@@ -46,13 +46,15 @@ export class TestFaults {
     const injector = options.faults.includes('calls') ? await this.#loadInjector() : null;
     host.checkRuns();
     if (this.#chaos?.hasEnded === false) throw invalid('A chaos is already running. Await its stop() first.');
-    this.#chaos = new RunningChaos(options, {
+    const chaos = new RunningChaos(options, {
       cluster: this.#cluster,
       electionTimeoutMs: host.options.electionTimeoutMs,
       hasStopped: () => host.stopped,
       calls: injector?.add(CHAOS_CALLS, () => options.seed) ?? null,
     });
-    return this.#chaos;
+    this.#chaos = chaos;
+    await chaos.begun();
+    return chaos;
   }
 
   /** Never rejects. */

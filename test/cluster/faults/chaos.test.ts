@@ -32,11 +32,18 @@ test("no acknowledged write is lost in memory, and stop() leaves a healthy clust
     assert.is((await cluster.store().listBrokers()).length, count);
   }));
 
+test('the first fault is in force when chaos() resolves', () =>
+  withCluster('at once', { ...QUICK, electionTimeoutMs: 1_000 }, async (cluster) => {
+    const chaos = await cluster.chaos({ faults: ['pause'] });
+    assert.is(chaos.history.length, 1);
+    assert.ok((await cluster.status()).nodes.some(({ paused }) => paused));
+  }));
+
 test('it neither restarts a node that the test has killed, nor strikes another meanwhile', () =>
   withCluster('own kill', QUICK, async (cluster) => {
     await cluster.node(2).kill();
     const chaos = await cluster.chaos();
-    await rejects(chaos.stop({ timeoutMs: 300 }), { code: 'Timeout' });
+    await rejects(chaos.stop({ timeoutMs: 300 }), { code: 'Timeout', message: /not stopped node 2.*restart\(\)/ });
     assert.equal([chaos.history, (await cluster.node(2).status()).role], [[], 'stopped']);
   }));
 
@@ -69,11 +76,11 @@ test("it ends with its test, also in a kept cluster, and only that test's report
     const report = await runAsTest(fixture, async () => {
       await cluster.disturbCalls({ calls: ['getTopic'], error: 'Timeout' });
       await rejects(cluster.store().getTopic('a'));
-      const chaos = await cluster.chaos({ seed: 9, faults: ['pause', 'calls'] });
-      await eventually(() => chaos.history.length > 0, 'the first fault');
+      await cluster.chaos({ seed: 9, faults: ['pause', 'calls'] });
       return (await fixture.explain('a test')).join('\n');
     });
     assert.match(report, /chaos\({ seed: 9, faults: \['pause', 'calls'\] }\)\n +Caused +pause \d/);
+    assert.match(report, 'calls fail with random errors');
     assert.match(report, 'calls of getTopic fail with Timeout; hits: 1');
     await runAsTest(fixture, async () => {
       assert.not.ok((await cluster.status()).nodes.some(({ paused }) => paused));
