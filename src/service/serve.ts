@@ -62,7 +62,7 @@ const FORMS: Readonly<Record<keyof ServeOptions, readonly [form: string, fits: (
 /**
  * Serves the console, the probes, the metrics and the calls of a cluster or of a process on etcd, until `close()` or
  * its end. The `conclave` command reaches it with `--url`. Rejects with `InvalidArgument` for a wrong option, and for
- * an address on which it cannot listen.
+ * an address on which it cannot listen, and with `Stopped` if the cluster has stopped.
  */
 export async function serve(
   cluster: Cluster | ConnectedStore | ConnectedStateMachine,

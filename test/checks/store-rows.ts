@@ -121,9 +121,10 @@ export const VIEW: MethodRows<MetadataView> = {
         view.waitFor(() => Promise.resolve(false), { timeoutMs: 20 }),
         view.waitFor(() => false, { signal: AbortSignal.timeout(1) }),
         view.waitFor(() => view.getBroker('1' as never)),
+        view.waitFor(() => true, { consistency: 'local' } as never),
       ];
       const untilClosed = codeOf(view.waitFor(() => false));
-      assert.equal(await Promise.all(waits.map(codeOf)), ['Timeout', 'Aborted', 'InvalidArgument']);
+      assert.equal(await Promise.all(waits.map(codeOf)), ['Timeout', 'Aborted', 'InvalidArgument', 'InvalidArgument']);
       view.close();
       assert.is(await untilClosed, 'Stopped');
     }),

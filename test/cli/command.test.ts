@@ -35,6 +35,7 @@ test('a file that cannot be read or parsed: one line that names it, exit 2', asy
     2,
     /^conclave: Cannot read no-such.yaml: no such file\.$/m,
   );
+  assertFailure(await runCommand(['up', '--topics', 'jobs']), 2, /no such file.*write --topic jobs\.$/m);
   const broken = await writeTopics(folder, 'broken', 'kind: KafkaTopic', 'metadata: {name: a');
   assertFailure(await runCommand(['up', '--topics', broken]), 2, /^conclave: .*broken.yaml:\d+: Invalid YAML: /);
 });

@@ -45,6 +45,7 @@ test('it serves calls, probes and metrics, and ends with its cluster', () =>
         ),
       'the service has closed',
     );
+    await rejects(serve(cluster), { code: 'Stopped' });
   }));
 
 test("a fault of calls hits only POST /v1/calls/NAME, is listed, and can be ended, also in a test's cluster", () =>

@@ -1,6 +1,8 @@
 /** What `up` adds to a store: a topic file or the sample, the topics that are named, and the requested brokers. */
 
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { messageOf } from '../../base/errors/errors.js';
 import { ClusterError, topicConfigOf, type ClusterMetadata, type NewBroker } from '../../index.js';
 import type { NamedTopic } from './broker-config-options.js';
 import { usageError } from '../errors.js';
@@ -75,7 +77,10 @@ async function readFilling(
   warn: (line: string) => void,
 ): Promise<ProvisioningPlan> {
   if (path === null) return { brokers: [], fenced: [], topics: [] };
-  const file = await readImportFile(path, brokerOffset, warn);
+  const file = await readImportFile(path, brokerOffset, warn).catch((error: unknown) => {
+    if (existsSync(path) || !/^\w[\w.:,-]*$/.test(path) || /\.(ya?ml|json|txt)$/.test(path)) throw error;
+    throw usageError(`${messageOf(error)} --topics takes a file. To create a topic, write --topic ${path}.`);
+  });
   if (file.format !== 'reassignment') return file.filling;
   throw usageError(`${path}: A reassignment file contains no topics. Use it with conclave import.`);
 }

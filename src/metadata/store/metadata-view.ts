@@ -3,6 +3,8 @@
  * which all views of a host share. The results of a store's calls wait here until its views have caught up.
  */
 import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
+import { isObject } from '../../base/input/objects.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
 import type { CallLimits, Interruption } from '../../consensus/client/call.js';
 import { readCallArguments, readLogIndex, unreadable } from '../../consensus/client/options.js';
@@ -117,6 +119,7 @@ export class OpenView implements MetadataView {
 
   async waitFor<Value>(condition: (view: MetadataView) => Value, o?: Wait): Promise<Truthy<Awaited<Value>>> {
     if (typeof condition !== 'function') throw invalid('waitFor() takes a function, such as () => view.getBroker(1).');
+    if (isObject(o)) refuseUnknown(o, ['timeoutMs', 'signal'], 'option');
     const { router } = this.#options;
     const deadline = callerDeadline(o, router.options.proposalTimeoutMs, "the view's condition to hold");
     const errorOf = (cause: Interruption): ClusterError =>
