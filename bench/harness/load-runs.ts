@@ -18,6 +18,8 @@ import { UnfinishedCalls } from './unfinished-calls.js';
 const TIMEOUTS_MS = { setup: 600_000, beforeRun: 600_000, operation: 120_000, afterRun: 600_000, teardown: 30_000 };
 /** After a run at a fixed rate, overdue operations may still begin for this long. */
 const DRAIN_MS = 5_000;
+/** The shortest warm-up that takes over an operation from the check, so that every client gets to make a call. */
+const TAKE_OVER_MS = 250;
 
 interface Run {
   readonly clients: number;
@@ -75,13 +77,17 @@ export async function prepareLoad(
     };
     const limits = { maxCalls, errors, timeline, signal: end.signal, clock };
     // Without a warm-up, a load with `maxOperations` may have data only for the measured runs.
-    if (durationMs > 0 || load.maxOperations === undefined)
-      limits.maxCalls -= (await unchecked?.check(call, { ...limits, loadName: load.name })) ?? 0;
+    const mayCheck = durationMs > 0 || load.maxOperations === undefined;
+    const checked = mayCheck ? await unchecked?.check(call, { ...limits, loadName: load.name }) : undefined;
     unchecked?.end();
     unchecked = null;
+    limits.maxCalls -= checked?.ended ?? 0;
+    const waiting = checked?.waiting === undefined ? [] : [checked.waiting];
+    const lengthMs = Math.max(durationMs, waiting.length * TAKE_OVER_MS);
+    const next = waiting.length === 0 ? call : (): PromiseLike<unknown> => waiting.pop() ?? call();
     return rate === undefined
-      ? runClosedLoop(clients, durationMs, call, limits)
-      : runArrivals(clients, durationMs, call, { ...limits, rate, drainMs: isWarmUp ? 0 : DRAIN_MS });
+      ? runClosedLoop(clients, lengthMs, next, limits)
+      : runArrivals(clients, lengthMs, next, { ...limits, rate, drainMs: isWarmUp ? 0 : DRAIN_MS });
   };
   return {
     maxOperations: load.isRepeatable === true ? undefined : load.maxOperations,

@@ -1,7 +1,9 @@
 /**
  * Finds operations that resolve before their calls to the cluster have ended. The first operations of a load run one at
- * a time, while the methods of its cluster, stores and clients are wrapped. The measured runs call the plain methods.
+ * a time, while the methods of its cluster, stores, clients and topics are wrapped. The measured runs call the plain
+ * methods.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isPromise } from 'node:util/types';
 import { invalid } from '../../src/base/errors/errors.js';
 import { captureSite, firstUserFrame } from '../../src/base/errors/user-frames.js';
@@ -12,14 +14,34 @@ type Method = (...args: unknown[]) => unknown;
 
 const MAX_OPERATIONS = 200;
 const MAX_MS = 250;
+/** An operation that takes longer may be waiting for those of other clients, as in a batch. */
+const ALONE_MS = 1_000;
 /** A single operation may start background work, such as a lazy connection. */
 const REFUSED_OPERATIONS = 2;
+/** Not the faults and the waits, which an operation may leave running on purpose. */
+const CLUSTER_CALLS: readonly (keyof Cluster)[] = [
+  'propose',
+  'query',
+  'status',
+  'metrics',
+  'clients',
+  'consumerGroups',
+  'countMessages',
+  'resetOffsets',
+];
 
 interface Check {
   readonly loadName: string;
   readonly maxCalls: number;
   readonly errors: ErrorCounter;
   readonly signal: AbortSignal;
+}
+
+export interface Checked {
+  /** The number of operations that have ended. */
+  readonly ended: number;
+  /** The operation that has not ended alone. A client of the run must take it over. */
+  readonly waiting?: Promise<void>;
 }
 
 export class UnfinishedCalls {
@@ -29,27 +51,30 @@ export class UnfinishedCalls {
 
   /** Create it before `setup`, which may keep stores and clients. `shared`: the store of earlier loads. */
   constructor(cluster: Cluster, shared: MetadataStore | undefined) {
-    this.#wrap(cluster, ['propose', 'query'], (result) => this.#noteCall(result));
-    this.#wrap(cluster, ['client'], (client) => this.#watch(client as object));
+    this.#wrap(cluster, CLUSTER_CALLS, (result) => this.#noteCall(result));
+    this.#wrap(cluster, ['client', 'topic'], (handle) => this.#watch(handle as object));
     this.#wrap(cluster, ['store'], (store) => this.#watchStore(store as MetadataStore));
     if (shared !== undefined) this.#watchStore(shared);
   }
 
-  /** Returns the number of operations that it has made. Throws `InvalidArgument` if they leave calls behind. */
-  async check(operation: () => PromiseLike<unknown>, { loadName, maxCalls, errors, signal }: Check): Promise<number> {
+  /** Throws `InvalidArgument` if the operations leave calls behind. */
+  async check(operation: () => PromiseLike<unknown>, { loadName, maxCalls, errors, signal }: Check): Promise<Checked> {
     const endsAt = performance.now() + MAX_MS;
     const unfinished: Error[] = [];
     let made = 0;
     for (; made < Math.min(maxCalls, MAX_OPERATIONS) && !signal.aborted; made += 1) {
       if (unfinished.length === 0 && performance.now() > endsAt) break;
       const pending = (this.#pending = new Set());
-      await checkedOperation(operation).then(
+      const waiting = checkedOperation(operation);
+      const ending = waiting.then(
         () => unfinished.push(...[...pending].slice(0, 1)),
-        (error: unknown) => errors.add(error),
+        (error: unknown) => this.#pending === pending && errors.add(error),
       );
+      if ((await Promise.race([ending, sleep(ALONE_MS, 'late', { ref: false })])) === 'late')
+        return { ended: made, waiting };
       if (unfinished.length >= REFUSED_OPERATIONS) throw refusal(loadName, firstUserFrame(unfinished.at(-1)));
     }
-    return made;
+    return { ended: made };
   }
 
   /** Puts the plain methods back. */

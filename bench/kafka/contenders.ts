@@ -5,7 +5,7 @@ import { must } from '../../src/base/errors/assert.js';
 import { startCluster, type ClusterOptions } from '../../src/index.js';
 import { createTopics, deleteTopics } from '../../src/kafka/protocol/schemas/administration.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { withDataDir } from '../load/data-dir.js';
+import { checkSyncsReachDisk, withDataDir } from '../load/data-dir.js';
 import { findProgram } from '../peers/availability.js';
 import type { ServerProcesses } from '../peers/server-processes.js';
 import type { Settings } from '../settings.js';
@@ -83,6 +83,7 @@ export function withContenders<T>(
   jars: string | null,
   body: (contenders: readonly Brokers[], folder: string) => Promise<T>,
 ): Promise<T> {
+  if (names.includes('Conclave on disk')) checkSyncsReachDisk();
   return withDataDir(async (folder) => {
     const contenders: Brokers[] = [];
     try {

@@ -115,11 +115,37 @@ for (const [what, operation] of Object.entries<Load['operation']>({
   'after another call': async ({ store }) => void (await store.listBrokers(), write(store)),
   'except when it hits a cache': ({ store }, sequence) => Promise.resolve(sequence % 3 === 2 && void write(store)),
   'on a store of its own': ({ cluster }) => Promise.resolve(void cluster.store().groups.list().catch(String)),
+  'on the cluster itself': ({ cluster }) => Promise.resolve(void cluster.status().catch(String)),
 }))
   test(`an operation that leaves a call behind ${what} is refused`, async () => {
     const message = await messageOf(benchmark({ name: 'hasty', operation }, BRIEF));
     assert.match(message, '"hasty" resolves before its call');
   });
+
+test('an operation that leaves a write to a topic behind is refused', async () => {
+  const operation: Load['operation'] = async ({ cluster, store }) => {
+    await store.listBrokers();
+    cluster.topic('orders').send('a').catch(String);
+  };
+  const message = await messageOf(benchmark({ name: 'hasty', clusterOptions: { brokers: 1 }, operation }, BRIEF));
+  assert.match(message, '"hasty" resolves before its call');
+});
+
+test('operations that wait for each other, as in a batch, are measured', async () => {
+  const batch: ((result: Promise<unknown>) => void)[] = [];
+  const load: Load = {
+    name: 'batched',
+    maxOperations: 4,
+    operation: ({ store }) =>
+      new Promise((resolve) => {
+        if (batch.push(resolve) < 4) return;
+        const result = store.listBrokers();
+        for (const each of batch.splice(0)) each(result);
+      }),
+  };
+  const options = { nodes: [1], clients: [4], runMs: 1_000, repeats: 1, timeoutMs: 10_000 };
+  assert.is(await messageOf(benchmark(load, options)), 'accepted');
+});
 
 test('the refusal names the line of a typed call', () =>
   withDataDir(async (folder) => {
@@ -162,6 +188,10 @@ if (existsSync('/dev/shm'))
     const { exitCode, stderr } = await startProgram(programs.bench, words, { TMPDIR: '/dev/shm' }).ended;
     assert.match(stderr, /in memory.*Set TMPDIR/);
     assert.is(exitCode, 2);
+    const contenders = new URL('../../bench/kafka/contenders.js', import.meta.url).href;
+    const script = `import('${contenders}').then((each) => each.withContenders(['Conclave on disk'], null, () => {}))`;
+    const options = { env: { ...process.env, TMPDIR: '/dev/shm' }, encoding: 'utf8' } as const;
+    assert.match(spawnSync(process.execPath, ['-e', script], options).stderr, 'Set TMPDIR');
   });
 
 test.run();
