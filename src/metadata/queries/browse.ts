@@ -4,7 +4,14 @@
  */
 import type { OperationResult } from '../operation-result.js';
 import { malformed } from '../operation-result.js';
-import { inheritedMinIsr, minIsrOf, partitionCounts, partitionProblems, readDefaultMinIsr } from './health.js';
+import {
+  bucketsWithProblems,
+  inheritedMinIsr,
+  minIsrOf,
+  partitionCounts,
+  partitionProblems,
+  readDefaultMinIsr,
+} from './health.js';
 import type { HealthFields, PartitionCounts, PartitionReason } from './health.js';
 import type { Image, TopicRecord } from '../image.js';
 import { findTopic, listBrokers, listPartitionsOf, nameOfTopic } from '../image.js';
@@ -79,13 +86,14 @@ export function* browse(image: Image, input: InputReader): LongWork<OperationRes
 }
 
 /** Yields the matching topics, sorted by name. */
-function* findTopics(image: Image, { topic, find }: Wanted): LongWork<TopicRecord[]> {
+function* findTopics(image: Image, { topic, find, onlyProblems, defaultMinIsr }: Wanted): LongWork<TopicRecord[]> {
   if (topic !== null) {
     const record = findTopic(image, topic);
     return record === undefined ? [] : [record];
   }
   const found: TopicRecord[] = [];
-  for (const record of yield* sorted(image.topics, nameOfTopic)) {
+  const buckets = onlyProblems ? yield* bucketsWithProblems(image, defaultMinIsr) : image.topics;
+  for (const record of yield* sorted(buckets, nameOfTopic)) {
     if (record.info.name.toLowerCase().includes(find)) found.push(record);
     yield null;
   }

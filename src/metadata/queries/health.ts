@@ -116,12 +116,9 @@ export function minIsrOf(info: Readonly<TopicInfo>, defaultMinIsr: number): numb
 }
 
 export function* healthOf(image: Image, defaultMinIsr = 1): LongWork<MetadataHealth> {
-  if (topicTallies.defaultMinIsr !== defaultMinIsr) topicTallies = { defaultMinIsr, known: new WeakMap() };
-  const { known } = topicTallies;
-  const count = (tally: Tally, record: TopicRecord): LongWork<void> => tallyTopic(tally, record, defaultMinIsr);
   const all = new Tally();
   for (const bucket of image.brokers) yield* addBucket(all, bucket, brokerTallies, tallyBroker);
-  for (const bucket of image.topics) yield* addBucket(all, bucket, known, count);
+  for (const bucket of image.topics) yield* addTopics(all, bucket, defaultMinIsr);
   const { brokers, topics, partitions } = all;
   return {
     brokers,
@@ -134,6 +131,22 @@ export function* healthOf(image: Image, defaultMinIsr = 1): LongWork<MetadataHea
       ...all.problem('underMinIsrPartitions', ['partition is under its min ISR', 'partitions are under their min ISR']),
     ],
   };
+}
+
+/** The buckets that have a topic with a problem. */
+export function* bucketsWithProblems(image: Image, defaultMinIsr: number): LongWork<Image['topics']> {
+  const found = [];
+  for (const bucket of image.topics) {
+    const tally = new Tally();
+    yield* addTopics(tally, bucket, defaultMinIsr);
+    if (PARTITION_REASONS.some((reason) => tally.count(reason) > 0)) found.push(bucket);
+  }
+  return found;
+}
+
+function addTopics(all: Tally, bucket: Image['topics'][number], defaultMinIsr: number): LongWork<void> {
+  if (topicTallies.defaultMinIsr !== defaultMinIsr) topicTallies = { defaultMinIsr, known: new WeakMap() };
+  return addBucket(all, bucket, topicTallies.known, (tally, record) => tallyTopic(tally, record, defaultMinIsr));
 }
 
 function* addBucket<Kept>(

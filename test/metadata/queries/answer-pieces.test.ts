@@ -65,7 +65,8 @@ test('an answer that looks at all partitions comes in as many pieces as the work
     { type: 'list_reassignments' },
     { type: 'health' },
     { type: 'balance' },
-    { type: 'browse', of: 'partitions', onlyProblems: true },
+    // With the same default, it would find the counts of `health` in the cache.
+    { type: 'browse', of: 'partitions', onlyProblems: true, defaultMinIsr: 2 },
   ];
   for (const request of requests) assert.ok(collect(tester, request)[0] >= 4, request.type);
 });

@@ -1,12 +1,14 @@
 /** Pages of brokers, topics and partitions: their rows, the total, and which partitions count as problems. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type {
-  BrowsedBroker,
-  BrowsedPartition,
-  BrowsedTopic,
-  BrowseFields,
-  BrowsePage,
+import { InputReader } from '../../../src/metadata/input-reader.js';
+import {
+  browse,
+  type BrowsedBroker,
+  type BrowsedPartition,
+  type BrowsedTopic,
+  type BrowseFields,
+  type BrowsePage,
 } from '../../../src/metadata/queries/browse.js';
 import { createTester, type MetadataTester } from '../metadata-tester.js';
 
@@ -79,6 +81,17 @@ test('only problems: partitions out of sync or without a leader, and their topic
     'offlinePartitions',
     'underMinIsrPartitions',
   ]);
+});
+
+test('a repeated search for problems does not visit the healthy topics', () => {
+  const tester = threeTopics();
+  for (let topic = 0; topic < 500; topic += 1)
+    tester.accept('create_topic', { name: `t${topic}`, partitions: 1, replicationFactor: 1, assignment: [[1]] });
+  tester.accept('update_broker', { id: 3, change: { status: 'dead' } });
+  const wanted = { of: 'partitions', onlyProblems: true } as const;
+  assert.equal(partitionsOf(tester, wanted), [2, ['c:0', 'c:1']]);
+  const steps = [...browse(tester.machine.image(), new InputReader(wanted))].length;
+  assert.ok(steps < 100, `${steps} steps`);
 });
 
 test('brokers by id, found by address or id', () => {
