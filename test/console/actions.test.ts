@@ -16,6 +16,7 @@ import { eventually } from '../support/deadline.js';
 import bank from '../support/machines/bank-machine.js';
 import { browsing, press, withPage } from '../support/service/browser.js';
 import { withService } from '../support/service/service.js';
+import { restartUnder } from './restarted-process.js';
 
 const test = suite('page: actions and values');
 
@@ -76,6 +77,29 @@ inBrowser('a double click and a retry each deposit once, and the result names it
     assert.is(await result.locator('pre').innerText(), '50');
     await press(page, 'Call');
     await result.getByText('100').waitFor();
+  }),
+);
+
+inBrowser('a retry that learns of its effect frees the request id, and a result of an earlier run says so', () =>
+  onBank('', async (page) => {
+    const requestId = page.getByLabel('Request id');
+    const respond = async (status: number, code: string): Promise<string | null> => {
+      const json = { error: { code, message: 'Canned.' } };
+      await page.route('**/v1/calls/deposit', (route) => route.fulfill({ status, json }), { times: 1 });
+      await press(page, 'Call');
+      await page.getByText(code).waitFor();
+      return requestId.getAttribute('placeholder');
+    };
+    await fillDeposit(page, 'cy');
+    const id = await respond(504, 'OutcomeUnknown');
+    assert.match(id ?? '', /^console-/);
+    assert.is(await respond(503, 'NoLeader'), id);
+    assert.is(await respond(409, 'InvalidArgument'), 'optional');
+
+    await press(page, 'Call');
+    await page.getByText('Result of deposit("cy",50)', { exact: true }).waitFor();
+    await restartUnder(page);
+    await page.getByText('Result of deposit("cy",50), from an earlier run of the process').waitFor();
   }),
 );
 

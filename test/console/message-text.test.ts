@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { nextBatch, NOTHING_SENT } from '../../src/console/state/load.js';
 import { hexOf, preview, readHeaders, showValue, defaultForm, visible } from '../../src/console/state/message-text.js';
-import { inContextOf } from '../../src/console/state/schema-text.js';
+import { inContextOf, jsonForSchema } from '../../src/console/state/schema-text.js';
 
 const test = suite('messages as text');
 
@@ -14,6 +14,12 @@ const textOf = (value: string, form: 'text' | 'json' | 'hex', most = EVERYTHING)
 test('characters that hide or reorder others are shown by their numbers', () => {
   assert.is(visible('a\u202eb\u0000c\u001b[31m\td\n\ufeff'), 'a\\u{202e}b\\u{0}c\\u{1b}[31m\td\n\\u{feff}');
   assert.is(preview('  two\r\n lines\u200f ', 100), ' two lines\\u{200f} ');
+});
+
+test('what is typed for a schema of strings is a string, apart from a null that the schema allows', () => {
+  const sent = (schema: string): string[] => ['42', '"a"', 'null'].map((typed) => jsonForSchema(typed, schema));
+  assert.equal(sent('"string"'), ['"42"', '"a"', '"null"']);
+  assert.equal(sent('["null","string"]'), ['"42"', '"a"', 'null']);
 });
 
 test('JSON is indented without any other change', () => {

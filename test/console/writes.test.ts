@@ -12,6 +12,7 @@ import type { Cluster } from '../../src/index.js';
 import { startTestCluster } from '../support/clusters.js';
 import { installWithNpm } from '../support/project/downloads.js';
 import { browsing, follow, press } from '../support/service/browser.js';
+import { restartUnder } from './restarted-process.js';
 
 const test = suite('page: writes, counts and filters');
 
@@ -129,6 +130,31 @@ inBrowser('spreads messages without a key, follows a partitioner, and shows new 
     await page.waitForResponse(/offsets\?partial/);
     await topic.send({ value: 'late', timestamp: 1, partition: ((own?.partition ?? 0) + 1) % 3 });
     await page.locator('tbody tr').first().getByText('late').waitFor();
+  });
+});
+
+inBrowser('the old messages of a partition that gets its leader back do not count as new', async () => {
+  await cluster.store().createTopic('back', { partitions: 2, replicationFactor: 1, assignment: [[1], [2]] });
+  const topic = cluster.topic('back');
+  await topic.send({ value: 'older', partition: 1, timestamp: 1_000 });
+  await topic.send({ value: 'newer', partition: 0 });
+  await cluster.broker(2).stop();
+  await onPage({ hash: '#/topics/back' }, async (page) => {
+    await page.waitForResponse(/offsets\?partial/);
+    await cluster.broker(2).restart();
+    await page.getByText('older').waitFor();
+    for (let poll = 0; poll < 2; poll += 1) await page.waitForResponse(/offsets\?partial/);
+    assert.match((await page.locator('tbody').innerText()).replace(/\s+/g, ' '), /newer.*older/);
+  });
+});
+
+inBrowser('a list that is not followed is read again for a new run of the process', async () => {
+  await onPage({ hash: '#/topics/back' }, async (page) => {
+    await page.getByText('newer').waitFor();
+    await page.getByLabel('Follow').uncheck();
+    await cluster.topic('back').send('second run');
+    await restartUnder(page);
+    await page.getByText('second run').waitFor();
   });
 });
 

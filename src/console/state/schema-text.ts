@@ -23,21 +23,16 @@ export function inContextOf(subject: string, referred: string): string {
  * a broken object or array, which the service would take for a string.
  */
 export function jsonForSchema(typed: string, schema: string): string {
-  if (isOfStrings(schema)) return /^".*"$/s.test(typed) && isJson(typed) ? typed : JSON.stringify(typed);
+  const types = isJson(schema) ? typesOf(JSON.parse(schema)) : [];
+  if (typed === 'null' && types.includes('null')) return typed;
+  if (types.filter((type) => type !== 'null').join() === 'string')
+    return /^".*"$/s.test(typed) && isJson(typed) ? typed : JSON.stringify(typed);
   if (/^\s*[[{]/.test(typed)) JSON.parse(typed);
   return typed;
 }
 
 /** Avro and JSON Schema both write `"string"` or a union with `"null"`, alone or as the field `type`. */
-function isOfStrings(schema: string): boolean {
-  const typesOf = (part: unknown): unknown[] => {
-    if (Array.isArray(part)) return part.flatMap(typesOf);
-    return typeof part === 'object' && part !== null && 'type' in part ? typesOf(part.type) : [part];
-  };
-  return (
-    isJson(schema) &&
-    typesOf(JSON.parse(schema))
-      .filter((type) => type !== 'null')
-      .join() === 'string'
-  );
+function typesOf(schema: unknown): unknown[] {
+  if (Array.isArray(schema)) return schema.flatMap(typesOf);
+  return typeof schema === 'object' && schema !== null && 'type' in schema ? typesOf(schema.type) : [schema];
 }

@@ -1,9 +1,10 @@
 /** The whole page: the header, and the view that the URL names. */
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
-import { useLayoutEffect, useMemo } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo } from 'preact/hooks';
 import type { DashboardState } from '../../service/live/dashboard-state.js';
 import { AbilitiesContext } from '../abilities.js';
+import { refreshAll } from '../components/polling.js';
 import { openByDefault, useRoute } from '../location.js';
 import type { View } from '../state/route.js';
 import { viewFor } from '../state/shown-views.js';
@@ -24,6 +25,8 @@ import { TopicsView } from './topics/topics.js';
 export function App({ onToken }: { readonly onToken: (token: string | null) => void }): JSX.Element {
   const state = usePageState();
   const { connection, dashboard } = state;
+  // When a run of the process has been replaced, even paused views ask again.
+  useEffect(() => (dashboard === null ? undefined : refreshAll), [dashboard?.startedAt]);
   return (
     <>
       <Header state={state} />

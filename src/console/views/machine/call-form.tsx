@@ -12,14 +12,16 @@ import { usePolled } from '../../components/polling.js';
 import { ArgumentFields, argumentsIn, type ArgumentTexts } from './argument-fields.js';
 import { preview } from '../../state/message-text.js';
 import { ActionNotes } from '../../components/action-notes.js';
+import { usePageState } from '../../store.js';
 
 /** A longer text would freeze the page. */
 const MAX_RESULT_LENGTH = 100_000;
 
-const RETRY_ADVICE = 'Press Call again: the form keeps the request id, so the command takes effect only once.';
+const RETRY_ADVICE =
+  'Press Call again within ten minutes: the form keeps the request id, so the command takes effect only once.';
 const MAX_NAME_LENGTH = 200;
-/** The status of a call that has thrown, which is an outcome too. */
-const THROWN = 422;
+/** The statuses of failures that tell the outcome: the command has run and its result is gone, or it has thrown. */
+const HAS_RUN = [409, 422];
 
 /** The request id of each command whose outcome is unknown, by its name and arguments. It outlives the view. */
 const openIds = new Map<string, string>();
@@ -40,7 +42,7 @@ async function sendCommand(call: string, send: (requestId: string) => Promise<vo
   } catch (error) {
     const { status, isOutcomeUnknown } = asFailure(error);
     // The refusal of a retry says nothing about the first attempt.
-    if (status === THROWN || !(isRetry || isOutcomeUnknown)) openIds.delete(call);
+    if (HAS_RUN.includes(status) || !(isRetry || isOutcomeUnknown)) openIds.delete(call);
     throw error;
   }
 }
@@ -57,15 +59,21 @@ function callText(name: string, readArguments: () => object): string {
 interface Result {
   readonly call: string;
   readonly json: string;
+  /** When the process that responded had started. */
+  readonly startedAt: number | undefined;
 }
 
-function ResultView({ result }: { readonly result: Result | null }): JSX.Element {
+function ResultView({
+  result,
+  startedAt,
+}: { readonly result: Result | null } & Pick<Result, 'startedAt'>): JSX.Element {
   const text = result?.json ?? '';
   return (
     <>
       {result !== null && (
         <p class="note sentence">
           Result of <code>{result.call}</code>
+          {result.startedAt !== startedAt && ', from an earlier run of the process'}
         </p>
       )}
       <div role="status" aria-label="Result">
@@ -80,6 +88,7 @@ function ResultView({ result }: { readonly result: Result | null }): JSX.Element
 export function CallForm(): JSX.Element {
   const action = useAction();
   const { mayChange } = useAbilities();
+  const startedAt = usePageState().dashboard?.startedAt;
   const { value: list, failure } = usePolled<CallList>('/v1/calls?consistency=local');
   const [chosen, setChosen] = useState('');
   const [texts, setTexts] = useState<ArgumentTexts>(new Map());
@@ -99,7 +108,7 @@ export function CallForm(): JSX.Element {
     setResult(null);
     const body = { args: argumentsIn(texts, declared), ...(id !== '' && { requestId: id }) };
     const json = JSON.stringify((await read<{ result: unknown }>(pathOf('calls', name), { body })).result, null, 2);
-    setResult({ call: title, json });
+    setResult({ call: title, json, startedAt });
   };
   const submit = (): Promise<void> => (isCommand && requestId === '' ? sendCommand(call, send) : send(requestId));
   return (
@@ -138,7 +147,7 @@ export function CallForm(): JSX.Element {
       </form>
       <FailureNote failure={failure} />
       <ActionNotes attempts={action.attempts} />
-      <ResultView result={result} />
+      <ResultView result={result} startedAt={startedAt} />
     </Panel>
   );
 }

@@ -10,8 +10,8 @@ import type { MessageQuery } from '../../state/message-query.js';
 const PARTITIONS_AT_ONCE = 200;
 
 interface Known {
-  /** The end offset of each partition, up to which arrivals have been read. Null before the first response. */
-  ends: Map<number, number> | null;
+  /** The end offset of each partition, up to which arrivals have been read. */
+  readonly ends: Map<number, number>;
   messages: ServedMessage[];
 }
 
@@ -23,11 +23,13 @@ export function useArrivals(
   { search, count, timeoutMs, isNewestPage }: MessageQuery,
   listed: WithHeaders<unknown> | null,
 ): ServedMessage[] {
-  const known = useMemo((): Known => ({ ends: null, messages: [] }), [topicPath, search]);
+  const known = useMemo((): Known => ({ ends: new Map(), messages: [] }), [topicPath, search]);
   const [, setVersion] = useState(0);
   const update = async (topicId: string, signal: AbortSignal): Promise<void> => {
     const offsets = await read<PartitionOffsets[]>(`${topicPath}/offsets?partial=true`, {}, signal);
-    const ends = (known.ends ??= new Map(offsets.map(({ partition, end }) => [partition, end])));
+    const { ends } = known;
+    // A partition is followed from its first known end, also if it had no leader before. A truncation lowers that end.
+    for (const { partition, end } of offsets) ends.set(partition, Math.min(end, ends.get(partition) ?? end));
     const grown = offsets.filter(({ partition, end }) => end > (ends.get(partition) ?? 0)).slice(0, PARTITIONS_AT_ONCE);
     const after = [topicId, ...grown.map(({ partition }) => `${partition}-${ends.get(partition) ?? 0}`)].join('.');
     const path = `${topicPath}/messages${search}&after=${after}`;
