@@ -94,6 +94,15 @@ for (const [what, body, problem] of [
       assert.is(exitCode, 1);
     }));
 
+test('diverged replicas of the other side give exit code 1 too', () =>
+  withDataDir(async (folder) => {
+    const words = [saveLoad(folder, 'now', ''), '--against', saveLoad(folder, 'then', 'state.n = currentNodeId();')];
+    const flags = [...FLAGS, '--nodes', '3', '--threshold', '1000000'];
+    const { exitCode, stdout } = await startProgram(programs.bench, [...words, ...flags]).ended;
+    assert.match(stdout, /\n {2}before +!3 /);
+    assert.is(exitCode, 1);
+  }));
+
 test('a deliberate kill is no problem, and is marked in the timeline with the new leader', async () => {
   const load: Load = {
     name: 'failover',

@@ -1,8 +1,10 @@
-/** The timeline of a row, and its failures by code. */
+/** The timeline of a row, its failures by code, and what its verdict rests on. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawChart } from '../../bench/index.js';
+import { ClusterWatch } from '../../bench/harness/cluster-watch.js';
+import { compare, drawChart, type Measurement } from '../../bench/index.js';
 import { ErrorCounter } from '../../bench/load/error-counts.js';
+import type { Cluster } from '../../src/index.js';
 import { measureServices } from './simulated-load.js';
 
 const test = suite('timeline');
@@ -25,6 +27,43 @@ test('long runs get longer intervals, also at a fixed rate', async () => {
   const { timeline = [] } = await measureServices([() => 1], { clients: 1, rate: 1, warmUpMs: 0, runMs: 200_000 });
   assert.is(timeline.length, 600);
   assert.equal([timeline[1]?.atMs, timeline[1]?.operationsPerSecond], [1_000, 1]);
+});
+
+/** A node crashes in a run that begins at 5 s, and is running again at the end. */
+async function watchCrash(): ReturnType<ClusterWatch['summarize']> {
+  const events: object[] = [];
+  const cluster = { recentEvents: () => events, status: () => Promise.resolve({ nodes: [], reasons: [] }) };
+  const watch = new ClusterWatch(cluster as unknown as Cluster, false);
+  const crash = { kind: 'node', node: 2, change: 'stopped', stopReason: 'Internal' };
+  await watch.record(5_000, () => Promise.resolve(events.push({ ...crash, at: Date.now() })));
+  return watch.summarize();
+}
+
+test('an event of a later run lies after the earlier runs', async () => {
+  const { events = [] } = await watchCrash();
+  assert.equal(
+    events.map(({ atMs, text }) => [atMs >= 5_000, text]),
+    [[true, 'node 2 crashed']],
+  );
+});
+
+test('a crash marks the row even if the load has restarted the node', async () => {
+  assert.equal((await watchCrash()).problems, ['Node 2 has crashed: Internal']);
+});
+
+const twiceAsFast = (): Promise<Measurement> => measureServices([() => 5, () => 10], { clients: 1, warmUpMs: 0 });
+
+test('compare() counts only a change above its threshold', async () => {
+  const result = { measurements: [await twiceAsFast()] };
+  assert.equal(
+    [90, 110].map((threshold) => compare(result, { threshold })[0]?.verdict),
+    ['better', ''],
+  );
+});
+
+test('a cluster that has lost a node is not better', async () => {
+  const row = { ...(await twiceAsFast()), problems: ['Node 2 has crashed: Internal'] };
+  assert.is(compare({ measurements: [row] })[0]?.verdict, '');
 });
 
 test('errors are counted by their code, or else by their name', () => {

@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Page } from 'playwright-core';
+import type { Page, Route } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
@@ -77,6 +77,35 @@ inBrowser('a double click and a retry each deposit once, and the result names it
     assert.is(await result.locator('pre').innerText(), '50');
     await press(page, 'Call');
     await result.getByText('100').waitFor();
+  }),
+);
+
+inBrowser('a held Enter key calls once', () =>
+  onBank('', async (page) => {
+    const result = page.getByRole('status', { name: 'Result' });
+    await fillDeposit(page, 'dan');
+    await page.getByLabel('Request id').focus();
+    await page.keyboard.down('Enter');
+    await result.getByText('50').waitFor();
+    const sent: string[] = [];
+    await page.route('**/v1/calls/deposit', (route) => void sent.push(route.request().url()));
+    await page.keyboard.down('Enter');
+    await page.keyboard.up('Enter');
+    await page.waitForResponse(/v1\/state/);
+    assert.equal(sent, []);
+  }),
+);
+
+inBrowser('a second press during a request sends nothing, and a lost response may have had its effect', () =>
+  onBank('#/cluster', async (page) => {
+    const routes: Route[] = [];
+    await page.route('**/v1/nodes', (route) => void routes.push(route));
+    await press(page, 'Add a node');
+    await press(page, 'Add a node');
+    await page.getByText('Add a node is waiting').first().waitFor();
+    assert.is(routes.length, 1);
+    await routes[0]?.abort();
+    assert.match(await page.getByText('Add a node: Unreachable').innerText(), 'may have taken effect');
   }),
 );
 

@@ -158,7 +158,7 @@ inBrowser('a list that is not followed is read again for a new run of the proces
   });
 });
 
-inBrowser('a steady load does not bring its deleted topic back', async () => {
+inBrowser('neither a steady load nor a single message brings its deleted topic back', async () => {
   await create('gone', 2);
   await onPage({ hash: '#/topics/gone', expected }, async (page) => {
     await press(page, 'Write a message');
@@ -168,6 +168,9 @@ inBrowser('a steady load does not bring its deleted topic back', async () => {
     await page.getByText(/[1-9]\d* messages written/).waitFor();
     await cluster.store().deleteTopic('gone');
     await page.getByRole('form', { name: 'Write many messages' }).getByText('TopicNotFound').waitFor();
+    await write(page, { Value: 'one more' });
+    const form = page.getByRole('form', { name: 'Write a message' });
+    assert.match(await form.getByText(/TopicNotFound|Written to/).innerText(), 'TopicNotFound');
     assert.is(await cluster.store().getTopic('gone'), undefined);
   });
 });
@@ -213,6 +216,9 @@ inBrowser('a killed broker leaves the errors of its clients, and calls say what 
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   await producer.connect();
   await producer.send({ topic: 'small', messages: [{ value: 'a'.repeat(300), partition: 1 }] }).catch(() => undefined);
+  await cluster.broker(2).pause();
+  const whilePaused = (await cluster.clients()).flatMap(({ errors }) => errors.map(({ error }) => error));
+  assert.ok(whilePaused.includes('MESSAGE_TOO_LARGE'), 'the records of a paused broker');
   await cluster.broker(2).kill();
   await producer.disconnect();
 
