@@ -78,11 +78,13 @@ export async function prepareLoad(
     const limits = { maxCalls, errors, timeline, signal: end.signal, clock };
     // Without a warm-up, a load with `maxOperations` may have data only for the measured runs.
     const mayCheck = durationMs > 0 || load.maxOperations === undefined;
-    const checked = mayCheck ? await unchecked?.check(call, { ...limits, loadName: load.name }) : undefined;
+    const { ended, waiting } =
+      mayCheck && unchecked
+        ? await unchecked.check(call, { ...limits, loadName: load.name })
+        : { ended: 0, waiting: [] };
     unchecked?.end();
     unchecked = null;
-    limits.maxCalls -= checked?.ended ?? 0;
-    const waiting = checked?.waiting === undefined ? [] : [checked.waiting];
+    limits.maxCalls -= ended;
     const lengthMs = Math.max(durationMs, waiting.length * TAKE_OVER_MS);
     const next = waiting.length === 0 ? call : (): PromiseLike<unknown> => waiting.pop() ?? call();
     return rate === undefined

@@ -19,7 +19,7 @@ const ALONE_MS = 1_000;
 /** A single operation may start background work, such as a lazy connection. */
 const REFUSED_OPERATIONS = 2;
 /** Not the faults and the waits, which an operation may leave running on purpose. */
-const CLUSTER_CALLS: readonly (keyof Cluster)[] = [
+const CLUSTER_CALLS: readonly (keyof Cluster & string)[] = [
   'propose',
   'query',
   'status',
@@ -37,11 +37,11 @@ interface Check {
   readonly signal: AbortSignal;
 }
 
-export interface Checked {
+interface Checked {
   /** The number of operations that have ended. */
   readonly ended: number;
-  /** The operation that has not ended alone. A client of the run must take it over. */
-  readonly waiting?: Promise<void>;
+  /** The operation that has not ended alone, if any. A client of the run must take it over. */
+  readonly waiting: Promise<void>[];
 }
 
 export class UnfinishedCalls {
@@ -71,10 +71,10 @@ export class UnfinishedCalls {
         (error: unknown) => this.#pending === pending && errors.add(error),
       );
       if ((await Promise.race([ending, sleep(ALONE_MS, 'late', { ref: false })])) === 'late')
-        return { ended: made, waiting };
+        return { ended: made, waiting: [waiting] };
       if (unfinished.length >= REFUSED_OPERATIONS) throw refusal(loadName, firstUserFrame(unfinished.at(-1)));
     }
-    return { ended: made };
+    return { ended: made, waiting: [] };
   }
 
   /** Puts the plain methods back. */
