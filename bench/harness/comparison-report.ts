@@ -97,6 +97,8 @@ export function formatComparison(rows: readonly RowComparison[], colours: Colour
   return [
     ...(changes.length > 0 ? [changeTable(changes, colours)] : []),
     ...(omitted.length > 0 ? [`Not compared:\n${omitted.join('\n')}`] : []),
-    `${rows.filter(isWorse).length} of ${rows.length - omitted.length} worse, beyond the threshold and the spread of the runs`,
+    omitted.length === rows.length
+      ? 'Nothing was compared, so there is no verdict.'
+      : `${rows.filter(isWorse).length} of ${rows.length - omitted.length} worse, beyond the threshold and the spread of the runs`,
   ].join('\n\n');
 }
