@@ -23,7 +23,9 @@ export class Timeline {
   readonly #points: TimelinePoint[] = [];
   /** Each latency is recorded once, here, and moves on when its interval or its run ends. */
   readonly #latest = createHistogram();
-  readonly #interval = createHistogram();
+  #interval = createHistogram();
+  /** The interval of the last point. */
+  #previous = createHistogram();
   #run = createHistogram();
   #failed = 0;
   #lengthMs = 0;
@@ -42,11 +44,18 @@ export class Timeline {
     return this.#lengthMs;
   }
 
-  /** Leaves out a last interval of under half the length, whose rate would only show how the run ended. */
+  /** A rest of under half an interval joins the last point, since its own rate would only show how the run ended. */
   get points(): TimelinePoint[] {
-    const restMs = this.#lengthMs - this.#points.length * this.#intervalMs;
-    const hasRest = restMs >= this.#intervalMs / 2 || this.#failed > 0 || this.#points.length === 0;
-    return hasRest && restMs > 0 ? [...this.#points, this.#point(restMs)] : [...this.#points];
+    const atMs = this.#points.length * this.#intervalMs;
+    const restMs = this.#lengthMs - atMs;
+    const last = this.#points.at(-1);
+    if (restMs <= 0) return [...this.#points];
+    if (last === undefined || restMs >= this.#intervalMs / 2)
+      return [...this.#points, pointOf(atMs, restMs, this.#interval, this.#failed)];
+    const both = createHistogram();
+    both.add(this.#previous);
+    both.add(this.#interval);
+    return this.#points.with(-1, pointOf(last.atMs, this.#intervalMs + restMs, both, last.failed + this.#failed));
   }
 
   beginRun(nowMs: number): void {
@@ -78,19 +87,21 @@ export class Timeline {
     this.#interval.add(this.#latest);
     this.#latest.reset();
     for (; nowMs > this.#intervalEndsAt; this.#intervalEndsAt += this.#intervalMs) {
-      this.#points.push(this.#point(this.#intervalMs));
+      const atMs = this.#points.length * this.#intervalMs;
+      this.#points.push(pointOf(atMs, this.#intervalMs, this.#interval, this.#failed));
+      [this.#previous, this.#interval] = [this.#interval, this.#previous];
       this.#interval.reset();
       this.#failed = 0;
     }
   }
+}
 
-  #point(lengthMs: number): TimelinePoint {
-    const { count } = this.#interval;
-    return {
-      atMs: this.#points.length * this.#intervalMs,
-      operationsPerSecond: (count * 1000) / lengthMs,
-      failed: this.#failed,
-      p99Us: count === 0 ? null : this.#interval.percentile(99) / 1000,
-    };
-  }
+function pointOf(atMs: number, lengthMs: number, latencyNs: RecordableHistogram, failed: number): TimelinePoint {
+  const { count } = latencyNs;
+  return {
+    atMs,
+    operationsPerSecond: (count * 1000) / lengthMs,
+    failed,
+    p99Us: count === 0 ? null : latencyNs.percentile(99) / 1000,
+  };
 }

@@ -23,6 +23,14 @@ test('the runs lie end to end, and a stall leaves empty intervals', async () => 
   );
 });
 
+test('the operations of a short last interval count in the point before it', async () => {
+  const { timeline = [] } = await measureServices([() => 320], { clients: 4, warmUpMs: 0, runMs: 200, repeats: 1 });
+  assert.equal(
+    timeline.map(({ atMs, operationsPerSecond }) => `${atMs} ${Math.round(operationsPerSecond)}`),
+    ['0 0', '100 0', '200 33'],
+  );
+});
+
 test('long runs get longer intervals, also at a fixed rate', async () => {
   const { timeline = [] } = await measureServices([() => 1], { clients: 1, rate: 1, warmUpMs: 0, runMs: 200_000 });
   assert.is(timeline.length, 600);
