@@ -131,7 +131,7 @@ async function checkedOperation(operation: () => PromiseLike<unknown>): Promise<
 function refusal(loadName: string, frame: string | undefined): Error {
   return invalid(
     `The operation of "${loadName}" resolves before its call${frame === undefined ? '' : ` at ${frame}`} has ended, ` +
-      'so the benchmark would count calls that have only begun. Await or return every call in operation(), and start ' +
-      'background work in setup() or beforeRun().',
+      'so the benchmark would count calls that have only begun. Await or return every call in operation(). To ' +
+      'leave calls running on purpose, begin them in setup(), in beforeRun() or in a callback of setImmediate().',
   );
 }

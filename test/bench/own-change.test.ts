@@ -109,12 +109,13 @@ test('a deliberate kill is no problem, and is marked in the timeline with the ne
     maxOperations: 1,
     async operation({ cluster, store }) {
       await (await cluster.waitForLeader()).kill();
-      await store.listBrokers();
+      await Promise.all([store.listBrokers(), cluster.waitForLeader()]);
     },
   };
   const result = await benchmark(load, { ...BRIEF, nodes: [3], runMs: 10_000 });
   assert.is(result.measurements[0]?.problems, undefined);
-  assert.match(drawTimeline(result), /node \d killed.*node \d leads/s);
+  // The election can end before the last thread of the killed node has.
+  for (const mark of [/node \d killed/, /node \d leads/]) assert.match(drawTimeline(result), mark);
 });
 
 const write = (store: MetadataStore): Promise<unknown> => store.registerBroker({ id: 1, addr: 'a:1' }).catch(String);
@@ -138,6 +139,14 @@ test('an operation that leaves a write to a topic behind is refused', async () =
   };
   const message = await messageOf(benchmark({ name: 'hasty', clusterOptions: { brokers: 1 }, operation }, BRIEF));
   assert.match(message, '"hasty" resolves before its call');
+});
+
+test('an operation may leave calls running in the way that the refusal names', async () => {
+  const hedged: Load['operation'] = ({ store }) => Promise.any([store.listBrokers(), write(store)]);
+  assert.match(await messageOf(benchmark({ name: 'hedged', operation: hedged }, BRIEF)), 'setImmediate()');
+  const operation: Load['operation'] = (context, sequence) =>
+    new Promise((resolve) => void setImmediate(() => resolve(hedged(context, sequence))));
+  assert.is(await messageOf(benchmark({ name: 'hedged', operation }, BRIEF)), 'accepted');
 });
 
 test('operations that wait for each other, as in a batch, are measured', async () => {
