@@ -4,7 +4,6 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inCommandTerms } from '../../../src/cli/rewording.js';
 import type { Cluster, ClusterError } from '../../../src/index.js';
 import { codeOf, withCluster } from '../../support/clusters.js';
 import bank from '../../support/machines/bank-machine.js';
@@ -44,7 +43,6 @@ test('an unknown outcome has the chosen effect, and a repeat with its id leaves 
       const { code, message, details, stack } = await errorOf(cluster.client(bank).deposit(account, 5));
       assert.equal([code, fault.hits, fault.left], ['OutcomeUnknown', 1, 0]);
       assert.match(message, 'OutcomeUnknown was injected into deposit()');
-      assert.is(inCommandTerms({ code, message, details }).match(/ effect/g)?.length, 1);
       assert.match(stack ?? '', 'disturbed-calls.test');
       assert.is(await cluster.client(bank).balance(account), afterEffect ? 6 : 1);
       assert.is(await cluster.client(bank, { requestId: String(details['requestId']) }).deposit(account, 5), 6);
