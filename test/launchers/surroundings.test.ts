@@ -167,8 +167,8 @@ if (isInFull)
   testWith('go', 'Go refuses a command of another major version', async () => {
     const answer = `process.stdin.once('data', (line) => { const { port, secret } = JSON.parse(line); net.connect(port, '127.0.0.1').end(secret + '{"version":"0.9.0"}'); })`;
     fs.writeFileSync(at('other.cjs'), `const net = require('node:net'); ${answer}`);
-    writeProgram(at('other/conclave'), `exec ${NODE} '${at('other.cjs')}'`);
-    assert.match(await run([at('start.exe')], { PATH: at('other') }).catch(String), 'does not have the major version');
+    writeProgram(at('other/conclave'), `${NODE} '${at('other.cjs')}'`);
+    assert.match(await run([at('start.exe')], { PATH: at('other') }), 'does not have the major version');
   });
 
 if (isInFull)
