@@ -27,7 +27,9 @@ export async function readUsers(path: string, warn: (line: string) => void): Pro
   const ending = extname(path).toLowerCase();
   if (ending === '.conf' || ending === '.config') return usersInJaas(text, path);
   if (ending === '.json' && parseJson(text) === undefined)
-    throw usageError(`${path}: The file must be valid JSON, such as { "NAME": "PASSWORD" }.`);
+    throw usageError(
+      `${path}: The file must be valid JSON, with each name and password in straight double quotes: { "NAME": "PASSWORD" }.`,
+    );
   const isYaml = ['.json', '.yaml', '.yml'].includes(ending);
   const entries = isYaml ? await entriesInYaml(text, ending === '.json', report) : entriesInLines(text, report);
   if (entries.length === 0) throw usageError(`${path}: The file must name at least one user, with a password.`);
@@ -87,6 +89,7 @@ async function entriesInYaml(text: string, isJson: boolean, { refuse }: Report):
   return contents.items.map(({ key, value }) => {
     const offset = isScalar(key) ? key.range[0] : contents.range[0];
     if (!isScalar(key) || !isScalar(value) || /^[“”„‘’|>]/.test(text.charAt(value.range[0]))) return refuseAt(offset);
+    if (value.anchor !== undefined) return refuseAt(offset);
     const isNull = isJson && text.startsWith('null', value.range[0]);
     return [String(key.value), isNull ? '' : String(value.value), lineOf(offset)];
   });

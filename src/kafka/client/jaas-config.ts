@@ -17,16 +17,17 @@ export function jaasOptions(config: string): Map<string, string> {
 }
 
 /**
- * The first line with a user that `jaasOptions` fails to parse, or whose closing quote is missing. Null if there is
- * none.
+ * The first line with a user that `jaasOptions` fails to parse, whose closing quote is missing, or whose password is
+ * followed by another word. Null if there is none.
  */
 export function unreadUserLine(config: string): number | null {
+  // What has been read is removed, but a user leaves an equals sign.
   const rest = config.replace(COMMENT_OR_OPTION, (read) =>
-    /^user_[^"]*"[^"]*\n/.test(read) ? read : read.replace(/[^\r\n]/g, ''),
+    /^user_[^"]*"[^"]*\n/.test(read) ? read : read.replace(/[^\r\n]/g, '') + (/^"?user_/.test(read) ? '=' : ''),
   );
   const lines = config.split(/\r\n|\r|\n/);
   const isUnread = (left: string, at: number): boolean =>
-    /\buser_|["']/i.test(left) && /\buser_/i.test(lines[at] ?? '');
+    /\buser_|["']|=\s*[^\s=,;}]/i.test(left) && /\buser_/i.test(lines[at] ?? '');
   const index = rest.split(/\r\n|\r|\n/).findIndex(isUnread);
   return index === -1 ? null : index + 1;
 }

@@ -68,7 +68,17 @@ test('a line that may be meant in another way keeps every character, with a warn
 });
 
 test('a line that cannot be understood is refused with its number, and without its password', async () => {
-  const values = ['|\n  hidden', '[hidden]', '*hidden', '!hidden a', '# hidden', '"hidden\\q"', '“hidden”', '@hidden'];
+  const values = [
+    '|\n  hidden',
+    '[hidden]',
+    '*hidden',
+    '&hidden a',
+    '!hidden a',
+    '# hidden',
+    '"hidden\\q"',
+    '“hidden”',
+    '@hidden',
+  ];
   const lines = [
     'alice: hidden',
     'alice=hidden',
@@ -84,7 +94,7 @@ test('a line that cannot be understood is refused with its number, and without i
     ...[...lines, 'password:hidden', `alice:$2y$05$${'hidden'.repeat(9)}`].map(
       (line) => ['', `bob:b\n${line}`] as const,
     ),
-    ...['"hidden\n user_c="c"', '\\"hidden\\"', '“hidden”'].map(
+    ...['"hidden\n user_c="c"', '\\"hidden\\"', '“hidden”', 'my hidden', '"my" hidden'].map(
       (value) => ['.conf', `a.PlainLoginModule required\n user_a=${value};`] as const,
     ),
     ['.yaml', '\nalice:hidden'],
@@ -97,6 +107,7 @@ test('a line that cannot be understood is refused with its number, and without i
 test('a file that cannot be understood is refused without its passwords', async () => {
   for (const [ending, text, advice] of [
     ['.json', '{ // hidden\n"alice": "hidden" }', 'valid JSON'],
+    ['.json', '{ "alice": hidden }', 'in straight double quotes'],
     ['.conf', 'alice:hidden', 'name the file .txt'],
     ['.txt', JAAS, 'named .conf'],
     ['', '# a:hidden', 'at least one user'],
