@@ -72,6 +72,9 @@ inBrowser('a double click and a retry each deposit once, and the result names it
     await page.route('**/v1/calls/deposit', (route) => route.fetch().then(() => route.abort()), { times: 1 });
     await press(page, 'Call');
     await page.getByText('Press Call again').waitFor();
+    await page.reload();
+    await fillDeposit(page, 'bob');
+    await page.getByText('The outcome of this command is unknown').waitFor();
     assert.is(await page.getByLabel('Request id').getAttribute('placeholder'), ids[1]);
     await press(page, 'Call');
     assert.is(await result.locator('pre').innerText(), '50');
@@ -80,7 +83,7 @@ inBrowser('a double click and a retry each deposit once, and the result names it
   }),
 );
 
-inBrowser('a held Enter key calls once', () =>
+inBrowser('a held Enter key calls once, and so do two quick presses', () =>
   onBank('', async (page) => {
     const result = page.getByRole('status', { name: 'Result' });
     await fillDeposit(page, 'dan');
@@ -93,6 +96,15 @@ inBrowser('a held Enter key calls once', () =>
     await page.keyboard.up('Enter');
     await page.waitForResponse(/v1\/state/);
     assert.equal(sent, []);
+
+    await page.unroute('**/v1/calls/deposit');
+    page.on('request', (request) => void (request.method() === 'POST' && sent.push(request.url())));
+    await page.clock.setFixedTime(Date.now() + 1000);
+    await page.keyboard.press('Enter');
+    await result.getByText('100').waitFor();
+    await page.keyboard.press('Enter');
+    await page.waitForResponse(/v1\/state/);
+    assert.is(sent.length, 1);
   }),
 );
 

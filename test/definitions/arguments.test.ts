@@ -114,7 +114,10 @@ test('clients and watches apply the schemas of the version in force, and a repli
   withCluster('hotel', { stateMachine: HOTEL_MODULE, nodes: 1 }, async (cluster) => {
     const details = { reason: 'refusedArguments', argument: 'nights' };
     await rejects(cluster.client(hotel).book('a', -1), { code: 'InvalidArgument', details });
-    await rejects(cluster.client(hotel, { requestId: 'r' }).book('a', -1), /earlier attempt .* may have taken effect/);
+    await rejects(
+      cluster.client(hotel, { requestId: 'r' }).book('a', -1),
+      /sent this request id before, that attempt may have taken effect/,
+    );
     await rejects(
       cluster
         .watch(hotel)

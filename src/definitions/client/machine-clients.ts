@@ -191,7 +191,8 @@ function throwIfRefused(refusals: RefusalsByVersion | null, version: number, req
   const refusal = refusals.has(version) ? refusals.get(version) : refusals.values().next().value;
   if (!refusal) return;
   // The schemas may have changed since that attempt.
-  const retry = requestId === undefined ? '' : ' An earlier attempt with this request id may have taken effect.';
+  const retry =
+    requestId === undefined ? '' : ' If you have sent this request id before, that attempt may have taken effect.';
   throw invalid(refusal.message + retry, { reason: 'refusedArguments', argument: refusal.argument });
 }
 

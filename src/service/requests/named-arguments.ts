@@ -22,7 +22,7 @@ export function orderArguments(
   { name, args, mayBeRetry, inForce }: NamedCall,
 ): unknown[] {
   const refuse = (argument: string | null, problem: string): Refusal => {
-    const retry = mayBeRetry ? ' An earlier attempt with this request id may have taken effect.' : '';
+    const retry = mayBeRetry ? ' If you have sent this request id before, that attempt may have taken effect.' : '';
     return new Refusal('InvalidArgument', problem + retry, { details: { reason: 'refusedArguments', argument } });
   };
   const schemas = schemasOf(version, name);

@@ -23,8 +23,10 @@ const MAX_NAME_LENGTH = 200;
 /** The statuses of failures that tell the outcome: the command has run and its result is gone, or it has thrown. */
 const HAS_RUN = [409, 422];
 
-/** The request id of each command whose outcome is unknown, by its name and arguments. It outlives the view. */
-const openIds = new Map<string, string>();
+/** Where the browser's tab keeps the request id of a command whose outcome is unknown, so that it outlives a reload. */
+function storageKeyOf(call: string): string {
+  return `conclave-request-id ${call.slice(0, MAX_RESULT_LENGTH)}`;
+}
 
 /** `crypto.randomUUID` is missing on a page that came from another machine without TLS. */
 function newRequestId(): string {
@@ -33,16 +35,17 @@ function newRequestId(): string {
 
 /** Sends a command again under the same request id until its outcome is known. */
 async function sendCommand(call: string, send: (requestId: string) => Promise<void>): Promise<void> {
-  const isRetry = openIds.has(call);
-  const requestId = openIds.get(call) ?? newRequestId();
-  openIds.set(call, requestId);
+  const key = storageKeyOf(call);
+  const openId = sessionStorage.getItem(key);
+  const requestId = openId ?? newRequestId();
+  sessionStorage.setItem(key, requestId);
   try {
     await send(requestId);
-    openIds.delete(call);
+    sessionStorage.removeItem(key);
   } catch (error) {
     const { status, isOutcomeUnknown } = asFailure(error);
     // The refusal of a retry says nothing about the first attempt.
-    if (HAS_RUN.includes(status) || !(isRetry || isOutcomeUnknown)) openIds.delete(call);
+    if (HAS_RUN.includes(status) || (openId === null && !isOutcomeUnknown)) sessionStorage.removeItem(key);
     throw error;
   }
 }
@@ -104,6 +107,7 @@ export function CallForm(): JSX.Element {
   const call = callText(name, () => argumentsIn(texts, declared));
   const title = preview(call, MAX_NAME_LENGTH);
   const isCommand = commands.includes(name);
+  const openId = sessionStorage.getItem(storageKeyOf(call));
   const send = async (id: string): Promise<void> => {
     setResult(null);
     const body = { args: argumentsIn(texts, declared), ...(id !== '' && { requestId: id }) };
@@ -118,7 +122,6 @@ export function CallForm(): JSX.Element {
         onSubmit={(event) => {
           event.preventDefault();
           void action.run(title, submit, {
-            waitsFor: 'a majority of the nodes',
             ifUnknown: isCommand ? RETRY_ADVICE : '',
           });
         }}
@@ -126,12 +129,7 @@ export function CallForm(): JSX.Element {
         <div class="fields">
           <SelectField name="Command or query" value={name} choices={choices} onValue={setChosen} />
           {mayChange && (
-            <TextField
-              name="Request id"
-              example={openIds.get(call) ?? 'optional'}
-              value={requestId}
-              onValue={setRequestId}
-            />
+            <TextField name="Request id" example={openId ?? 'optional'} value={requestId} onValue={setRequestId} />
           )}
         </div>
         <ArgumentFields
@@ -146,6 +144,9 @@ export function CallForm(): JSX.Element {
         </div>
       </form>
       <FailureNote failure={failure} />
+      {openId !== null && action.attempts.length === 0 && (
+        <p class="banner">The outcome of this command is unknown. {RETRY_ADVICE}</p>
+      )}
       <ActionNotes attempts={action.attempts} />
       <ResultView result={result} startedAt={startedAt} />
     </Panel>
