@@ -98,7 +98,9 @@ inBrowser('a held Enter key calls once, and so do two quick presses', () =>
     assert.equal(sent, []);
 
     await page.unroute('**/v1/calls/deposit');
-    page.on('request', (request) => void (request.method() === 'POST' && sent.push(request.url())));
+    page.on('request', (posted) => {
+      if (posted.method() === 'POST') sent.push(posted.url());
+    });
     await page.clock.setFixedTime(Date.now() + 1000);
     await page.keyboard.press('Enter');
     await result.getByText('100').waitFor();

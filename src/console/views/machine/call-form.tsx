@@ -88,6 +88,10 @@ function ResultView({
   );
 }
 
+function OpenCommandNote({ openId }: { readonly openId: string | null }): JSX.Element | null {
+  return openId === null ? null : <p class="banner">The outcome of this command is unknown. {RETRY_ADVICE}</p>;
+}
+
 export function CallForm(): JSX.Element {
   const action = useAction();
   const { mayChange } = useAbilities();
@@ -144,9 +148,7 @@ export function CallForm(): JSX.Element {
         </div>
       </form>
       <FailureNote failure={failure} />
-      {openId !== null && action.attempts.length === 0 && (
-        <p class="banner">The outcome of this command is unknown. {RETRY_ADVICE}</p>
-      )}
+      {action.attempts.length === 0 && <OpenCommandNote openId={openId} />}
       <ActionNotes attempts={action.attempts} />
       <ResultView result={result} startedAt={startedAt} />
     </Panel>
