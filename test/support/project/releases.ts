@@ -1,5 +1,5 @@
-/** Builds a release from the git history. */
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+/** Builds a release from the git history, with its own dependencies. */
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,7 +13,7 @@ export async function buildRelease(commit: string): Promise<string> {
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   await runProgram(root, 'git', ['archive', `--output=${join(folder, 'release.tar')}`, commit]);
   await runProgram(folder, 'tar', ['-xf', 'release.tar']);
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+  await runProgram(folder, 'npm', ['ci', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund']);
   await runProgram(folder, process.execPath, ['src/build/build.js', '--tests']);
   return folder;
 }
