@@ -4,8 +4,10 @@
  * Whatever one of them has created first stays.
  */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import {
   connectStore,
+  type ClusterMetadata,
   type ConnectedStore,
   type ConnectOptions,
   type ErrorCode,
@@ -86,16 +88,41 @@ export async function joinEtcd<Connected>(
 
 const MADE_BY_OTHERS: ReadonlySet<ErrorCode> = new Set(['BrokerExists', 'TopicExists', 'PartitionExists']);
 
+const BROKERS_POLL_MS = 250;
+const BROKERS_WAIT_MS = 10_000;
+
+/** Another `up` may just have created the prefix. Resolves once the store has a steady number of brokers. */
+async function waitForBrokers(
+  { wait, terminal }: Run,
+  store: ConnectedStore,
+  first: ClusterMetadata,
+): Promise<ClusterMetadata> {
+  let count = countsOf(first).brokers;
+  if (count === 0)
+    remark(terminal.stderr, 'this store has no brokers yet; waiting for another process to register them');
+  for (let waitedMs = 0; waitedMs < BROKERS_WAIT_MS || count > 0; waitedMs += BROKERS_POLL_MS) {
+    await delay(BROKERS_POLL_MS);
+    const found = await store.metadata(wait);
+    if (count > 0 && countsOf(found).brokers === count) return found;
+    count = countsOf(found).brokers;
+  }
+  throw usageError(
+    'Topics need brokers for their replicas, but this store has none. Add --brokers 3 to register some.',
+  );
+}
+
 /** Fills the store. Retries if other processes create the same brokers and topics at the same time. */
 async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): Promise<void> {
   const { progress, wait, terminal } = run;
   progress.begin('Reading the state');
   let found = await store.metadata(wait);
-  const wanted = requested.forStore(found, isNewPrefix(await store.status()));
-  if (missingFrom(found, wanted).topics.length > 0 && wanted.brokers.length + Object.keys(found.brokers).length === 0)
-    throw usageError(
-      'Topics need brokers for their replicas, but this store has none. Add --brokers 3 to register some.',
-    );
+  let wanted = requested.forStore(found, isNewPrefix(await store.status()));
+  const { brokers: stored, topics: created } = countsOf(found);
+  const needsBrokers = wanted.brokers.length === 0 && missingFrom(found, wanted).topics.length > 0;
+  if (needsBrokers && (stored === 0 || created === 0)) {
+    found = await waitForBrokers(run, store, found);
+    wanted = requested.forStore(found, false);
+  }
   for (const line of differencesFrom(found, wanted)) remark(terminal.stderr, line);
   reviewInternalTopics(missingFrom(found, wanted).topics, false, (line) => remark(terminal.stderr, line));
   for (; ; found = await store.metadata(wait)) {
