@@ -36,6 +36,12 @@ class HelpersTest {
   }
 
   @Test
+  void aMissingRouteIsNamed() {
+    String message = assertThrows(ConclaveException.class, () -> cluster.call("GET /v1/newer", Map.of())).getMessage();
+    assertTrue(message.contains("GET /v1/newer"), message);
+  }
+
+  @Test
   void bytesAndLongNumbersArriveWhole() {
     byte[] bytes = {0, -1};
     String text = "\"\\\n\u0001é😀,:]}";
