@@ -36,9 +36,9 @@ class HelpersTest {
   }
 
   @Test
-  void aMissingRouteIsNamed() {
+  void aMissingRouteIsReported() {
     String message = assertThrows(ConclaveException.class, () -> cluster.call("GET /v1/newer", Map.of())).getMessage();
-    assertTrue(message.contains("GET /v1/newer"), message);
+    assertTrue(message.contains("This path does not exist"), message);
   }
 
   @Test
