@@ -61,6 +61,8 @@ export type EngineToHost =
   | { readonly kind: 'readsRefused'; readonly batches: readonly number[] }
   /** Why nothing can be appended or confirmed now, for callers whose deadline passes. Null: the problem has ended. */
   | { readonly kind: 'problem'; readonly problem: ErrorValue | null }
+  /** The results up to `index` may be acknowledged, since the shared log has their hashes, or cannot take any. */
+  | { readonly kind: 'hashesPublished'; readonly index: number }
   /** Answers from a controller in another process. */
   | AnsweredReads;
 
@@ -77,8 +79,6 @@ export type EngineToStore =
     }
   /** The results that other processes of the shared log have acknowledged. */
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
-  /** The results up to `index` may be acknowledged, since the shared log has their hashes, or cannot take any. */
-  | { readonly kind: 'hashesPublished'; readonly index: number }
   /** Any process has saved this snapshot in the shared log. */
   | { readonly kind: 'snapshotSaved'; readonly index: number; readonly bytes: number }
   /** An attempt to save this store's snapshot at `index` in the shared log has failed. The engine tries again later. */
@@ -109,7 +109,7 @@ export type ResultHashes = readonly (readonly [index: number, hash: number, of?:
 export type StoreToSharedLog =
   /** The results of reads that the engine has forwarded from another process. */
   | AnsweredReads
-  /** Publishes the results that this process will acknowledge. The response is `hashesPublished`. */
+  /** Publishes the results that this process will acknowledge. The host then gets `hashesPublished`. */
   | { readonly kind: 'resultHashes'; readonly hashes: ResultHashes }
   /** Whether a result of this store differs from the acknowledged one. */
   | { readonly kind: 'divergence'; readonly isDiverged: boolean }

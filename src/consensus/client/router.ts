@@ -34,6 +34,7 @@ import {
   type LostMajority,
 } from './outcomes.js';
 import { AttachedNode, type NodeAttachment, type Target, NodeEvent } from './attached-node.js';
+import { HeldResults } from './held-results.js';
 import type { ErrorInjector, InjectedError } from './injected-errors.js';
 import { LoadGate, type LoadHost, type Overload } from './load-gate.js';
 import type { CallArguments } from './options.js';
@@ -88,6 +89,7 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   readonly #links = new Map<number, AttachedNode>();
   readonly #aborts = new AbortWatch();
   readonly #proposals: Proposals;
+  readonly #results = new HeldResults((runs) => this.#proposals.answered(runs));
   readonly #reads: Reads;
   readonly #deadlines: DeadlineWatch;
   readonly #loadHost: LoadHost;
@@ -395,6 +397,9 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
       case 'problem':
         this.problem = message.problem;
         return;
+      case 'hashesPublished':
+        this.#results.published(message.index);
+        return;
       case 'proposalsRefused':
         this.#proposals.refused(message.payloads, toClusterError(message.error));
         return;
@@ -405,7 +410,8 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
 
   #receiveFromStore(link: AttachedNode, message: StoreToHost): void {
     if (message.kind === 'packedAnswers') this.#receiveFromStore(link, this.extension.unpack(message));
-    else if (message.kind === 'answers') this.#proposals.answered(message.runs);
+    else if (message.kind === 'answers') this.#results.add(message.runs);
+    else if (message.kind === 'awaitHashes') this.#results.awaitHashes(message.index);
     else if (message.kind === 'readAnswers' || message.kind === 'parkedAnswers') this.#reads.received(link, message);
     else if (message.kind === 'divergence') this.#setDivergence(message.difference);
     else if (message.kind === 'answerPiece') this.#reads.receivedPiece(link, message);

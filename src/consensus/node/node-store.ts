@@ -22,7 +22,6 @@ import { refuseSnapshot } from '../state-machine/snapshot-not-saved.js';
 import { WatchedQueries } from '../state-machine/watched-queries.js';
 import type { SnapshotStore } from '../storage/snapshot-store.js';
 import type { ClientId } from './effects.js';
-import { HeldResults } from './held-results.js';
 import { ResentWrites } from './resent-writes.js';
 import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from './store-shell.js';
@@ -112,7 +111,6 @@ export class NodeStore {
   readonly #tracer: WriteTracer | null;
   readonly #checks: StoreChecks;
   readonly #resent: ResentWrites;
-  readonly #results = new HeldResults((results) => this.#postResults(results));
   readonly #pullAgainBytes: number;
   readonly #maxUnsplitEntries: number;
   readonly #beginSlice: ReadQueueOptions['beginSlice'];
@@ -148,7 +146,7 @@ export class NodeStore {
       definition: options.machine.definition,
       checksResults: options.checksResults === true,
       resultFile: options.resultFile,
-      onPublishing: (index) => this.#results.awaitHashes(index),
+      onPublishing: (index) => options.postHost({ kind: 'awaitHashes', index }),
       setDivergence: (difference) => {
         this.snapshots.setDivergence(difference && refuseSnapshot(difference));
         // On the port of the results, so that the host acknowledges none that follows.
@@ -214,9 +212,6 @@ export class NodeStore {
         return;
       case 'resultHashes':
         this.#checks.acknowledged(message.hashes, this.#state.appliedIndex);
-        return;
-      case 'hashesPublished':
-        this.#results.published(message.index);
         return;
       case 'stateAccepted':
         this.#checks.accept(message.index);
@@ -304,7 +299,7 @@ export class NodeStore {
     this.#announceTimes();
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
-    this.#results.add(answer ? results : this.#resent.among(results));
+    this.#postResults(answer ? results : this.#resent.among(results));
     this.#pullAgain(bytesOf(runs));
     this.snapshots.suspend(this.#checks.isReplayInDoubt(this.#state.appliedIndex, replayEnd));
     // A replay is no write, so that a start with the wrong code does not make its state permanent.
@@ -340,7 +335,7 @@ export class NodeStore {
     if (message.kind === 'query') client.reads.answerLocal(message.batch);
     else if (message.kind === 'forget') client.reads.forget(message.reads);
     else if (message.kind === 'more') client.reads.continue(message.read);
-    else if (message.kind === 'resent') this.#results.add(this.#resent.add(message.writes));
+    else if (message.kind === 'resent') this.#postResults(this.#resent.add(message.writes));
     else this.#publisher?.receive(message, client.post);
   }
 

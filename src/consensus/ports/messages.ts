@@ -108,12 +108,19 @@ export type StoreToHost =
   | ParkedResults
   | PostedPiece
   | TimesAllowed
+  | AwaitHashes
   | DivergenceMessage
   | SubscriptionMessage;
 
 /** On a shared log: from now on, envelopes may have a time. */
 interface TimesAllowed {
   readonly kind: 'timesAllowed';
+}
+
+/** On a shared log: all later results must wait until it has the hashes up to this index. */
+interface AwaitHashes {
+  readonly kind: 'awaitHashes';
+  readonly index: number;
 }
 
 /** Only on etcd. Null: the user has made this store's state that of the prefix. */

@@ -1,5 +1,5 @@
 /**
- * Publishes the hashes of this process's results, so that the others and later replays can compare theirs. The store
+ * Publishes the hashes of this process's results, so that the others and later replays can compare theirs. The host
  * acknowledges those results only afterwards, so a kill loses the hash of no acknowledged write.
  */
 import type { ResultHashes } from '../../consensus/engine.js';
@@ -57,7 +57,7 @@ export class HashPublishing {
     const index = hashes.findLast(([, , of]) => of === undefined)?.[0] ?? 0;
     if (index <= this.#releasedIndex) return;
     this.#releasedIndex = index;
-    this.#options.outbox.toStore({ kind: 'hashesPublished', index });
+    this.#options.outbox.toHost({ kind: 'hashesPublished', index });
   }
 
   /** In another log, these hashes would look like a divergence, so they are dropped. */

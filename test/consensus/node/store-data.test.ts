@@ -224,18 +224,13 @@ test('on etcd too, a start saves its replay only if each command has had an equa
   assert.equal([isSavedAfter('+ab'), isSavedAfter('+a'), isSavedAfter('+ab', 2)], [true, false, false]);
 });
 
-test('on etcd, results wait in their order until their hashes are published', () => {
+test('on etcd, the host learns before each result which hashes it must wait for', () => {
   const driven = new DrivenStore(SHARED).commit('+a').commit('b');
-  const answers = (): number => driven.toHost.filter(({ kind }) => kind === 'answers').length;
-  const counts = driven.toEngine('resultHashes').map(({ hashes }) => {
-    const before = answers();
-    driven.store.receiveFromNode({ kind: 'hashesPublished', index: hashes.at(-1)?.[0] ?? 0 });
-    return [before, answers()];
-  });
-  assert.equal(counts, [
-    [0, 1],
-    [1, 2],
-  ]);
+  const [first, second] = driven.toEngine('resultHashes').map(({ hashes }) => hashes.at(-1)?.[0]);
+  assert.equal(
+    driven.toHost.flatMap((each) => (each.kind === 'timesAllowed' ? [] : 'index' in each ? each.index : each.kind)),
+    [first, 'answers', second, 'answers'],
+  );
 });
 
 test('a store that has diverged tells its host before any later result, and publishes no hash', () => {

@@ -156,7 +156,7 @@ test('results are released once etcd has their hashes, or takes no writes', () =
     other.failure = kind && { kind, isPerformed: false };
     other.fromStore({ kind: 'resultHashes', hashes: [[2, 22]] });
     prefix.wait(1);
-    assert.equal(other.toStore('hashesPublished'), [{ kind: 'hashesPublished', index: 2 }], String(kind));
+    assert.equal(other.toHost('hashesPublished'), [{ kind: 'hashesPublished', index: 2 }], String(kind));
   }
 });
 

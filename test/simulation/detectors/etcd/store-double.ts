@@ -75,7 +75,6 @@ export class StoreDouble {
         this.#learn(message.leadership);
         return;
       case 'resultHashes':
-      case 'hashesPublished':
       case 'snapshotFailed':
       case 'stateAccepted':
         return;

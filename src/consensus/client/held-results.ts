@@ -1,13 +1,16 @@
-/** Keeps results back, in their order, until the shared log has their hashes. */
-import type { Result } from '../state-machine/envelope.js';
+/**
+ * Keeps results back, in their order, until the shared log has their hashes. The host does that, since the store's
+ * thread may be busy with later commands.
+ */
+import type { ResultRun } from '../state-machine/result-runs.js';
 
 export class HeldResults {
-  readonly #send: (results: readonly Result[]) => void;
-  readonly #held: { readonly untilIndex: number; readonly results: readonly Result[] }[] = [];
+  readonly #send: (results: readonly ResultRun[]) => void;
+  readonly #held: { readonly untilIndex: number; readonly results: readonly ResultRun[] }[] = [];
   #awaitedIndex = 0;
   #publishedIndex = 0;
 
-  constructor(send: (results: readonly Result[]) => void) {
+  constructor(send: (results: readonly ResultRun[]) => void) {
     this.#send = send;
   }
 
@@ -16,7 +19,7 @@ export class HeldResults {
     this.#awaitedIndex = index;
   }
 
-  add(results: readonly Result[]): void {
+  add(results: readonly ResultRun[]): void {
     if (this.#awaitedIndex <= this.#publishedIndex) this.#send(results);
     else this.#held.push({ untilIndex: this.#awaitedIndex, results });
   }
