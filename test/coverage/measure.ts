@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { must } from '../../src/base/errors/assert.js';
+import { IN_FULL } from '../support/in-full.js';
 import { repositoryRoot } from '../support/project/repository.js';
 
 const root = fileURLToPath(repositoryRoot);
@@ -19,6 +20,18 @@ const REPORTER_HEAP = '--max-old-space-size=12000';
 const CORE = 'src/consensus/raft';
 const CORE_LIMITS = { lines: 100, branches: 98 };
 const LIMITS = { lines: 90, branches: 0 };
+
+/** These run in full beside the suite, since only the proof tests some faults of drills, commands and the release. */
+const OF_THE_PROOF = [
+  'drill/generated/generated.test',
+  'drill/services/example.test',
+  'drill/services/services.test',
+  'clients/migrate-to-kafka.test',
+  'simulation/command.test',
+  'project/published.test',
+];
+/** The test of a release runs these files in its own copy of the checkout. */
+const RELEASE_IN_COPY = /^file:.*\/checkout\/(?=dist\/src\/build\/package\/release\/)/;
 
 interface Counts {
   total: number;
@@ -46,14 +59,15 @@ export function measureCoverage({ core }: { readonly core: boolean }): CoverageR
   const folder = mkdtempSync(join(tmpdir(), 'conclave-coverage-'));
   try {
     const raw = join(folder, 'raw');
-    const env = { ...process.env, NODE_V8_COVERAGE: raw };
-    const parts = core ? ['test/consensus/raft/'] : ['--all'];
-    const { status, stdout } = spawnSync(process.execPath, [runner, ...parts], {
-      env,
-      encoding: 'utf8',
-      cwd: root,
-      maxBuffer: Infinity,
-    });
+    const run = (words: readonly string[], variables = {}) =>
+      spawnSync(process.execPath, [runner, ...words], {
+        env: { ...process.env, ...variables, NODE_V8_COVERAGE: raw },
+        encoding: 'utf8',
+        cwd: root,
+        maxBuffer: Infinity,
+      });
+    const runs = core ? [run(['test/consensus/raft/'])] : [run(['--all']), run(OF_THE_PROOF, { [IN_FULL]: 'true' })];
+    const stdout = runs.map((each) => each.stdout).join('');
     // Compiled files are selected, not sources. If c8 selects after applying source maps, it counts every line of a
     // bundle as executed.
     keepOnly(raw, core ? [`dist/${CORE}/`] : ['dist/src/', 'dist/threads/', 'dist/commonjs/']);
@@ -65,11 +79,11 @@ export function measureCoverage({ core }: { readonly core: boolean }): CoverageR
       stdio: 'inherit',
     });
     const summary = readFileSync(join(folder, 'coverage-summary.json'), 'utf8');
-    const tests = [...new Set(stdout.match(/^(FAIL {2}.*|\d+ passed, \d+ failed)$/gm))].join('\n');
+    const tests = [...new Set(stdout.match(/^( *FAIL {2}.*|\d+ passed, \d+ failed)$/gm))].join('\n');
     const folders = sumBy(dirname, summary);
     if (!folders.some((each) => each.folder === CORE)) throw new Error(`nothing of ${CORE} was measured: ${tests}`);
     return {
-      testsPassed: status === 0,
+      testsPassed: runs.every(({ status }) => status === 0),
       tests,
       folders,
       all: must(sumBy(() => 'all', summary)[0], 'there is a folder'),
@@ -85,7 +99,9 @@ function keepOnly(raw: string, folders: readonly string[]): void {
     .map((folder) => new URL(folder, repositoryRoot))
     .flatMap((url) => [url.href, fileURLToPath(url)]);
   for (const path of readdirSync(raw).map((name) => join(raw, name))) {
-    const result = readScripts(path).filter(({ url }) => prefixes.some((prefix) => url.startsWith(prefix)));
+    const result = readScripts(path)
+      .map((script) => ({ ...script, url: script.url.replace(RELEASE_IN_COPY, repositoryRoot.href) }))
+      .filter(({ url }) => prefixes.some((prefix) => url.startsWith(prefix)));
     writeFileSync(path, JSON.stringify({ result }));
   }
 }

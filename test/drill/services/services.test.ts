@@ -1,5 +1,5 @@
 /**
- * The output of a drill with `--service`. The gate `drills` checks the verdicts of all services in this folder.
+ * Drills with `--service`. The gate `drills` checks the verdicts of all services in this folder.
  * @proof The drill runs a real client several times.
  * @quick
  */
@@ -11,17 +11,24 @@ import { drillStarted, STARTED_SERVICES } from './services.js';
 
 const test = suite('drills of services');
 
-test("a failure shows the service's output before the test's error", async () => {
+/** Null if the mailer's client is not available. */
+async function drillMailer(bug: string, fault: string) {
   const isAvailable = await installFromPypi('confluent-kafka').catch((error: unknown) =>
     console.log(`skipped: mailer: ${String(error)}`),
   );
-  if (!isAvailable) return;
-  const { results } = await drillStarted(
-    must(STARTED_SERVICES[0], 'the mailer'),
-    'commits-at-close',
-    'service-stopped',
-  );
-  assert.match(results[0]?.output ?? '', /^\[service\] the mailer runs\n[^]*^AssertionError/m);
+  return isAvailable ? drillStarted(must(STARTED_SERVICES[0], 'the mailer'), bug, fault) : null;
+}
+
+test("a failure shows the service's output before the test's error", async () => {
+  const report = await drillMailer('commits-at-close', 'service-stopped');
+  if (report !== null)
+    assert.match(report.results[0]?.output ?? '', /^\[service\] the mailer runs\n[^]*^AssertionError/m);
+});
+
+test('an expired offset fails only the service that trusts its committed offset', async () => {
+  const buggy = await drillMailer('trusts-committed', 'offset-expired');
+  const fixed = await drillMailer('', 'offset-expired');
+  if (buggy !== null) assert.equal([buggy.ok, fixed?.ok], [false, true]);
 });
 
 test.run();
