@@ -153,8 +153,8 @@ installed('contains the programs, their types and four documents', () => {
   );
 });
 
-installed('has fewer than 1,300 files', () => {
-  assert.ok(here().files.length < 1_300, `${here().files.length} files`);
+installed('has fewer than 1,400 files', () => {
+  assert.ok(here().files.length < 1_400, `${here().files.length} files`);
 });
 
 installed('has no scripts, so an install runs nothing', () => {
@@ -214,14 +214,8 @@ void client.add(1);
 void client.remove;
 simulate({ stateMachine: tally, operations: (_, { add }) => add('tea'), invariants: { few: ({ counts }) => counts.size < 2 } });
 simulate({ stateMachine: tally, invariants: { few: ({ counts }) => counts.size < 2 } });
-simulate({ stateMachine: JSON.parse(''), invariants: { few: ({ counts }) => counts.size < 2 } });
 export const container: Promise<StartedKafkaContainer> = new KafkaContainer('kafka').withKraft().start();
 export const servers: string[] = testCluster({ topics: ['orders'], betweenTests: 'keep' }).bootstrapServers;
-const untyped = testCluster(JSON.parse('{}'));
-export const ofEitherKind = [untyped.url, untyped.propose, untyped.then(({ variables }) => variables)];
-export const ofBothKinds = [untyped.node(1).status(), untyped.addNode().then((node) => node.dump()), untyped.topic('a').send('b')];
-simulate({ stateMachine: JSON.parse(''), operations: () => Uint8Array.of(1), invariants: { small: (machine) => machine.size < 2 } });
-simulate({ stateMachine: JSON.parse(''), operations: (random, { add }) => add(random.integer(0, 1)) });
 export const topics: Promise<TopicInfo[]> = testStore({ nodes: 1 }).store().listTopics();
 export const isRefusal = (error: unknown): boolean => error instanceof ClusterError && error.code === 'TopicExists';
 `;

@@ -21,7 +21,7 @@ import { listTrackedFiles, readProjectFile, repositoryRoot } from '../support/pr
 
 const ADDRESS = 'https://github.com/Made-Up-Owner/no-such-repository';
 const GROUP = 'io.github.made-up-owner';
-const MODULE = 'github.com/Made-Up-Owner/no-such-repository/conclavetest';
+const MODULE = 'github.com/Made-Up-Owner/no-such-repository/conclavetest/v2';
 
 const test = suite('a published release');
 const root = fileURLToPath(repositoryRoot);

@@ -329,7 +329,8 @@ withEtcd('a process without the version in force is not ready, until upgrade --u
     const headers = { Authorization: 'Bearer secret' };
     const { status, text } = await ask(newer, 'GET /readyz', { headers });
     assert.match(`${status} ${text}`, /^503 .*version 1 is in force, and this process lacks it/);
-    assert.is((await ask(newer, 'GET /readyz')).text, 'notJoined');
+    // Until its claim has succeeded, the process also reports that there is no controller.
+    await eventually(async () => (await ask(newer, 'GET /readyz')).text === 'notJoined', 'only that reason');
     // Only version 1 has tip().
     for (const name of ['refund', 'cents', 'cents?waitMs=1', 'tip']) {
       const refusal = await ask(newer, `POST /v1/calls/${name}`, { headers });

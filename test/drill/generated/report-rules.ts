@@ -113,7 +113,7 @@ export function reportRules(test: WatchedTest, said: Said, { causes, fault }: Pl
     // A slow machine has that too, and it claims nothing about the clients.
     ['(?:Written:? +nothing|no delivery) is on record, but the record is incomplete', () => true],
     ['Written:? +nothing', () => view.bounds('produce', ({ error }) => error === null)[0].length === 0],
-    ['Written|Read|Client|Refused|Group|\\(and \\d+ more\\)', () => true],
+    ['Written|Read|Client|Refused|Strict|Group|\\(and \\d+ more\\)', () => true],
     ...waitRules(view),
     ...writeRules(view),
     ...deliveryRules(view),
@@ -262,6 +262,10 @@ function clientRules(view: View): Rule[] {
     [
       'client (\\w+) asked for topic (\\w+) while that did not exist, and got (\\w+)',
       (client, topic, error) => refusals('Metadata', topic, client, error)[1].length > 0,
+    ],
+    [
+      'client (\\w+) asked only once for the new topic (\\w+), which Apache Kafka reports as unavailable while it creates it; create the topic first\\. Refused by the strict rule topic-being-created; to accept it, pass --no-strict or set strict to false',
+      (client, topic) => refusals('Metadata', topic, client, 'UNKNOWN_TOPIC_OR_PARTITION')[1].length === 1,
     ],
     [
       `client (\\w+) has not fetched ${PARTITIONS} (?:during this test|since ${TIME}), so it may be paused or busy`,

@@ -28,7 +28,7 @@ function assertRefused(answer: Answer, status: number, code: string): void {
 }
 
 test('every response forbids caching, and names its type and the server', async () => {
-  await withService(cluster, {}, async (service) => {
+  await withService(cluster, { version: '1.2.3' }, async (service) => {
     for (const call of ['GET /v1/topics', 'GET /v1/nothing', 'GET /livez']) {
       const { headers } = await ask(service, call);
       assert.equal([headers['cache-control'], headers['x-content-type-options']], ['no-store', 'nosniff'], call);

@@ -77,7 +77,7 @@ test('pictures are sent only on request', async () => {
 });
 
 test('a picture contains nodes, links by direction and kind, and the results of calls', async () => {
-  await withService(cluster, { readOnly: true }, async (service) => {
+  await withService(cluster, { readOnly: true, version: '1.2.3' }, async (service) => {
     const page = await Events.open(service, '?include=picture');
     const last = (): DashboardState | undefined => page.of<DashboardState>('picture').at(-1);
     const first = must(await eventually(last, 'a picture'), 'a picture');

@@ -2,6 +2,7 @@
 import type { Agent } from 'node:http';
 import { request, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { packageVersion } from '../../../src/base/versions/package-version.js';
 import { serviceLimits, type ServiceLimits } from '../../../src/service/limits.js';
 import type { ServiceOptions } from '../../../src/service/parts.js';
 import type { Servable, ServedMachine } from '../../../src/service/served.js';
@@ -24,7 +25,13 @@ export interface Asked {
   agent?: Agent;
 }
 
-const defaults: ServiceOptions = { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' };
+const defaults: ServiceOptions = {
+  host: '127.0.0.1',
+  port: 0,
+  token: null,
+  readOnly: false,
+  version: packageVersion(),
+};
 
 interface Given extends Partial<ServiceOptions> {
   limits?: Partial<ServiceLimits>;
