@@ -39,7 +39,6 @@ export const PARTS: readonly Part[] = [
     folder: 'src/offline',
     // The others are shells around `node:fs`, or only print.
     files: [
-      'choose-snapshot',
       'compare-snapshots',
       'merge-logs',
       'recover',

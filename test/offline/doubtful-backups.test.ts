@@ -6,6 +6,7 @@
 import { rejects } from 'node:assert/strict';
 import fs from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
@@ -29,7 +30,7 @@ const DEFINE = new URL('../../src/definitions/state-machine.js', import.meta.url
 
 /** `save` resolves with the text of its failure. */
 async function assertDoubtful(folder: string, cause: RegExp, save: (file: string) => Promise<string>) {
-  const file = `${folder}/backup`;
+  const file = join(folder, 'backup');
   fs.writeFileSync(file, 'earlier');
   const failure = await save(file);
   assert.match(failure, `saved as ${file}.doubtful`);

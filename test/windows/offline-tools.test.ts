@@ -34,9 +34,10 @@ test('a folder is filled, saved, restored, repaired and recovered', async (folde
 test('the tests of the tools and of upgrades pass', async () => {
   const words = ['dist/test/run.js', 'test/offline/', 'upgrade/old-logs', 'upgrade/broker-folder'];
   // The further seeds would outlast the deadline of a program in Wine. The gate `marked` runs them on Linux.
-  const env = { ...WITHOUT_KEEP_ALIVE, [IN_FULL]: 'false' };
+  const env = { ...WITHOUT_KEEP_ALIVE, [IN_FULL]: 'false', CI: 'false' };
   // These tests take four minutes of CPU time in Wine, and share the cores with the gate's other files.
-  await succeeded(runNode(words, { cwd: fileURLToPath(repositoryRoot), env, timeoutMs: 720_000 }));
+  const output = await succeeded(runNode(words, { cwd: fileURLToPath(repositoryRoot), env, timeoutMs: 720_000 }));
+  assert.not.match(output, /skipped: (?!.*there is no etcd)/, 'only the tests on etcd are left out');
 });
 
 run();

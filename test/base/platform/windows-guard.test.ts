@@ -21,7 +21,7 @@ const OWNER = `
   const { startGuard } = await import('${new URL('../../../src/base/platform/command-guard.js', import.meta.url).href}');
   const guard = startGuard({ environment: process.env, hasOwnGroup: true, sharesOutput: true });
   const stdio = ['ignore', 'inherit', 'ignore'];
-  guard.watch(spawn('sh', ['-c', 'sleep 60 & echo $$ $!; wait'], { ...guard.spawnOptions, stdio }));
+  guard.watch(spawn('sh', ['-c', 'sleep 300 & echo $$ $!; wait'], { ...guard.spawnOptions, stdio }));
   process.stdin.once('data', () => guard.endAll(0).then(() => guard.dismiss()));
 `;
 const LISTER = 'ps -e -o ppid= -o pid= | sed "s/^ *//"; echo >> "$SystemRoot/listed"';

@@ -88,6 +88,13 @@ test("the user's calls are timed, but neither watches nor Conclave's own count a
   assert.equal([ofBytes.read().command.calls, ofBytes.costliest()], [1, '']);
 });
 
+test('an observed machine has the digest and the dump of its own machine', () => {
+  const own = hostUserMachine(createListMachine());
+  const machine = observeMachine(own, new MachineRecord(), new HandlerTimes(() => 0), false);
+  machine.apply(Uint8Array.of(1), { index: 1, term: 1 });
+  assert.equal([machine.digest(), machine.dump()], [own.digest(), own.dump()]);
+});
+
 function resend({ store }: DrivenStore, letters: string, wrongLetters = ''): void {
   const writes = Array.from(letters, (letter) => {
     const sequence = letter.charCodeAt(0);
