@@ -29,6 +29,8 @@ func must[T any](value T, err error) T {
 func main() {
 	ctx, verb, topic := context.Background(), os.Args[2], os.Args[3]
 	options := []kgo.Opt{kgo.SeedBrokers(strings.Split(os.Args[1], ",")...), kgo.DefaultProduceTopic(topic)}
+	// A broker may be killed just after it has accepted a connection.
+	options = append(options, kgo.AlwaysRetryEOF())
 	if verb == "consume" {
 		options = append(options, kgo.ConsumeTopics(topic), kgo.ConsumerGroup(os.Args[4]))
 	}
