@@ -4,6 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { request } from 'node:http';
+import type { Worker } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
@@ -12,7 +13,6 @@ import { runCommand } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import { askRegistry, register } from '../../support/registry/registry.js';
-import { countWorkerThreads } from '../../support/runtime/threads.js';
 import { isInFull } from '../../support/in-full.js';
 
 const OPTIONS = { nodes: 1, brokers: 3, schemaRegistry: true, proposalTimeoutMs: 60_000 } as const;
@@ -25,13 +25,17 @@ const test = suite('the registry in a cluster');
 test('it is one more thread, and needs brokers and a free port', async () => {
   assert.is(await codeOf(startTestCluster({ schemaRegistry: true })), 'InvalidArgument');
   await withCluster('late', { nodes: 1, brokers: 1, reuseThreads: false }, async (cluster) => {
-    const threads = countWorkerThreads();
+    // Idle threads of earlier tests may end at any time, so only new ones count.
+    const started: Worker[] = [];
+    const note = (worker: Worker): void => void started.push(worker);
+    process.on('worker', note);
     assert.equal([cluster.schemaRegistryUrl, await cluster.store().listTopics()], [undefined, []]);
     const port = Number(cluster.broker(1).address.split(':')[1]);
     const refusal = await cluster.startSchemaRegistry({ port }).catch(String);
     assert.match(refusal, /Cannot listen on \S+ for the schema registry: the port is in use/);
     assert.match(await cluster.startSchemaRegistry(), /^http:\/\/127\.0\.0\.1:\d+$/);
-    assert.is(countWorkerThreads(), threads + 1);
+    process.off('worker', note);
+    assert.is(started.filter(({ threadId }) => threadId !== -1).length, 1);
     assert.is(await codeOf(cluster.startSchemaRegistry()), 'InvalidArgument');
     assert.is((await cluster.store().getTopic('_schemas'))?.config.extra['cleanup.policy'], 'compact');
   });
