@@ -56,7 +56,10 @@ function checked(entries: readonly Entry[], { refuse, warn }: Report): Record<st
 /** Throws a usage `CommandError` if a user in a JAAS file would be overlooked. */
 export function checkJaas(text: string, path: string): void {
   const line = unreadUserLine(text);
-  if (line !== null) throw usageError(`${path}:${line}: The entry must be user_NAME="PASSWORD", with straight quotes.`);
+  if (line === null) return;
+  throw usageError(
+    `${path}:${line}: The entry must be user_NAME="PASSWORD", with straight quotes. A comment after it must begin with //.`,
+  );
 }
 
 function usersInJaas(written: string, path: string): Record<string, string> {
@@ -89,7 +92,8 @@ async function entriesInYaml(text: string, isJson: boolean, { refuse }: Report):
   return contents.items.map(({ key, value }) => {
     const offset = isScalar(key) ? key.range[0] : contents.range[0];
     if (!isScalar(key) || !isScalar(value) || /^[“”„‘’|>]/.test(text.charAt(value.range[0]))) return refuseAt(offset);
-    if (value.anchor !== undefined) return refuseAt(offset);
+    if (value.anchor !== undefined)
+      refuse(lineOf(offset), 'YAML reads a word that begins with & as an anchor. Put the password in straight quotes.');
     const isNull = isJson && text.startsWith('null', value.range[0]);
     return [String(key.value), isNull ? '' : String(value.value), lineOf(offset)];
   });

@@ -108,6 +108,8 @@ test('a file that cannot be understood is refused without its passwords', async 
   for (const [ending, text, advice] of [
     ['.json', '{ // hidden\n"alice": "hidden" }', 'valid JSON'],
     ['.json', '{ "alice": hidden }', 'in straight double quotes'],
+    ['.yaml', 'alice: &hidden a', 'as an anchor'],
+    ['.conf', 'a.PlainLoginModule required user_a="hidden" # billing', 'comment after it must begin with //'],
     ['.conf', 'alice:hidden', 'name the file .txt'],
     ['.txt', JAAS, 'named .conf'],
     ['', '# a:hidden', 'at least one user'],
