@@ -25,6 +25,7 @@ import { runTestFiles, summarizeFailure } from '../support/runner/test-process.j
 import type { TestReport } from '../support/runner/test-process.js';
 import { watchSilence } from '../support/runner/silence.js';
 import { findTestFiles, groupByProcess, type TestFile } from '../test-files.js';
+import { isRunning } from '../support/runtime/processes.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-runner-'));
 const opening = `import { suite } from '${import.meta.resolve('uvu')}';\nconst sample = suite('sample');\n`;
@@ -37,12 +38,6 @@ function runSample(codes: string | string[], watchdog?: AbortSignal): Promise<Te
   });
   return runTestFiles(files, 120_000, watchdog);
 }
-
-const isAlive = (processId: number): boolean => {
-  // A killed process is listed as a zombie until its parent has read its exit code.
-  const status = `/proc/${processId}/status`;
-  return existsSync(status) && !/^State:\s*Z/m.test(readFileSync(status, 'utf8'));
-};
 
 const runner = suite('test runner');
 
@@ -183,7 +178,7 @@ runner('a file that does not end is killed with all that it started, and named a
   assert.match(report.problem ?? '', 'is left');
   const child = Number(/^child (\d+)$/m.exec(report.output)?.[1]);
   assert.ok(child > 0);
-  await eventually(() => !isAlive(child), 'the child process has ended');
+  await eventually(() => !isRunning(child), 'the child process has ended');
 });
 
 /** The output of a program of this build, which must fail. */

@@ -10,6 +10,7 @@ import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventually } from '../../support/deadline.js';
+import { isRunning } from '../../support/runtime/processes.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('the guard on Windows');
@@ -25,10 +26,6 @@ const OWNER = `
   process.stdin.once('data', () => guard.endAll(0).then(() => guard.dismiss()));
 `;
 const LISTER = 'ps -e -o ppid= -o pid= | sed "s/^ *//"; echo >> "$SystemRoot/listed"';
-
-function isRunning(pid: string): boolean {
-  return existsSync(`/proc/${pid}`) && !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
-}
 
 async function startOwner(root: string, program: string, script: string) {
   const path = join(root, 'System32', program);

@@ -19,6 +19,7 @@ import type { RunRequest } from '../../../src/cli/run/run-command.js';
 import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
 import { eventually } from '../../support/deadline.js';
 import { isInFull } from '../../support/in-full.js';
+import { isRunning } from '../../support/runtime/processes.js';
 
 const test = suite('conclave run');
 
@@ -28,10 +29,6 @@ const parse = (line: string): RunRequest =>
   parseCommandLine(line.split(' '), { stdout: () => undefined, columns: 80 }) as RunRequest;
 
 /** A process that nothing has reaped yet counts as ended. */
-function isRunning(pid: string): boolean {
-  return /^\s*[^Z\s]/.test(spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout);
-}
-
 test('the words after the program are its own, and mistakes are refused', () => {
   for (const line of [
     'run --env A,b.c --env D -- go --no-strict -V -- x',
