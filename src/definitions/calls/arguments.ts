@@ -17,6 +17,9 @@ export interface ArgumentRefusal {
 /** The newest version comes first. Null: it accepts the call. */
 export type RefusalsByVersion = ReadonlyMap<number, ArgumentRefusal | null>;
 
+/** Ends the refusal of a call with a request id, since the schemas may have changed after its first attempt. */
+export const EARLIER_ATTEMPT = ' If you have sent this request id before, that attempt may have taken effect.';
+
 /** Throws `InvalidArgument`. */
 export function checkDeclaredArguments({ args = {}, commands, queries }: AnyDefinition): void {
   if (!isObject(args)) throw invalid('args must be an object, as in: { deposit: { amount: z.number() } }');

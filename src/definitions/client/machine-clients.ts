@@ -4,7 +4,7 @@ import { codeOf } from '../../base/errors/system-errors.js';
 import { refuseUnknown } from '../../base/input/known-names.js';
 import { isObject } from '../../base/input/objects.js';
 import { performance } from '../../base/time/real-time.js';
-import { findRefusals, type RefusalsByVersion } from '../calls/arguments.js';
+import { EARLIER_ATTEMPT, findRefusals, type RefusalsByVersion } from '../calls/arguments.js';
 import type { StateMachineClient, StateMachineDefinition, StateMachineWatcher } from '../definition.js';
 import type { Description, Failure, Format, FormatVersion } from '../format.js';
 import { createMethods, formatOf, handlersOf, notInVersion, queriesOf } from '../calls/methods.js';
@@ -190,9 +190,7 @@ function throwIfRefused(refusals: RefusalsByVersion | null, version: number, req
   if (refusals === null) return;
   const refusal = refusals.has(version) ? refusals.get(version) : refusals.values().next().value;
   if (!refusal) return;
-  // The schemas may have changed since that attempt.
-  const retry =
-    requestId === undefined ? '' : ' If you have sent this request id before, that attempt may have taken effect.';
+  const retry = requestId === undefined ? '' : EARLIER_ATTEMPT;
   throw invalid(refusal.message + retry, { reason: 'refusedArguments', argument: refusal.argument });
 }
 

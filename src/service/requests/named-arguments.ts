@@ -1,6 +1,6 @@
 /** Puts arguments that were passed by name in their declared order, so that the log holds only positions. */
 import { unknownName } from '../../base/input/known-names.js';
-import { schemasOf, withoutSkippedEnd } from '../../definitions/calls/arguments.js';
+import { EARLIER_ATTEMPT, schemasOf, withoutSkippedEnd } from '../../definitions/calls/arguments.js';
 import { callNamesOf, versionsOf } from '../../definitions/calls/methods.js';
 import type { StateMachineDefinition } from '../../definitions/definition.js';
 import { Refusal } from './error-response.js';
@@ -22,7 +22,7 @@ export function orderArguments(
   { name, args, mayBeRetry, inForce }: NamedCall,
 ): unknown[] {
   const refuse = (argument: string | null, problem: string): Refusal => {
-    const retry = mayBeRetry ? ' If you have sent this request id before, that attempt may have taken effect.' : '';
+    const retry = mayBeRetry ? EARLIER_ATTEMPT : '';
     return new Refusal('InvalidArgument', problem + retry, { details: { reason: 'refusedArguments', argument } });
   };
   const schemas = schemasOf(version, name);

@@ -20,12 +20,14 @@ const MAX_RESULT_LENGTH = 100_000;
 const RETRY_ADVICE =
   'Press Call again within ten minutes: the form keeps the request id, so the command takes effect only once.';
 const MAX_NAME_LENGTH = 200;
+/** A tab's storage holds only a few megabytes. */
+const MAX_STORED_CALL_LENGTH = 100_000;
 /** The statuses of failures that tell the outcome: the command has run and its result is gone, or it has thrown. */
 const HAS_RUN = [409, 422];
 
 /** Where the browser's tab keeps the request id of a command whose outcome is unknown, so that it outlives a reload. */
 function storageKeyOf(call: string): string {
-  return `conclave-request-id ${call.slice(0, MAX_RESULT_LENGTH)}`;
+  return `conclave-request-id ${call.slice(0, MAX_STORED_CALL_LENGTH)}`;
 }
 
 /** `crypto.randomUUID` is missing on a page that came from another machine without TLS. */
