@@ -171,4 +171,14 @@ test(
   }),
 );
 
+test(
+  "a broker's heartbeat that was never sent ends as NoLeader, and one that was sent as OutcomeUnknown",
+  withBench(async (bench) => {
+    const beat = () => bench.store().heartbeat({ brokerId: 1, brokerEpoch: 1 }, { timeoutMs: 20 });
+    await rejection(beat(), 'NoLeader');
+    await bench.node(1).lead(1);
+    await rejection(beat(), 'OutcomeUnknown');
+  }),
+);
+
 test.run();
