@@ -57,6 +57,7 @@ test('a null in JSON is a missing password, and not the password "null"', async 
     /json:3: Each user must have a name and a password/,
   );
   assert.equal(await read('.json', '{ "a": "null" }'), { a: 'null' });
+  assert.equal(await read('.yaml', 'a: nullify'), { a: 'nullify' });
 });
 
 test('a line that may be meant in another way keeps every character, with a warning', async () => {
