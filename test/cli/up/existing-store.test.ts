@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStore } from '../../../src/index.js';
-import { runCommand } from '../../support/cli/command.js';
+import { runCommand, startCommand } from '../../support/cli/command.js';
 import { withUp } from '../../support/cli/up.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
@@ -32,6 +32,21 @@ withEtcd('an empty prefix gets only what the flags ask for', async ({ endpoints 
   const { stderr } = await runCommand(['up', '--listen=127.0.0.1:0', ...place, '--topic=a']);
   assert.match(stderr, 'Add --brokers');
   await withUp([...place, '--brokers=2'], async () => assert.equal(await counts(), [2, 0]));
+});
+
+withEtcd('a topic gets its replicas on brokers that are registered while up waits', async ({ endpoints }) => {
+  await using store = await connectStore({ engine: 'etcd', endpoints, prefix: '/late', proposalTimeoutMs: 60_000 });
+  const place = ['--engine=etcd', '--endpoints', endpoints.join(), '--prefix=/late'];
+  const command = startCommand(['up', '--listen=127.0.0.1:0', ...place, '--topic=orders']);
+  try {
+    await command.waitForOutput('its remark', (_, stderr) => stderr.includes('has no brokers yet'));
+    await Promise.all([1, 2].map((id) => store.registerBroker({ id, addr: `127.0.0.1:${9000 + id}` })));
+    await command.waitForOutput('its address', (_, stderr) => stderr.includes('Serving'));
+    assert.is((await store.getTopic('orders'))?.replicationFactor, 2);
+  } finally {
+    command.child.kill('SIGKILL');
+    await command.ended;
+  }
 });
 
 withEtcd('with --brokers 0, a silent broker is fenced whatever its address is', async ({ endpoints }) => {
