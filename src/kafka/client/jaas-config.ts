@@ -18,7 +18,7 @@ export function jaasOptions(config: string): Map<string, string> {
 
 /**
  * The first line with a user that `jaasOptions` fails to parse, whose closing quote is missing, or whose password is
- * followed by another word. Null if there is none.
+ * followed by another word. A backslash may continue the line, as in a properties file. Null if there is no such line.
  */
 export function unreadUserLine(config: string): number | null {
   // What has been read is removed, but a user leaves an equals sign.
@@ -27,7 +27,7 @@ export function unreadUserLine(config: string): number | null {
   );
   const lines = config.split(/\r\n|\r|\n/);
   const isUnread = (left: string, at: number): boolean =>
-    /\buser_|["']|=\s*[^\s=,;}]/i.test(left) && /\buser_/i.test(lines[at] ?? '');
+    /\buser_|["']|=\s*(?!\\\s*$)[^\s=,;}]/i.test(left) && /\buser_/i.test(lines[at] ?? '');
   const index = rest.split(/\r\n|\r|\n/).findIndex(isUnread);
   return index === -1 ? null : index + 1;
 }

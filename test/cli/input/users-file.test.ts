@@ -32,6 +32,7 @@ test('every format gives the same users', async () => {
     ['.json', '\ufeff{\r\n\t"alice":"a#=é",\r\n\t"bob": "b"\r\n}'],
     ['.conf', JAAS],
     ['.config', JAAS],
+    ['.conf', 'a.PlainLoginModule required \\\n user_alice="a#=é" \\\r\n user_bob=b \\\n;'],
   ] as const)
     assert.equal(await read(ending, text, warnings), { alice: 'a#=é', bob: 'b' }, text);
   assert.equal(warnings, []);
