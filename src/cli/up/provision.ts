@@ -63,9 +63,10 @@ export function isComplete({ brokers, fenced, topics, incomplete }: Missing): bo
 
 /** One line for each existing topic with another number of partitions. */
 export function differencesFrom({ topics }: ClusterMetadata, filling: ProvisioningPlan): string[] {
-  return filling.topics.flatMap(({ name, partitions, source = 'the file' }) => {
+  return filling.topics.flatMap(({ name, partitions, hasDefaultPartitions, source = 'the file' }) => {
+    const origin = hasDefaultPartitions === true ? 'num.partitions' : source;
     const kept = topics[name]?.numPartitions ?? partitions;
-    return kept === partitions ? [] : [`topic "${name}" keeps its ${kept} partitions; ${source} says ${partitions}`];
+    return kept === partitions ? [] : [`topic "${name}" keeps its ${kept} partitions; ${origin} says ${partitions}`];
   });
 }
 

@@ -5,6 +5,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readImportFile, type WantedTopic } from '../../../src/cli/input/import-file.js';
 import { reviewInternalTopics, withDefaults, type BrokerDefaults } from '../../../src/cli/input/topic-review.js';
+import { differencesFrom } from '../../../src/cli/up/provision.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 
 const test = suite('the review of a topic file');
@@ -32,6 +33,15 @@ test("only an absent count gets the brokers' setting, with at most one replica f
   assert.equal(countsWith({ count: 3 }), ['1:1', '1:undefined']);
   assert.equal(countsWith({ count: 3, partitions: 4, replicationFactor: 2 }), ['1:1', '4:2']);
   assert.equal(countsWith({ count: 2, replicationFactor: 3 }), ['1:1', '1:2']);
+});
+
+test('a stored topic with another number of partitions names the origin of that number', async () => {
+  const topics = await readTopics({ given: 'partitions: 1', prices: '' });
+  const stored = { topics: { given: { numPartitions: 2 }, prices: { numPartitions: 2 } } };
+  assert.equal(differencesFrom(stored as never, { brokers: [], fenced: [], topics }), [
+    'topic "given" keeps its 2 partitions; the file says 1',
+    'topic "prices" keeps its 2 partitions; num.partitions says 1',
+  ]);
 });
 
 test("Kafka's internal topics are created with a warning, or skipped with one", async () => {
