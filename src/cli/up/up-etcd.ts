@@ -30,7 +30,7 @@ import { countsText, factLines, topicTable } from '../output/tables.js';
 import { stepTimeoutMs } from '../../consensus/client/waiting.js';
 import type { Terminal } from '../output/terminal.js';
 import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
-import type { UpFilling } from './up-filling.js';
+import { DEFAULT_REPLICAS, type UpFilling } from './up-filling.js';
 import { readEtcdInput } from './up-input.js';
 import { startAndServe, type UpRun } from './start-and-serve.js';
 
@@ -91,24 +91,18 @@ const MADE_BY_OTHERS: ReadonlySet<ErrorCode> = new Set(['BrokerExists', 'TopicEx
 const BROKERS_POLL_MS = 250;
 const BROKERS_WAIT_MS = 10_000;
 
-/** Another `up` may just have created the prefix. Resolves once the store has a steady number of brokers. */
-async function waitForBrokers(
-  { wait, terminal }: Run,
-  store: ConnectedStore,
-  first: ClusterMetadata,
-): Promise<ClusterMetadata> {
-  let count = countsOf(first).brokers;
-  if (count === 0)
-    remark(terminal.stderr, 'this store has no brokers yet; waiting for another process to register them');
-  for (let waitedMs = 0; waitedMs < BROKERS_WAIT_MS || count > 0; waitedMs += BROKERS_POLL_MS) {
+/**
+ * Another `up` may just have created the prefix, and registers all its brokers in one transaction. A program may
+ * register them one by one, so the wait ends early only once there are enough for the default replication factor.
+ */
+async function waitForBrokers({ options, wait, terminal }: Run, store: ConnectedStore): Promise<ClusterMetadata> {
+  remark(terminal.stderr, 'this store has no brokers yet; waiting for another process to register them');
+  const endsAtMs = performance.now() + Math.min(BROKERS_WAIT_MS, options.timeoutMs / 2);
+  for (;;) {
     await delay(BROKERS_POLL_MS);
     const found = await store.metadata(wait);
-    if (count > 0 && countsOf(found).brokers === count) return found;
-    count = countsOf(found).brokers;
+    if (countsOf(found).brokers >= DEFAULT_REPLICAS || performance.now() >= endsAtMs) return found;
   }
-  throw usageError(
-    'Topics need brokers for their replicas, but this store has none. Add --brokers 3 to register some.',
-  );
 }
 
 /** Fills the store. Retries if other processes create the same brokers and topics at the same time. */
@@ -116,13 +110,18 @@ async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): P
   const { progress, wait, terminal } = run;
   progress.begin('Reading the state');
   let found = await store.metadata(wait);
-  let wanted = requested.forStore(found, isNewPrefix(await store.status()));
-  const { brokers: stored, topics: created } = countsOf(found);
-  const needsBrokers = wanted.brokers.length === 0 && missingFrom(found, wanted).topics.length > 0;
-  if (needsBrokers && (stored === 0 || created === 0)) {
-    found = await waitForBrokers(run, store, found);
+  const isNew = isNewPrefix(await store.status());
+  let wanted = requested.forStore(found, isNew);
+  const lacksBrokers = (): boolean =>
+    countsOf(found).brokers + wanted.brokers.length === 0 && missingFrom(found, wanted).topics.length > 0;
+  if (lacksBrokers() && !isNew) {
+    found = await waitForBrokers(run, store);
     wanted = requested.forStore(found, false);
   }
+  if (lacksBrokers())
+    throw usageError(
+      'Topics need brokers for their replicas, but this store has none. Add --brokers 3 to register some.',
+    );
   for (const line of differencesFrom(found, wanted)) remark(terminal.stderr, line);
   reviewInternalTopics(missingFrom(found, wanted).topics, false, (line) => remark(terminal.stderr, line));
   for (; ; found = await store.metadata(wait)) {

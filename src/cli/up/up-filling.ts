@@ -15,7 +15,7 @@ import type { UpConfig } from './up-config.js';
 
 /** Relative to dist/src/cli. The compiler does not copy YAML, so the package contains the source file. */
 const SAMPLE_TOPICS = fileURLToPath(new URL('../../../../src/cli/sample-topics.yaml', import.meta.url));
-const DEFAULT_REPLICAS = 3;
+export const DEFAULT_REPLICAS = 3;
 
 export interface UpFilling extends ProvisioningPlan {
   /** A file or the settings have chosen the ids of the brokers. */

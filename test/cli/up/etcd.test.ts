@@ -8,20 +8,14 @@ import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
-import {
-  connectStore,
-  type BrokerInfo,
-  type EtcdStatus,
-  type MigrateReport,
-  type TopicInfo,
-} from '../../../src/index.js';
+import type { BrokerInfo, EtcdStatus, MigrateReport, TopicInfo } from '../../../src/index.js';
 import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
 import { MANY_TOPICS as TOPICS_FILE } from '../../support/kafka/many-topics.js';
 import { ask, type Answer } from '../../support/service/service.js';
-import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { smallCluster } from '../command-runs.js';
 
 const test = suite('conclave on etcd');
@@ -122,25 +116,6 @@ withEtcd('two processes fill a prefix at the same time without an error', (etcd)
     await withTwo(etcd, '/race', isFilled, ['--topics', file]);
   }),
 );
-
-withEtcd("topics wait for the brokers of the prefix's creator, and are refused if none come", async (etcd) => {
-  await using creator = await connectStore(optionsAt(etcd, 0, { prefix: '/late' }));
-  const refused = await start(etcd, '/late', '--topic', 'orders').ended;
-  assert.is(refused.exitCode, 2);
-  assert.match(refused.stderr, 'Add --brokers 3');
-  assert.equal(await creator.listBrokers(), []);
-
-  const command = start(etcd, '/late', '--topic', 'orders');
-  try {
-    await command.waitForOutput('its remark', (_, stderr) => stderr.includes('has no brokers yet'));
-    await Promise.all([1, 2, 3].map((id) => creator.registerBroker({ id, addr: `127.0.0.1:${9000 + id}` })));
-    await urlOf(command);
-    assert.is((await creator.getTopic('orders'))?.replicationFactor, 3);
-  } finally {
-    command.child.kill('SIGINT');
-    await command.ended;
-  }
-});
 
 withEtcd('status, health, metrics and readiness; nodes and links are absent', (etcd) =>
   withTwo(etcd, '/looks', async (one, other) => {

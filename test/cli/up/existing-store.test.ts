@@ -12,6 +12,7 @@ import { eventually } from '../../support/deadline.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 import { ask } from '../../support/service/service.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
+import { pause } from '../../support/runtime/pause.js';
 
 const test = suite("up on a program's store");
 const withEtcd = onEtcd(test, "up on a program's prefix", { size: 1 });
@@ -40,12 +41,27 @@ withEtcd('a topic gets its replicas on brokers that are registered while up wait
   const command = startCommand(['up', '--listen=127.0.0.1:0', ...place, '--topic=orders']);
   try {
     await command.waitForOutput('its remark', (_, stderr) => stderr.includes('has no brokers yet'));
-    await Promise.all([1, 2].map((id) => store.registerBroker({ id, addr: `127.0.0.1:${9000 + id}` })));
+    for (const id of [1, 2, 3]) {
+      await store.registerBroker({ id, addr: `127.0.0.1:${9000 + id}` });
+      // Nothing shows that `up` has read this count. A slow machine only makes the test weaker.
+      await pause(700);
+    }
     await command.waitForOutput('its address', (_, stderr) => stderr.includes('Serving'));
-    assert.is((await store.getTopic('orders'))?.replicationFactor, 2);
+    assert.is((await store.getTopic('orders'))?.replicationFactor, 3);
   } finally {
     command.child.kill('SIGKILL');
     await command.ended;
+  }
+});
+
+withEtcd('topics without brokers are refused: at once in a new prefix, and else within --timeout', async (etcd) => {
+  const place = ['--engine=etcd', '--endpoints', etcd.endpoints.join(), '--prefix=/none'];
+  const up = ['up', '--listen=127.0.0.1:0', ...place, '--topic=orders'];
+  const inNew = await runCommand([...up, '--brokers=0']);
+  assert.not.match(inNew.stderr, 'waiting');
+  for (const { exitCode, stderr } of [inNew, await runCommand([...up, '--timeout=10s'])]) {
+    assert.match(stderr, 'Add --brokers 3');
+    assert.is(exitCode, 2);
   }
 });
 

@@ -1,4 +1,4 @@
-/** Waits for a time: where nothing shows that Apache Kafka will not respond, and where a generated service pauses. */
+/** Waits for a time: where nothing shows that another process keeps waiting, and where a generated service pauses. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export function pause(ms: number): Promise<void> {
