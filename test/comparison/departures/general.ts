@@ -40,6 +40,12 @@ export const departures: readonly Departure[] = [
     reason: 'the Raft nodes run inside the process',
   },
   {
+    request: 'an unsigned OAUTHBEARER token for a user who has a password',
+    kafka: 'accepts it',
+    here: 'refuses the login',
+    reason: 'any client could act as that user without the password',
+  },
+  {
     request: 'AlterConfigs of the listeners, keystores and logins of a broker',
     kafka: 'changes them while it runs',
     here: '`INVALID_REQUEST`; they are read-only',

@@ -139,7 +139,9 @@ async function sendTokens(clients: Clients, login: Login, route: Connection): Pr
     );
     return response?.errorCode === 0 ? Buffer.from(response.authBytes).toString() : null;
   };
-  const known = mechanism.startsWith('SCRAM') ? login.scramUser : '%alice';
+  // An unsigned token for a user with a password is a listed departure.
+  const withoutScram = mechanism === 'OAUTHBEARER' ? '%carol' : '%alice';
+  const known = mechanism.startsWith('SCRAM') ? login.scramUser : withoutScram;
   const user = flaw === 'user' ? 'unknown' : clients.names.forCluster(known);
   if (flaw === 'garbage' || flaw === 'empty') await send(flaw === 'empty' ? '' : 'garbage');
   else if (mechanism.startsWith('SCRAM')) await sendScram(send, login, user);
