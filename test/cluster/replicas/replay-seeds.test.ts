@@ -1,7 +1,7 @@
 /**
  * Seeded histories of one data folder: correct code starts without a warning, and a changed command is refused.
- * In full, some runs use the release 1.0.0. Otherwise `compareResults: false` stands in for it, and records nothing
- * too.
+ * Some runs record no hashes. In full, they use the release 1.0.0 until the present code has run, after which that
+ * release refuses the folder. Otherwise they have `compareResults: false`.
  * @long Each seed starts five clusters.
  */
 import { rejects } from 'node:assert/strict';
@@ -33,8 +33,11 @@ const OPTIONS = {
 const startPresent: StartLedger = (options, parameters) =>
   startTestCluster({ ...OPTIONS, ...options, stateMachine: ledgerAt(parameters) });
 
+const startWithoutHashes: StartLedger = (options, parameters) =>
+  startPresent({ ...options, compareResults: false }, parameters);
+
 async function loadRelease(): Promise<StartLedger> {
-  if (!isInFull) return (options, parameters) => startPresent({ ...options, compareResults: false }, parameters);
+  if (!isInFull) return startWithoutHashes;
   const start = await loadReleasedLedger('8f973b3e');
   return (options, parameters) => start({ ...OPTIONS, ...options }, parameters);
 }
@@ -120,9 +123,12 @@ test('correct code gets no warning, and each planted change is refused', async (
       const { random } = history;
       const runQuietly = async (...given: Parameters<History['run']>) =>
         assert.equal(await warningsOf(() => history.run(...given)), [], `seed ${seed}`);
+      let startUnrecorded = startRelease;
       for (let run = 0; run < 2; run += 1) {
         const end = (['kill', 'kill', 'stop', 'restore'] as const)[drawInteger(random, 0, 3)] ?? 'kill';
-        await runQuietly(drawChance(random, 0.35) ? startRelease : startPresent, end);
+        const start = drawChance(random, 0.35) ? startUnrecorded : startPresent;
+        await runQuietly(start, end);
+        if (start === startPresent) startUnrecorded = startWithoutHashes;
       }
       await runQuietly(startPresent, 'kill');
       if (await history.plantChange()) planted += 1;
