@@ -84,10 +84,10 @@ test('each cluster starts empty, and nothing piles up', async () => {
   // In a short run, the heaps are still growing to their usual size.
   for (const name of isInFull ? (['threads', 'handles', 'heldBytes', 'residentBytes'] as const) : []) {
     const values = samples.map((sample) => sample[name]);
-    assert.ok(
-      Math.max(...values.slice(SAMPLES / 2)) < MAX_GROWTH[name] * Math.max(...values.slice(0, SAMPLES / 2)),
-      name,
-    );
+    // One sample of the held bytes can be 2 MB above its neighbours, so their median counts, and else the maximum.
+    const rank = name === 'heldBytes' ? Math.floor(SAMPLES / 4) : -1;
+    const level = (half: number[]): number => Number(half.sort((one, other) => one - other).at(rank));
+    assert.ok(level(values.slice(SAMPLES / 2)) < MAX_GROWTH[name] * level(values.slice(0, SAMPLES / 2)), name);
   }
   assert.ok(
     samples.every(({ threads }) => threads <= 13),
