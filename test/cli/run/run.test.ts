@@ -28,7 +28,6 @@ const node = (code: string): string[] => [process.execPath, '-e', code];
 const parse = (line: string): RunRequest =>
   parseCommandLine(line.split(' '), { stdout: () => undefined, columns: 80 }) as RunRequest;
 
-/** A process that nothing has reaped yet counts as ended. */
 test('the words after the program are its own, and mistakes are refused', () => {
   for (const line of [
     'run --env A,b.c --env D -- go --no-strict -V -- x',

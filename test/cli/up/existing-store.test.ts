@@ -63,6 +63,8 @@ withEtcd('topics without brokers are refused: at once in a new prefix, and else 
     assert.match(stderr, 'Add --brokers 3');
     assert.is(exitCode, 2);
   }
+  await using store = await connectStore({ engine: 'etcd', endpoints: etcd.endpoints, prefix: '/none' });
+  assert.equal(await store.listBrokers(), []);
 });
 
 withEtcd('with --brokers 0, a silent broker is fenced whatever its address is', async ({ endpoints }) => {
