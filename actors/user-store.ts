@@ -39,8 +39,7 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
     return new StateStore(
       context,
       {
-        // On a shared log, the store compares the results itself.
-        machine: observeMachine(machine, record, times, files !== null),
+        machine: observeMachine(machine, record, times),
         controller: null,
         pendingRules: () => null,
         publish: () => null,
@@ -48,6 +47,7 @@ export default function userStore(task: ActorTask<ClusterActors['metadata-store'
         maxUnsplitEntries: Number.POSITIVE_INFINITY,
         beginSlice: () => times.beginSlice(SLICE_MS),
         abandonedReads,
+        onCompared: (index) => (record.comparedIndex = index),
       },
       SLICE_MS,
     );

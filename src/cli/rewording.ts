@@ -10,8 +10,6 @@ const UPGRADE = 'conclave upgrade --url URL';
 const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
   compareResults: 'If the results differ on purpose, start conclave up with --no-compare-results.',
   startUncompared: 'start conclave up once with --no-compare-results',
-  localReads: 'conclave call QUERY --local --url URL',
-  forceSnapshot: `If it is right, stop all other processes, and run ${FORCE} with the --url of this one.`,
   forceMethod: FORCE,
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
   maxPendingCalls: 'start conclave up with --max-pending-calls',
@@ -36,7 +34,7 @@ const MAJORITY_REMEDIES = {
 };
 
 const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
-  ['diverged', ['compareResults', 'localReads', 'forceSnapshot']],
+  ['diverged', ['compareResults']],
   ['forcedSnapshot', ['forceMethod']],
   ['notInVersion', ['upgrade', 'upgradeForCommand']],
   ['replayDiffers', ['startUncompared', 'forceMethod']],

@@ -5,6 +5,7 @@ import { createMachineRouter } from '../consensus/client/machine-router.js';
 import type { Router, RouterOptions } from '../consensus/client/router.js';
 import { MAX_DELAY_MS } from '../consensus/client/start-options.js';
 import type { StartDeadline } from '../consensus/client/waiting.js';
+import { createHashMemory } from '../consensus/node/shared-hashes.js';
 import type { Application, ApplicationStatus, StartSteps } from './hosts/application.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import type { NodeHost } from './hosts/node-host.js';
@@ -17,7 +18,7 @@ export type OnUpgradeBackup = (version: number, saved: Promise<string | null>) =
 
 export class MachineApplication implements Application {
   readonly router: Router;
-  readonly storeConfig = {};
+  readonly storeConfig: Application['storeConfig'];
   readonly mayBeBusy = true;
   readonly #host: ClusterHost;
   readonly #moduleCheck: ModuleCheck | null;
@@ -29,6 +30,7 @@ export class MachineApplication implements Application {
       onWritten: (result, site) => host.replicas.failures.noteProposal((result as { index: number }).index, site),
     });
     this.#host = host;
+    this.storeConfig = host.options.compareResults ? { hashes: createHashMemory() } : {};
     this.#moduleCheck = host.options.compareResults ? new ModuleCheck(module) : null;
     this.#onBackup = onBackup;
   }

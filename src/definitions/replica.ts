@@ -4,7 +4,6 @@ import {
   type ApplyContext,
   type CapturedState,
   type DefinedMachine,
-  type MigrationHash,
 } from '../consensus/state-machine/state-machine.js';
 import { findDroppedField, type DeclaredFields } from './versions/added-fields.js';
 import type { AnyDefinition, CommandContext, Replica } from './definition.js';
@@ -66,9 +65,9 @@ export class DefinedReplica implements Replica<object> {
   /** Whether this replica has neither applied an entry nor restored a state. */
   #isNew = true;
   #lastWriteIndex = 0;
-  #lastMigration: MigrationHash | null = null;
   /** By log index, for the entries of the present batch whose format hashes its writes. */
   readonly #writeHashes = new Map<number, number>();
+  readonly #migrationHashes = new Map<number, number>();
   #onCall: ((name: string) => void) | undefined;
   #onUpgrade: (() => void) | undefined;
   readonly #warnings = new Warnings();
@@ -87,13 +86,16 @@ export class DefinedReplica implements Replica<object> {
       warnWith: (warn) => this.#warnings.sendTo(warn),
       onCall: (listener) => (this.#onCall = listener),
       onUpgrade: (listener) => (this.#onUpgrade = listener),
-      beginBatch: () => this.#writeHashes.clear(),
+      beginBatch: () => {
+        this.#writeHashes.clear();
+        this.#migrationHashes.clear();
+      },
       writeHashAt: (index) => this.#writeHashes.get(index) ?? null,
       version: () => this.#inForce.version,
       lacksVersion: () => findVersion(definition, this.#inForce.version) === undefined,
       allowsRequestTimes: () => this.#inForce.format >= FIRST_FORMAT_WITH_TIMES,
       lastWriteIndex: () => this.#lastWriteIndex,
-      lastMigration: () => this.#lastMigration,
+      migrationHashAt: (index) => this.#migrationHashes.get(index) ?? null,
       commandIn,
       prepareUpgrade: (isShared, now) => this.#prepareUpgrade(isShared, now),
       trialWarnings: () => [...this.#trialWarnings.values()],
@@ -274,7 +276,7 @@ export class DefinedReplica implements Replica<object> {
   #migrate(upgrade: Upgrade, { now, index }: CommandContext): void {
     const { hash, ...migrated } = migrate(upgrade, this.#migrationOptions(this.#rules, now));
     this.#replaceState(migrated);
-    this.#lastMigration = hash === null ? null : { index, hash };
+    if (hash !== null) this.#migrationHashes.set(index, hash);
   }
 }
 

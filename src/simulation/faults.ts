@@ -36,6 +36,7 @@ export const FAULT_KINDS = [
   'leadershipTransfer',
   'membershipChange',
   'forcedSnapshot',
+  'divergedReplica',
   'clockJump',
   'eventLoopStall',
   'clientRetry',

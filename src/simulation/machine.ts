@@ -123,6 +123,7 @@ function applyPart(machine: Machine, run: EntryRun, outcomes: Outcomes): Result[
   // A thread gets its own copy of the entries, which its state machine may keep or change.
   const results = machine.replicated.applyRuns([{ ...run, data: new Uint8Array(run.data) }]);
   machine.appliedIndex = machine.replicated.appliedIndex;
+  if (machine.inner.mayDiffer === true) return results;
   let answered = 0;
   for (let position = 0; position < run.count; position += 1) {
     const payload = payloadAt(run, position);
@@ -156,7 +157,8 @@ function compareQueries({ inner, appliedIndex }: Machine): void {
 }
 
 export function compareStates(machine: Machine, { states }: Outcomes): void {
-  const { replicated, appliedIndex } = machine;
+  const { replicated, appliedIndex, inner } = machine;
+  if (inner.mayDiffer === true) return;
   compareQueries(machine);
   const digest = replicated.digest();
   const expected = states.get(appliedIndex);
@@ -173,7 +175,7 @@ export function captureSnapshot(machine: Machine, { snapshots }: Outcomes): Snap
   compareQueries(machine);
   const { description, ...captured } = machine.replicated.capture();
   const bytes = joinBytes(captured.serialize());
-  if (machine.inner.hasUnstableSnapshots === true) return { description, bytes };
+  if (machine.inner.hasUnstableSnapshots === true || machine.inner.mayDiffer === true) return { description, bytes };
   const digest = digestBytes(bytes);
   const expected = snapshots.get(description.index);
   if (expected === undefined) snapshots.set(description.index, digest);

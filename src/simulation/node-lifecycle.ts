@@ -94,12 +94,12 @@ function recoverNode(world: World, node: SimulatedNode): StoredState {
   node.rotten = false;
   if (disk.term < term) forgetTerm(world.history, term, node.member);
   if (found.lost) countFault(world.faults, 'unsyncedLost');
-  return (adoptForDefinition(world, node) ?? found).stored;
+  return (adoptNewest(world, node) ?? found).stored;
 }
 
-/** As in a data folder, a definition starts from the newest snapshot of any node. */
-function adoptForDefinition(world: World, node: SimulatedNode): FoundInFiles | null {
-  if (node.machine.inner.hosted.definition === undefined) return null;
+/** As in a real cluster, these state machines start from the newest snapshot of any node. */
+function adoptNewest(world: World, node: SimulatedNode): FoundInFiles | null {
+  if (node.machine.inner.hosted.definition === undefined && world.workload.compared === undefined) return null;
   const others = world.nodes.filter((other) => other !== node).map(({ files }) => files);
   const found = adoptSnapshot(node.files, node.disk, others, node.disk.snapshot.description.configuration);
   if (found !== null) log(world, () => `node ${node.member.id} adopts the snapshot at ${found.stored.snapshot.index}`);

@@ -1,9 +1,10 @@
 /**
- * One seed of a run with many. The seed also decides what the cluster replicates, and whether brokers run beside it.
+ * One seed of a run with many. The seed also decides what the cluster replicates, and which further runs follow.
  */
 import { drawFraction } from '../base/random/random.js';
 import { randomOf } from './actions.js';
 import { INVARIANTS, type CheckCounts } from './checks/violation.js';
+import { createDifferingWorkload } from './workloads/differing-workload.js';
 import { digestWorkload } from './workloads/digest-workload.js';
 import { extendDigest } from './digest.js';
 import { FAULT_KINDS } from './faults.js';
@@ -17,18 +18,26 @@ import { simulate, type SimulationOptions, type SimulationResult } from './simul
 const WORKLOAD_PURPOSE = -2;
 const BROKERS_PURPOSE = -4;
 const SHARES_PURPOSE = -5;
+const DIVERGENCE_PURPOSE = -8;
+const DIFFERENCES_PURPOSE = -9;
 /** A run with metadata takes several times as long as one of the core alone, so it is less frequent. */
 const METADATA_RATE = 0.2;
+const DIVERGENCE_RATE = 0.2;
 const BROKERS_RATE = 0.25;
 /** The fraction of the seeds with brokers that also have a share group. */
 const SHARES_RATE = 0.3;
 /** Long enough for rare events: logs compacted many times, members replaced one after another. */
 const MEAN_EVENTS = 30_000;
+const MEAN_DIVERGENCE_EVENTS = 10_000;
+
+type FurtherRun = Pick<ReplicationResult, 'events' | 'faults' | 'checks' | 'traceDigest' | 'failure'>;
 
 export function simulateSeed(options: Omit<SimulationOptions, 'workload'>): SimulationResult {
   const draws = (purpose: number, rate: number): boolean => drawFraction(randomOf(options.seed, purpose)) < rate;
   const workload = draws(WORKLOAD_PURPOSE, METADATA_RATE) ? metadataWorkload : digestWorkload;
-  const result = simulate({ meanEvents: MEAN_EVENTS, ...options, workload });
+  let result = simulate({ meanEvents: MEAN_EVENTS, ...options, workload });
+  if (result.failure === undefined && draws(DIVERGENCE_PURPOSE, DIVERGENCE_RATE))
+    result = merge(result, simulateDivergence(options));
   if (result.failure !== undefined || !draws(BROKERS_PURPOSE, BROKERS_RATE)) return result;
   const replicated = merge(result, simulateReplication({ ...options, shares: draws(SHARES_PURPOSE, SHARES_RATE) }));
   if (replicated.failure !== undefined) return replicated;
@@ -36,8 +45,15 @@ export function simulateSeed(options: Omit<SimulationOptions, 'workload'>): Simu
   return helped.failure === undefined ? merge(helped, simulateOffsetFetches(options)) : helped;
 }
 
-function merge(cluster: SimulationResult, brokers: ReplicationResult): SimulationResult {
-  const { events, faults, checks, traceDigest, failure } = brokers;
+/** A cluster whose replicas differ on purpose. */
+export function simulateDivergence(options: Omit<SimulationOptions, 'workload'>): FurtherRun {
+  const workload = createDifferingWorkload(randomOf(options.seed, DIFFERENCES_PURPOSE));
+  const result = simulate({ meanEvents: MEAN_DIVERGENCE_EVENTS, ...options, workload });
+  return { ...result, traceDigest: parseInt(result.traceHash, 16) };
+}
+
+function merge(cluster: SimulationResult, further: FurtherRun): SimulationResult {
+  const { events, faults, checks, traceDigest, failure } = further;
   const counts = FAULT_KINDS.map((kind) => [kind, (cluster.faults[kind] ?? 0) + (faults[kind] ?? 0)] as const);
   const sums = INVARIANTS.map((check) => [check, cluster.checks[check] + checks[check]] as const);
   return {

@@ -181,6 +181,7 @@ function createCast(options: SimulationOptions): Cast {
       requestAnswered: (node, result) => noteRequestResult(world, administrator, node, result),
       storeAnswered: (node, message) => {
         if (message.kind === 'readAnswers' && !brokers.sent.has(message.batch)) noteReadResult(clients, node, message);
+        else if (message.kind === 'readsRefused') for (const id of message.batches) clients.confirmed.delete(id);
         else noteControllerResult(brokers, message);
       },
       controllerChanged: (node) => noteLeadership(world, brokers, node),

@@ -10,8 +10,10 @@ import type { Leadership } from '../consensus/raft/messages.js';
 import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.js';
 import type { ClientId } from '../consensus/node/effects.js';
 import { NodeStore, type NodeStoreOptions } from '../consensus/node/node-store.js';
+import { SharedHashes } from '../consensus/node/shared-hashes.js';
 import type { StoreShell, StoreTimer } from '../consensus/node/store-shell.js';
 import type { StoreInput, StoreToHost } from '../consensus/ports/messages.js';
+import { DivergenceChecks } from './checks/divergence-checks.js';
 import { committedAt } from './checks/history.js';
 import { checkWaitingReads } from './checks/read-checks.js';
 import { checkReceivedSnapshot } from './checks/store-checks.js';
@@ -36,6 +38,8 @@ export class SimulatedStore implements StoreThread {
   readonly #world: World;
   readonly #node: SimulatedNode;
   readonly #store: NodeStore;
+  /** Undefined unless the stores compare their results. */
+  readonly #divergence: DivergenceChecks | undefined;
   readonly #fromNode;
   readonly #toNode;
   /** The latest start of each running timer. Earlier ones do not fire. */
@@ -54,6 +58,8 @@ export class SimulatedStore implements StoreThread {
     this.#node = node;
     this.#fromNode = createPort(world, node);
     this.#toNode = createPort(world, node);
+    const { compared } = world.workload;
+    this.#divergence = compared && new DivergenceChecks(compared.lineage, node);
     const splits = inner.controlled !== undefined && world.plan.maxProposalEntries > MAX_UNSPLIT_ENTRIES;
     this.#store = new NodeStore(this.#shell(), {
       machine: { ...inner.hosted, changedKeys: () => changedKeys },
@@ -68,6 +74,7 @@ export class SimulatedStore implements StoreThread {
       callTimeoutMs: Number.POSITIVE_INFINITY,
       pullWindowBytes: world.plan.pullBytes,
       postHost: (message) => this.#postClient(null, message),
+      hashes: compared && new SharedHashes(compared.hashes),
       isTracing: false,
     });
     this.#store.attachClient(BROKER, (message) => this.#postClient(BROKER, message));
@@ -92,11 +99,14 @@ export class SimulatedStore implements StoreThread {
     if (message.kind === 'leadership') this.#followLeadership(message.leadership);
     else if ('batch' in message) {
       this.#waitingReads.set(message.batch.id, message.index);
+      this.#divergence?.readArrived(message.batch.id);
       this.#world.client.readReachedStore(node, message.batch.id);
     } else if (message.kind === 'snapshotWrite' && message.write.done) {
       checkReceivedSnapshot(this.#world.history, node, message.write.snapshot);
     }
     this.#store.receiveFromNode(message);
+    // A diverged store sends no results.
+    if (this.#divergence?.isDiverged === true) this.#owedResults = 0;
     if (this.#world.checksProgress) checkWaitingReads(node, this.#waitingReads);
     demand(
       this.#owedResults === 0,
@@ -131,7 +141,8 @@ export class SimulatedStore implements StoreThread {
         return runs.flatMap((run) => this.#apply(run));
       },
       keptResult: (write) => machine.replicated.keptResult(write),
-      capture() {
+      capture: () => {
+        this.#divergence?.captured();
         const { description, bytes } = captureSnapshot(machine, world.history.outcomes);
         return { description, serialize: () => [bytes] };
       },
@@ -203,6 +214,7 @@ export class SimulatedStore implements StoreThread {
   }
 
   #postNode(message: StoreToEngine): void {
+    if (message.kind === 'snapshotDurable') this.#divergence?.snapshotKept();
     const input = message.kind === 'propose' ? { ...message, payloads: this.#number(message.payloads) } : message;
     this.#toNode(0, () => {
       happened(this.#world, input.kind, this.#node.position, 0);
@@ -224,7 +236,21 @@ export class SimulatedStore implements StoreThread {
     return packPayloads(sealed);
   }
 
+  /** As the host does, it has the other nodes save their states. It ends no node, and leaves the lead where it is. */
+  #followDivergence({ kind }: StoreToHost): void {
+    if (kind !== 'divergence' || this.#divergence?.isDiverged !== true) return;
+    countFault(this.#world.faults, 'divergedReplica');
+    log(this.#world, () => `node ${this.#node.member.id} has diverged`);
+    for (const other of this.#world.nodes) if (other !== this.#node) other.store?.takeSnapshot();
+  }
+
   #postClient(client: ClientId, message: StoreToHost): void {
+    this.#divergence?.posted(message);
+    if (message.kind === 'divergence' || message.kind === 'snapshotOverdue') {
+      this.#followDivergence(message);
+      return;
+    }
+    if (message.kind === 'readsRefused') for (const id of message.batches) this.#waitingReads.delete(id);
     demand(
       client === clientOf(this.#node),
       'result reaches its client',

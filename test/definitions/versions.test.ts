@@ -83,11 +83,11 @@ test('the hash of a migration covers what migrate returns, but no field that sta
     const state = () => ({ cents: 0, returned: null as unknown, ...added });
     const replica = defineStateMachine({ ...v2, state, migrate: () => ({ cents: 0, returned }) })();
     upgrade(replica);
-    return definedOf(replica).lastMigration();
+    return definedOf(replica).migrationHashAt(AT.index);
   }
   const stored = () => new Map<unknown, unknown>([[1n, { at: new Date(1), tags: new Set([Buffer.of(1), null]) }]]);
   // Processes of different releases compare it.
-  assert.equal(hashOf(stored()), { index: AT.index, hash: 192_049_351 });
+  assert.equal(hashOf(stored()), 192_049_351);
   assert.equal(hashOf(stored(), { later: 1 }), hashOf(stored()));
   const values = [new Date(1), new Date(2), [1], new Set([1]), new Map([[1, 1]]), new Map([[1, 2]]), {}, { a: 1 }];
   assert.is(new Set(values.map((value) => JSON.stringify(hashOf(value)))).size, values.length);

@@ -20,7 +20,6 @@ export const PARTS: readonly Part[] = [
     tests: [
       'consensus/state-machine/',
       'consensus/node/',
-      'cluster/parts/result-comparison',
       'cluster/kafka/parts/stalls',
       'simulation/etcd-readers',
       'consensus/client/sessions',

@@ -8,6 +8,7 @@ import type { FileDurability } from '../../src/consensus/storage/storage.js';
 export type DetectorName =
   | 'simulation'
   | 'swarm'
+  | 'divergence'
   | 'control plane'
   | 'every disk call'
   | 'stability'

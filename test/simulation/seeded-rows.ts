@@ -106,6 +106,7 @@ export const ROWS: readonly string[] = [
   'a store loses credit, or mixes up results, reads or snapshots',
   'a broker responds with a stale offset from its cache',
   'an entry of a definition runs on the wrong version',
+  'a replica that differs serves, or its state wins',
 ];
 
 /** The reasons why these rows have no defect. */

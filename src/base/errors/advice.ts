@@ -3,10 +3,9 @@
  * an error's `details` which entries the message has.
  */
 export const ADVICE = {
-  compareResults: 'If the results differ on purpose, set compareResults: false.',
+  compareResults:
+    'If the results differ on purpose, set compareResults: false, or pass --no-compare-results to conclave up.',
   startUncompared: 'start once with compareResults: false',
-  localReads: "queries that have consistency: 'local'",
-  forceSnapshot: 'If it is right, stop all other processes, and call takeSnapshot({ force: true }) in this one.',
   forceMethod: 'takeSnapshot({ force: true })',
   proposalTimeout: 'Keep less in the state, or set a larger proposalTimeoutMs.',
   maxPendingCalls: 'set maxPendingCalls to',

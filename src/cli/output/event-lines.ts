@@ -67,7 +67,7 @@ export function clusterText(event: ClusterEvent): string {
     case 'finding':
       return shown(details['message']);
     case 'node':
-      return `node ${subject(node, change, details)}`;
+      return change === 'diverged' ? shown(details['message']) : `node ${subject(node, change, details)}`;
     case 'link': {
       const name = (ends as readonly number[]).join('-');
       return `link ${change === 'faults' ? `${name} ${faultsEventText(details)}` : subject(name, change, details)}`;

@@ -1,26 +1,20 @@
 /** `conclave snapshot save` without `--data`: downloads a snapshot of the running cluster. */
 import { ClusterError } from '../../base/errors/errors.js';
 import { CommandError, ExitCode } from '../errors.js';
-import { ServiceError } from './remote.js';
 import { done } from './verb-result.js';
 import type { Work } from './verbs.js';
 
 export function saveRunning(file: string): Work {
   return async (remote) => {
     const { receiveSnapshot } = await import('../../offline/receive-snapshot.js');
-    const report = await receiveSnapshot(file, remote.download('/snapshot'))
-      .catch((error: unknown) => {
-        if (!(error instanceof ServiceError) || error.details['reason'] !== 'doubtfulBackup') throw error;
-        return receiveSnapshot(file, remote.download('/snapshot?doubtful=true'), String(error.details['doubt']));
-      })
-      .catch((error: unknown) => {
-        if (!(error instanceof ClusterError)) throw error;
-        const isDamaged = error.code === 'CorruptLog';
-        const message = isDamaged
-          ? `The snapshot from ${remote.url} arrived damaged, so ${file} is unchanged. Try again.`
-          : error.message;
-        throw new CommandError(message, ExitCode.failure);
-      });
+    const report = await receiveSnapshot(file, remote.download('/snapshot')).catch((error: unknown) => {
+      if (!(error instanceof ClusterError)) throw error;
+      const isDamaged = error.code === 'CorruptLog';
+      const message = isDamaged
+        ? `The snapshot from ${remote.url} arrived damaged, so ${file} is unchanged. Try again.`
+        : error.message;
+      throw new CommandError(message, ExitCode.failure);
+    });
     return done(report, `${file} holds the state up to entry ${report.index}`);
   };
 }

@@ -1,8 +1,11 @@
 /** `conclave verify` without `--data`: compares the states of the running cluster's nodes. */
+import { DIVERGENCE_ADVICE } from '../../consensus/state-machine/result-difference.js';
 import { describeStateDifference, RECOVER_FROM_NODE } from '../../consensus/state-machine/state-difference.js';
-import type { SkippedNode, VerifyReport } from '../../index.js';
+import type { ClusterStatus, SkippedNode, VerifyReport } from '../../index.js';
 import { printable } from '../../base/text/printable.js';
+import { capitalized } from '../../base/text/words.js';
 import { ExitCode } from '../errors.js';
+import { warningInCommandTerms } from '../rewording.js';
 import type { Remote } from './remote.js';
 import type { VerbResult } from './verb-result.js';
 
@@ -23,13 +26,21 @@ export async function verifyRunning(remote: Remote): Promise<VerbResult> {
   const lines = [
     verdictOf(report),
     ...report.skipped.map(({ node, reason }) => `! node ${node} was not compared: ${REASONS[reason]}`),
-    ...(report.difference === null ? [] : [RECOVER_FROM_NODE]),
+    ...(report.difference === null ? [] : [await adviseOnDifference(remote)]),
   ];
   return {
     json: report,
     text: () => lines.map((line) => printable(line)).join('\n'),
     exitCode: report.equal === false || hasMissedAll ? ExitCode.failure : ExitCode.ok,
   };
+}
+
+/** Without a verdict, no node is known to be sound, so the user must choose one. */
+async function adviseOnDifference(remote: Remote): Promise<string> {
+  const { reasons } = (await remote.get('/health')) as Pick<ClusterStatus, 'reasons'>;
+  const verdict = reasons.find(({ reason }) => reason === 'divergedNodes');
+  if (verdict === undefined) return RECOVER_FROM_NODE;
+  return `${capitalized(verdict.detail)}. ${warningInCommandTerms(DIVERGENCE_ADVICE)}`;
 }
 
 function verdictOf({ equal, index, compared, difference }: VerifyReport): string {

@@ -33,9 +33,9 @@ async function probe(handle: ServedHandle): Promise<{ readiness: Readiness; reas
   try {
     const status = await handle.status();
     const reason = checkReadiness(status);
-    // A diverged process may hold the only right state, which would end with it.
-    if (reason === null || (isEtcd(status) && status.divergence !== undefined))
-      return { readiness: 'ready', reason: '' };
+    // After a divergence, this process may hold the only copy of a state, and a restart needs corrected code.
+    const refusesCalls = isEtcd(status) ? status.divergence !== undefined : status.divergence?.refusesCommands;
+    if (reason === null || refusesCalls === true) return { readiness: 'ready', reason: '' };
     return { readiness: isMigrating(status) ? 'migrating' : 'unready', reason };
   } catch (error) {
     return { readiness: 'unready', reason: messageOf(error) };

@@ -5,7 +5,8 @@
 import { newClusterId } from '../../consensus/storage/cluster-id.js';
 import { must } from '../../base/errors/assert.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
-import { createFilesInMemory, releaseFilesInMemory } from '../../consensus/storage/node-memory.js';
+import { adoptNewestSnapshot, type SnapshotFolder } from '../../consensus/storage/adopt-snapshot.js';
+import { createFilesInMemory, diskOf, releaseFilesInMemory } from '../../consensus/storage/node-memory.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
 import type { NodeRequest } from '../../consensus/storage/node-folders.js';
 import type { ClusterStorage } from './cluster-storage.js';
@@ -20,8 +21,11 @@ export class ClusterMemory implements ClusterStorage {
   readonly nodes: readonly number[];
   readonly lastNodeId: number;
   readonly #files = new Map<number, NodeFiles>();
+  readonly #adoptsSnapshots: boolean;
 
-  constructor(nodes: number) {
+  /** `adoptsSnapshots`: as in a data folder, a starting node takes the newest snapshot of the others. */
+  constructor(nodes: number, adoptsSnapshots: boolean) {
+    this.#adoptsSnapshots = adoptsSnapshots;
     this.nodes = Array.from({ length: nodes }, (_, position) => position + 1);
     this.lastNodeId = nodes;
     this.bootstrap = { voters: this.nodes.map((id) => this.#makeBlank(id)), learners: [] };
@@ -31,8 +35,13 @@ export class ClusterMemory implements ClusterStorage {
     return Promise.resolve(new Map(this.bootstrap.voters.map((member) => [member.id, member])));
   }
 
-  prepare(_: unknown, { id, isBlank }: NodeRequest): Promise<Member> {
-    return Promise.resolve((isBlank ? undefined : this.#files.get(id)?.identity.member) ?? this.#makeBlank(id));
+  prepare(_: unknown, request: NodeRequest): Promise<Member> {
+    return new Promise((resolve) => {
+      const { id, isBlank } = request;
+      const member = (isBlank ? undefined : this.#files.get(id)?.identity.member) ?? this.#makeBlank(id);
+      if (this.#adoptsSnapshots) this.#adoptSnapshot(this.filesOf(member), request);
+      resolve(member);
+    });
   }
 
   removeNode(_: unknown, id: number): Promise<void> {
@@ -46,6 +55,12 @@ export class ClusterMemory implements ClusterStorage {
 
   close(): void {
     for (const id of [...this.#files.keys()]) this.#release(id);
+  }
+
+  #adoptSnapshot(own: NodeFiles, { id, sources = [], isDiverged }: NodeRequest): void {
+    const placeOf = (files: NodeFiles): SnapshotFolder => ({ disk: diskOf(files, 'snapshots'), folder: files.folder });
+    const others = sources.flatMap((other) => (other === id ? [] : (this.#files.get(other) ?? []))).map(placeOf);
+    adoptNewestSnapshot({ ...placeOf(own), identity: own.identity, isDiverged }, others, this.bootstrap);
   }
 
   #makeBlank(id: number): Member {

@@ -20,6 +20,7 @@ import {
   type Deadline,
 } from '../../consensus/client/waiting.js';
 import type { ClusterActors } from './cluster-actors.js';
+import type { Divergence } from '../replicas/divergence.js';
 import type { ClusterStatus } from '../status.js';
 
 type Problems = Pick<ClusterStatus, 'problems' | 'reasons'>;
@@ -29,6 +30,7 @@ export interface MembershipHost {
   readonly changes: Changes;
   /** The leader's raft-node. Null while there is no leader. */
   leader(): Actor<ClusterActors['raft-node']> | null;
+  readonly divergence: Pick<Divergence, 'awaitVerdict' | 'checkSound'>;
   /** What is wrong with the nodes and links now. */
   status(withMetadata: false, timeoutMs: 0): Promise<Problems>;
 }
@@ -43,9 +45,15 @@ export async function addVoter(
   deadline: Deadline,
   stillWanted: () => boolean,
 ): Promise<void> {
+  await repeat(host, deadline, stillWanted, ({ configuration: { voters, learners } }) =>
+    includesMember([...voters, ...learners], member) ? 'done' : { kind: 'addLearner', member },
+  );
+  await host.divergence.awaitVerdict(member.id, deadline);
   await repeat(host, deadline, stillWanted, (status) => {
     const { voters, learners } = status.configuration;
     if (!includesMember(voters, member) && !includesMember(learners, member)) return { kind: 'addLearner', member };
+    if (!includesMember(voters, member))
+      host.divergence.checkSound(member.id, `node ${member.id} cannot become a voter`);
     const stale = [...learners, ...voters].find((other) => other.id === member.id && !sameMember(other, member));
     if (stale === undefined) return includesMember(voters, member) ? 'done' : { kind: 'promote', member };
     if (includesMember(learners, stale)) return { kind: 'remove', member: stale };
@@ -133,7 +141,7 @@ async function takeStep(
     return await Promise.race([ask(), replaced]);
   } catch (error) {
     // The leader ended or is blocked. The next leader's configuration shows whether the step was taken.
-    if (error instanceof ClusterError) return 'noResponse';
+    if (error instanceof ClusterError && error.details['reason'] !== 'diverged') return 'noResponse';
     throw error;
   } finally {
     asking.abort();
@@ -154,8 +162,7 @@ function caughtUp(status: RaftStatus, member: Member): boolean {
 const SPAN_MS = 60_000;
 
 /**
- * Continues until this member votes. For members that lost their log, and for interrupted joins. Ends at once if it is
- * a voter.
+ * Continues until this member votes. For members that lost their log, and for interrupted joins.
  */
 export function keepAddingVoter(host: MembershipHost, member: Member, wanted: () => boolean): Promise<void> {
   return retryInBackground(wanted, (deadline) => addVoter(host, member, deadline, wanted));

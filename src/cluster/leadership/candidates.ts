@@ -40,7 +40,8 @@ export function usableLinks({ links, options }: LeadershipHost): LinkHost[] {
 }
 
 function isWorking(host: LeadershipHost, node: NodeHost): boolean {
-  return canVote(host, node) && !node.isBlocked && !node.isEnding && !host.leaving.has(node.id);
+  const isLeaving = node.isEnding || host.leaving.has(node.id);
+  return canVote(host, node) && !node.isBlocked && !isLeaving && !host.divergence.has(node.id);
 }
 
 /** A node whose state machine is blocked still votes and stores entries. */

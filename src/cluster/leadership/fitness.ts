@@ -3,7 +3,7 @@
 /** What the host knows of a node at one check. */
 export interface Candidate {
   readonly id: number;
-  /** It is a running voter that is neither paused nor blocked, and is not being stopped or removed. */
+  /** It is a running voter that is neither paused, blocked nor diverged, and is not being stopped or removed. */
   readonly isWorking: boolean;
   /** Its links to the leader, and to a majority, work in both directions. */
   readonly isConnected: boolean;

@@ -20,6 +20,7 @@ export async function handOver(host: ClusterHost, node: NodeHost): Promise<void>
     const status = await raft.status();
     const followers = status.followers
       .filter(({ member, connected }) => connected && includesMember(status.configuration.voters, member))
+      .filter(({ member }) => !host.divergence.has(member.id))
       .sort((one, other) => other.matchIndex - one.matchIndex)
       .flatMap(({ member }) => nodes.filter(({ id }) => id === member.id));
     const successor = chooseSuccessor(followers, host.options.preferredLeaders, committedBefore);

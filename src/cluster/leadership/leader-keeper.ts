@@ -1,4 +1,7 @@
-/** Runs the option `preferredLeaders`: checks the nodes at intervals, and makes the transfers that the policy wants. */
+/**
+ * Checks the nodes at intervals, and makes the transfers that the policy wants: for the option `preferredLeaders`, and
+ * away from a leader that has diverged.
+ */
 import { ClusterError } from '../../base/errors/errors.js';
 import { warn } from '../../base/errors/warn.js';
 import { clearTimeout, isClockStopped, performance, setTimeout } from '../../base/time/real-time.js';
@@ -39,7 +42,12 @@ export class LeaderKeeper {
     // The preference must not use up the time of the start.
     const limit = deadlineIn(Math.min(options.proposalTimeoutMs, remainingMs(start) / 2), null, 'a preferred leader');
     await changes.until(() => this.#checkAtStart(limit), limit).catch(unlessClusterError);
-    this.#arm();
+    this.wake();
+  }
+
+  /** Begins the checks, unless they run already. */
+  wake(): void {
+    if (this.#timer === undefined) this.#arm();
   }
 
   stop(): void {
@@ -76,7 +84,9 @@ export class LeaderKeeper {
   }
 
   #arm(): void {
-    if (this.#host.stopped) return;
+    const { stopped, options, divergence } = this.#host;
+    this.#timer = undefined;
+    if (stopped || (options.preferredLeaders.length === 0 && !divergence.exists)) return;
     const roundTripMs = Math.max(0, ...usableLinks(this.#host).map((link) => link.roundTripMs));
     this.#timer = setTimeout(() => void this.#check().then(() => this.#arm()), INTERVAL_MS + roundTripMs).unref();
   }
@@ -93,6 +103,8 @@ export class LeaderKeeper {
   async #check(limitMs = Number.POSITIVE_INFINITY): Promise<void> {
     const leader = this.#findLeader();
     if (leader === undefined) return;
+    const isLeaderDiverged = this.#host.divergence.has(leader.id);
+    if (!isLeaderDiverged && this.#host.options.preferredLeaders.length === 0) return;
     const candidates = await gatherCandidates(this.#host, leader);
     const now = performance.now();
     if (isClockStopped()) this.#breakpointAt = now;
@@ -104,6 +116,7 @@ export class LeaderKeeper {
       now,
       leaderId: leader.id,
       isLeaderBlocked: leader.isBlocked,
+      isLeaderDiverged,
       isQueryRunning: this.#findQueryDeadline(leader) !== null,
     });
     if (transfer !== null) await this.#attempt(leader, transfer, limitMs);

@@ -4,7 +4,7 @@ import type { MembershipView } from '../hosts/membership-view.js';
 import type { StatusSources } from '../metrics/gather.js';
 import type { ResolvedOptions } from '../options/options.js';
 
-export interface LeadershipHost extends Pick<StatusSources, 'router' | 'nodes' | 'links' | 'replicas'> {
+export interface LeadershipHost extends Pick<StatusSources, 'router' | 'nodes' | 'links' | 'replicas' | 'divergence'> {
   readonly options: ResolvedOptions;
   readonly membership: MembershipView;
   readonly changes: Changes;

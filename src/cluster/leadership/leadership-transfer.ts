@@ -42,6 +42,7 @@ export async function transferLeadership(host: ClusterHost, to: number, deadline
     if (refused === 'changeInProgress') causes = ['another leadership transfer is in progress'];
   };
   const poll = async (): Promise<true | null> => {
+    host.divergence.checkSound(to, `node ${to} cannot get the leadership`);
     const leaderId = host.router.leader()?.id;
     if (leaderId === to) return true;
     if (leaderId !== undefined && remainingMs(deadline) > 0 && performance.now() >= nextAttemptAt)

@@ -1,4 +1,4 @@
-/** Decides when the option `preferredLeaders` moves the leadership, and where to. Pure: the caller passes the time. */
+/** Decides when the host moves the leadership, and where to. Pure: the caller passes the time. */
 import { BLOCKED_AFTER_MS } from '../status.js';
 import { findMostApplied, isFit, type Candidate } from './fitness.js';
 import type { TransferReason } from './transfer-reason.js';
@@ -15,6 +15,7 @@ export interface LeaderCheck {
   readonly now: number;
   readonly leaderId: number;
   readonly isLeaderBlocked: boolean;
+  readonly isLeaderDiverged?: boolean;
   /** The leader runs a slow query whose caller still waits. The query would hold up the next leader too. */
   readonly isQueryRunning: boolean;
   readonly commitIndex: number;
@@ -58,9 +59,11 @@ export class TransferPolicy {
     this.#committedBefore = check.commitIndex;
     const reason = this.#findReason(check, fit);
     if (reason === null || check.isQueryRunning || now < this.#pausedUntil) return null;
-    const targets = fit.filter(({ id }) => id !== from && now >= (this.#backoffs.get(id)?.endsAt ?? now));
+    // A diverged leader serves no command, so a target that has failed is still better.
+    const isDue = (id: number): boolean => reason === 'diverged' || now >= (this.#backoffs.get(id)?.endsAt ?? now);
+    const targets = fit.filter(({ id }) => id !== from && isDue(id));
     const preferred = findMostApplied(targets.filter(({ id }) => this.#preferred.includes(id)));
-    const target = preferred ?? (reason === 'blocked' ? findMostApplied(targets) : undefined);
+    const target = preferred ?? (reason === 'blocked' || reason === 'diverged' ? findMostApplied(targets) : undefined);
     return target === undefined ? null : { from, to: target.id, reason };
   }
 
@@ -85,10 +88,12 @@ export class TransferPolicy {
   }
 
   /** Under load, each replica is behind now and then. So a preferred leader is replaced only if that lasts. */
-  #findReason({ now, leaderId, isLeaderBlocked }: LeaderCheck, fit: readonly Candidate[]): TransferReason | null {
+  #findReason(check: LeaderCheck, fit: readonly Candidate[]): TransferReason | null {
+    const { now, leaderId, isLeaderBlocked, isLeaderDiverged } = check;
     const fitIds = fit.map(({ id }) => id).filter((id) => this.#preferred.includes(id));
     if (fitIds.length === 0 || fitIds.includes(leaderId)) this.#lagging = null;
     else if (this.#lagging?.id !== leaderId) this.#lagging = { id: leaderId, since: now };
+    if (isLeaderDiverged === true) return 'diverged';
     if (isLeaderBlocked) return 'blocked';
     if (!this.#preferred.includes(leaderId)) return 'notPreferred';
     return this.#lagging !== null && now - this.#lagging.since >= BLOCKED_AFTER_MS ? 'lagging' : null;

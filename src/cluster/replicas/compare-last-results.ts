@@ -2,9 +2,9 @@
  * The comparison of replicas when a cluster stops. Followers apply an entry after it was acknowledged, so without a
  * short wait the last writes of a test would never be compared.
  */
-import type { StatusSources } from '../metrics/gather.js';
+import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { NodeHost } from '../hosts/node-host.js';
-import { deadlineIn, remainingMs, type Changes } from '../../consensus/client/waiting.js';
+import { deadlineIn, remainingMs } from '../../consensus/client/waiting.js';
 
 const TIMEOUT_MS = 1_000;
 const POLL_INTERVAL_MS = 1;
@@ -13,28 +13,36 @@ const ROUND_TRIPS = 4;
 /** Each poll sends heartbeats, and a link holds only a limited number of delayed messages. */
 const POLLS_PER_ROUND_TRIP = 20;
 
+/** `leaderId`: undefined if there is none. */
+export async function compareLastResults(host: ClusterHost, leaderId: number | undefined): Promise<void> {
+  if (host.options.stateMachine === null) return;
+  const leader = host.nodes.get(leaderId ?? 0);
+  if (leader?.instance) await waitForFollowers(host, leader);
+  // A verdict may still be on its way, or the router may have stopped. A blocked store has no new one.
+  const askStore = async ({ id, instance, paused, comparedIndex }: NodeHost): Promise<void> => {
+    if (instance === null || paused || comparedIndex >= (instance.record?.lastIndex ?? 0)) return;
+    const difference = await instance.store.within(TIMEOUT_MS).resultDifference();
+    if (difference !== null) host.divergence.record([id], difference);
+  };
+  if (host.options.compareResults) await Promise.allSettled(Array.from(host.nodes.values(), askStore));
+}
+
 /** Does not wait for nodes that a fault keeps behind. */
-export async function compareLastResults(host: StatusSources, changes: Changes, leaderId: number): Promise<void> {
-  const { replicas } = host;
-  const leader = host.nodes.get(leaderId);
-  if (leader?.instance?.record === undefined) return;
-  const links = host.links.of(leaderId).filter(({ isDisturbed }) => !isDisturbed);
+async function waitForFollowers(host: ClusterHost, leader: NodeHost): Promise<void> {
+  const links = host.links.of(leader.id).filter(({ isDisturbed }) => !isDisturbed);
   const roundTripMs = Math.max(0, ...links.map((link) => link.roundTripMs));
   const deadline = deadlineIn(TIMEOUT_MS + ROUND_TRIPS * roundTripMs, null, 'the followers to apply the last entries');
-  replicas.compare();
-  const { lastIndex } = replicas;
+  const lastIndex = Math.max(...Array.from(host.nodes.values(), ({ instance }) => instance?.record?.lastIndex ?? 0));
   const isCatchingUp = async (node: NodeHost): Promise<boolean> => {
     const record = node.instance?.record;
     if (record === undefined || record.lastIndex >= lastIndex || node.paused || leader.paused) return false;
-    if (node !== leader && host.links.between(leaderId, node.id).isDisturbed) return false;
+    if (node !== leader && host.links.between(leader.id, node.id).isDisturbed) return false;
     return (await node.status(remainingMs(deadline))).appliedIndex < lastIndex;
   };
-  while (remainingMs(deadline) > 0 && replicas.compare() === null) {
+  while (remainingMs(deadline) > 0 && host.nodes.has(leader.id)) {
     const catchingUp = await Promise.all(Array.from(host.nodes.values(), isCatchingUp));
     if (!catchingUp.includes(true)) break;
     for (const node of host.nodes.values()) node.flushCommits();
-    await changes.next(deadline, Math.max(POLL_INTERVAL_MS, roundTripMs / POLLS_PER_ROUND_TRIP));
-    if (!host.nodes.has(leaderId)) break;
+    await host.changes.next(deadline, Math.max(POLL_INTERVAL_MS, roundTripMs / POLLS_PER_ROUND_TRIP));
   }
-  replicas.compare();
 }

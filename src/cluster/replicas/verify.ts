@@ -5,6 +5,7 @@ import { ClusterError } from '../../base/errors/errors.js';
 import { checkDeadline, type Deadline } from '../../consensus/client/waiting.js';
 import { performance, setImmediate } from '../../base/time/real-time.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
+import { LAST_SNAPSHOT_TIMEOUT_MS } from '../hosts/last-snapshot.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import { NodeCapture } from './node-capture.js';
 import type { SkippedNode, VerifyReport } from './verify-report.js';
@@ -19,15 +20,36 @@ export interface VerifyOptions {
   readonly mayCatchUp: (node: NodeHost) => boolean;
 }
 
-/** Compares all nodes, and waits for those that the leader can reach. */
+/** Compares all nodes, and waits for those that the leader can reach. Those that differ from it have diverged. */
 export async function verifyCluster(host: ClusterHost, deadline: Deadline): Promise<VerifyReport> {
   const mayCatchUp = ({ id }: NodeHost): boolean => {
     const leader = host.router.leader()?.id ?? id;
     return leader === id || !host.links.between(leader, id).isBlocked;
   };
+  const leader = host.router.leader();
   const report = await new Verification(host, { nodes: [...host.nodes.values()], deadline, mayCatchUp }).run();
-  host.verified.record(report);
+  if (report.difference !== null && leader !== null && leader.term === host.router.leader()?.term)
+    await markDiverged(host, leader.id, report.difference);
   return report;
+}
+
+/** Does nothing unless the leader is sound, which is known only if results are compared. */
+async function markDiverged(host: ClusterHost, leaderId: number, found: StateDifference): Promise<void> {
+  const { divergence, nodes, router } = host;
+  const { index, groups, path } = found;
+  const leader = nodes.get(leaderId);
+  const isSound = leader !== undefined && leader.comparedIndex >= index && !divergence.has(leaderId);
+  if (!isSound || !groups.flat().includes(leaderId)) return;
+  const ids = groups.filter((group) => !group.includes(leaderId)).flat();
+  const difference = { index, command: null, path: path ?? 'the state' };
+  divergence.record(ids, difference);
+  const stores = ids.flatMap((id) => nodes.get(id)?.instance?.store ?? []);
+  await Promise.allSettled(stores.map((store) => store.markDiverged(difference)));
+  // These nodes may have saved their state. With one more entry, a sound snapshot is newer, and wins at any start.
+  const status = await leader.instance?.raft.status().catch(() => null);
+  router.appendNoOp();
+  const store = leader.instance?.store.within(LAST_SNAPSHOT_TIMEOUT_MS);
+  if (status) await store?.takeSnapshot(status.lastLogIndex + 1).catch(() => undefined);
 }
 
 export class Verification {

@@ -233,6 +233,13 @@ export class Proposals {
     assert(this.#list.cursor === null, 'no write is left to be sent');
   }
 
+  /** Ends the writes that no node has received. */
+  endUnsent(error: () => ClusterError): void {
+    this.#list.visit((write) => {
+      if (!write.opensSession && write.timesSent === 0) this.#fail(write, error());
+    });
+  }
+
   close(): void {
     this.#pacer.close();
   }

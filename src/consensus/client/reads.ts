@@ -370,6 +370,14 @@ export class Reads {
     for (const read of this.#pending) if (local || !read.lane.local) this.#fail(read, error());
   }
 
+  /** Ends the reads of each lane for which there is a refusal. */
+  endRefused(refusalOf: (lane: ReadLane) => ClusterError | null): void {
+    for (const read of this.#pending) {
+      const refusal = refusalOf(read.lane);
+      if (refusal !== null) this.#fail(read, refusal);
+    }
+  }
+
   close(): void {
     for (const { pacer } of this.#lanes.values()) pacer.close();
     clearTimeout(this.#retryTimer);

@@ -4,7 +4,7 @@
  * Each attached client has a router of its own.
  */
 import type { ParkedRead } from '../engine.js';
-import { refuseDivergedCall, type ResultDifference } from '../state-machine/result-difference.js';
+import { EntryKind, packPayloads } from '../raft/entries.js';
 import type { StateMachineError } from '../state-machine/state-machine.js';
 import { assert } from '../../base/errors/assert.js';
 import { ClusterError, toClusterError, type ErrorCode, type ErrorValue } from '../../base/errors/errors.js';
@@ -55,8 +55,8 @@ export interface RouterOptions extends Pick<LoadHost, 'maxPendingCalls' | 'round
   readonly describeLostMajority?: (timeoutMs?: number) => LostMajority | null;
   /** The failure of the user's state machine that has ended this node, if any. */
   readonly crashOf?: (nodeId: number) => StateMachineError | null;
-  /** Called when the replica of a process on etcd has found that it differs from another. */
-  readonly onDiverged?: (difference: ResultDifference) => void;
+  /** Gets what the stores report of their divergence. The host responds with `setDivergence`. */
+  readonly onDivergence?: (nodeId: number, report: DivergenceReport) => void;
   /** Absent in an attached client, whose errors no user sees. */
   readonly callSites?: CallSites;
   readonly onWritten?: OnSuccess;
@@ -64,6 +64,16 @@ export interface RouterOptions extends Pick<LoadHost, 'maxPendingCalls' | 'round
   readonly isLogShared?: boolean;
   /** Absent unless the log level is `trace`. */
   readonly trace?: Trace | undefined;
+}
+
+export type DivergenceReport = Extract<StoreToHost, { readonly kind: 'divergence' | 'snapshotOverdue' }>;
+
+/** The replicas that must get no linearizable read and no command. */
+export interface DivergedReplicas {
+  readonly nodeIds: readonly number[];
+  /** Whether the sound replicas get no new commands either. */
+  readonly refusesCommands: boolean;
+  readonly toError: () => ClusterError;
 }
 
 export interface Leader {
@@ -102,7 +112,7 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   #ended: 'stopped' | 'leaderLost' | null = null;
   #stopReason = stopped;
   #machineError: StateMachineError | null = null;
-  #divergence: ResultDifference | null = null;
+  #diverged: DivergedReplicas | null = null;
 
   /** `clock` paces the batches. Deadlines always use real time. */
   constructor(options: RouterOptions, extend: (host: ExtensionHost) => Extension, clock: Clock = REAL_CLOCK) {
@@ -220,6 +230,11 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     this.#reads.endAll(() => machineFailed(error), false);
   }
 
+  setDivergence(diverged: DivergedReplicas | null): void {
+    this.#diverged = diverged;
+    if (this.#ended !== 'stopped') this.#followLeader();
+  }
+
   /** Throws `NoLeader`, marked as permanent, once a majority is lost for good. */
   checkNotLost(): void {
     if (this.#ended === 'leaderLost') throw leaderLostForGood();
@@ -235,7 +250,7 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: ResultForm<Write>): Promise<unknown> {
     const caller = new Caller(this.options.callSites?.capture(call.calledAtMs), this.options.onWritten, call.isWrapped);
     this.writeCount += 1;
-    const refusal = this.#refusal(call, false);
+    const refusal = this.#refusal(call, writer.nodeId, 'write');
     const injected = refusal === null ? this.#inject(call, 'write', writer.nodeId === null) : null;
     if (refusal !== null) caller.reject(refusal);
     else if (injected === null) this.#submit(writer, command, call, { form, caller });
@@ -267,7 +282,7 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
       undefined,
       isWrapped,
     );
-    const refusal = this.#refusal(call, local);
+    const refusal = this.#refusal(call, nodeId, local ? 'localRead' : 'read');
     const mayWrite = this.extension.mayWrite(request);
     const injected = refusal === null ? this.#inject(call, mayWrite ? 'write' : 'read', !local) : null;
     if (injected !== null && injected.sendWithId === undefined) failSoon(caller, injected.error);
@@ -291,6 +306,12 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   /** The leader responds through `event`. Does nothing while there is none. */
   requestLeaderStatus(): void {
     this.#leaderLink?.requestStatus();
+  }
+
+  /** Has the leader append an entry without an effect. It is lost if there is no leader. */
+  appendNoOp(): void {
+    const payloads = packPayloads([Uint8Array.of(EntryKind.noOp)]);
+    this.#target?.post({ kind: 'propose', admission: this.#target.admission, payloads });
   }
 
   /** The error for calls that were not sent, or have no effect. */
@@ -344,17 +365,39 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     this.#target = null;
   }
 
-  #refusal(call: CallArguments, local: boolean): ClusterError | null {
+  #refusal(call: CallArguments, nodeId: number | null, kind: 'write' | 'read' | 'localRead'): ClusterError | null {
     if (this.#ended === 'stopped') return this.withAdvice(this.#stopReason());
     if (call.signal?.aborted === true) return this.neverSent('Aborted');
-    if (local) return null;
+    if (kind === 'localRead') return null;
     if (this.#ended === 'leaderLost') return leaderLostForGood();
-    if (this.#divergence !== null) return refuseDivergedCall(this.#divergence);
-    return this.#machineError && machineFailed(this.#machineError);
+    if (this.#machineError !== null) return machineFailed(this.#machineError);
+    return kind === 'write' ? this.#refuseDivergedWrite(nodeId) : this.#refuseDivergedRead(nodeId);
+  }
+
+  #refuseDivergedWrite(nodeId: number | null): ClusterError | null {
+    const diverged = this.#diverged;
+    return diverged !== null && (diverged.refusesCommands || this.#isDiverged(nodeId)) ? diverged.toError() : null;
+  }
+
+  /** Without a named node, a read is refused only if the diverged replicas are all that is left. */
+  #refuseDivergedRead(nodeId: number | null): ClusterError | null {
+    const diverged = this.#diverged;
+    if (diverged === null) return null;
+    const isRefused = nodeId === null ? diverged.refusesCommands && !this.#findSoundLink() : this.#isDiverged(nodeId);
+    return isRefused ? diverged.toError() : null;
+  }
+
+  #isDiverged(nodeId: number | null | undefined): boolean {
+    return typeof nodeId === 'number' && this.#diverged?.nodeIds.includes(nodeId) === true;
+  }
+
+  #findSoundLink(): AttachedNode | undefined {
+    return [...this.#links.values()].find(({ id }) => !this.#isDiverged(id));
   }
 
   #route(lane: ReadLane): ReadLink | null {
     if (lane.nodeId !== null) return this.#links.get(lane.nodeId) ?? null;
+    if (this.#isDiverged(this.#leaderLink?.id)) return this.#findSoundLink() ?? (lane.local ? this.#leaderLink : null);
     if (this.#leaderLink !== null || !lane.local) return this.#leaderLink;
     for (const link of this.#links.values()) return link;
     return null;
@@ -413,23 +456,21 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     else if (message.kind === 'answers') this.#results.add(message.runs);
     else if (message.kind === 'awaitHashes') this.#results.awaitHashes(message.index);
     else if (message.kind === 'readAnswers' || message.kind === 'parkedAnswers') this.#reads.received(link, message);
-    else if (message.kind === 'divergence') this.#setDivergence(message.difference);
+    else if (message.kind === 'readsRefused') this.#reads.refused(link, message.batches);
+    else if (message.kind === 'divergence' || message.kind === 'snapshotOverdue')
+      this.options.onDivergence?.(link.id, message);
     else if (message.kind === 'answerPiece') this.#reads.receivedPiece(link, message);
     else if (message.kind === 'timesAllowed') this.writesTimes = true;
     else this.extension.received(message);
   }
 
-  /** A write that was sent ends with `OutcomeUnknown`, since the other processes apply it. */
-  #setDivergence(difference: ResultDifference | null): void {
-    this.#divergence = difference;
-    if (difference === null || this.#ended !== null) return;
-    const refusal = (): ClusterError => refuseDivergedCall(difference);
-    this.#proposals.endAll(
-      refusal,
-      ({ code, message, details }) => new ClusterError(code, `${refusal().message} ${message}`, details),
-    );
-    this.#reads.endAll(refusal, false);
-    this.options.onDiverged?.(difference);
+  /** A write that was sent stays pending while a sound replica runs, and otherwise ends with `OutcomeUnknown`. */
+  #endRefusedCalls({ refusesCommands, toError }: DivergedReplicas): void {
+    const explain: Explain = ({ code, message, details }) =>
+      new ClusterError(code, `${toError().message} ${message}`, details);
+    if (refusesCommands && this.#findSoundLink()) this.#proposals.endUnsent(toError);
+    else if (refusesCommands) this.#proposals.endAll(toError, explain);
+    this.#reads.endRefused(({ local, nodeId }) => (local ? null : this.#refuseDivergedRead(nodeId)));
   }
 
   async #now(signal: AbortSignal | undefined): Promise<number> {
@@ -445,9 +486,10 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   #followLeader(): void {
     const leader = this.#findLeader();
     this.#leaderLink = leader;
+    if (this.#diverged !== null) this.#endRefusedCalls(this.#diverged);
     this.#reads.leaderChanged();
     this.extension.reroute();
-    const target = leader === null ? null : leader.target();
+    const target = leader === null || this.#isDiverged(leader.id) ? null : leader.target();
     if (target === this.#target) return;
     this.#target = target;
     this.#proposals.retarget(target);

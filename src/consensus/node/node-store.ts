@@ -27,7 +27,7 @@ import { SnapshotKeeping, type SnapshotTarget } from './snapshot-keeping.js';
 import type { StoreShell, StoreTimer } from './store-shell.js';
 import { WriteTracer } from './write-tracer.js';
 import type { ResultFile } from '../storage/result-file.js';
-import { StoreChecks } from './store-checks.js';
+import { StoreChecks, type StoreChecksOptions } from './store-checks.js';
 import { StateCaptures } from './state-captures.js';
 
 export const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
@@ -62,6 +62,7 @@ export interface Hosted {
   readonly beginSlice?: ReadQueueOptions['beginSlice'];
   /** The host's reads that need no result. */
   readonly abandonedReads?: ReadQueueOptions['abandoned'];
+  readonly onCompared?: StoreChecksOptions['onCompared'];
 }
 
 export interface NodeStoreOptions extends Hosted {
@@ -80,8 +81,7 @@ export interface NodeStoreOptions extends Hosted {
   /** The maximum size of committed entries in flight to this store. */
   readonly pullWindowBytes: number;
   readonly postHost: Post;
-  /** Whether results are compared with those of the other processes of a shared log. */
-  readonly checksResults?: boolean;
+  readonly hashes?: StoreChecksOptions['hashes'];
   /** Where a definition's results are recorded, so that a replay can be compared with them. */
   readonly resultFile?: ResultFile | undefined;
   readonly isTracing: boolean;
@@ -89,6 +89,7 @@ export interface NodeStoreOptions extends Hosted {
 }
 
 type Committed = Extract<EngineToStore, { kind: 'committed' }>;
+type ConfirmedReads = Omit<Extract<EngineToStore, { kind: 'reads' }>, 'kind'>;
 
 /** The host or an attached client. */
 interface Client {
@@ -144,14 +145,12 @@ export class NodeStore {
     this.#tracer = options.isTracing ? new WriteTracer(shell.log) : null;
     this.#checks = new StoreChecks(shell, {
       definition: options.machine.definition,
-      checksResults: options.checksResults === true,
+      appliedIndex: () => state.appliedIndex,
+      hashes: options.hashes,
       resultFile: options.resultFile,
       onPublishing: (index) => options.postHost({ kind: 'awaitHashes', index }),
-      setDivergence: (difference) => {
-        this.snapshots.setDivergence(difference && refuseSnapshot(difference));
-        // On the port of the results, so that the host acknowledges none that follows.
-        options.postHost({ kind: 'divergence', difference });
-      },
+      onCompared: options.onCompared,
+      setDivergence: (difference) => this.#setDivergence(difference),
     });
     this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
     this.#maxUnsplitEntries = options.maxUnsplitEntries;
@@ -163,6 +162,8 @@ export class NodeStore {
       snapshotEntries: options.snapshotEntries,
       callTimeoutMs: options.callTimeoutMs,
       appliedIndex: () => state.appliedIndex,
+      comparedIndex: () => this.#checks.comparedIndex,
+      onRefused: () => options.postHost({ kind: 'snapshotOverdue' }),
       capture: () => state.capture(),
       kept: (index, tookMs) => {
         meters?.saved(tookMs);
@@ -176,8 +177,22 @@ export class NodeStore {
     shell.postNode({ kind: 'pull', bytes: options.pullWindowBytes, appliedIndex: state.appliedIndex });
   }
 
-  get resultDifference(): ResultDifference | null {
+  /** Compares with all hashes that are known by now. */
+  resultDifference(): ResultDifference | null {
+    this.#checks.compare();
     return this.#checks.difference;
+  }
+
+  /** For a difference that `verify()` has found. */
+  markDiverged(difference: ResultDifference): void {
+    this.#checks.report(difference);
+  }
+
+  #setDivergence(difference: ResultDifference | null): void {
+    this.snapshots.setDivergence(difference && refuseSnapshot(difference));
+    this.#host.post({ kind: 'divergence', difference });
+    if (difference !== null)
+      for (const client of this.#clients()) this.#refuseReads(client, client.reads.takeWaiting());
   }
 
   /**
@@ -201,7 +216,7 @@ export class NodeStore {
 
   timerFired(timer: StoreTimer): void {
     if (timer === 'controller') this.#control();
-    else if (timer === 'lateHashes') this.#checks.stopWaitingForHashes();
+    else if (timer === 'lateHashes') this.#checks.timerFired();
     else this.snapshots.timerFired(timer);
   }
 
@@ -211,7 +226,7 @@ export class NodeStore {
         this.#applyCommitted(message);
         return;
       case 'resultHashes':
-        this.#checks.acknowledged(message.hashes, this.#state.appliedIndex);
+        this.#checks.acknowledged(message.hashes);
         return;
       case 'stateAccepted':
         this.#checks.accept(message.index);
@@ -223,13 +238,13 @@ export class NodeStore {
         this.snapshots.failedInSharedLog(message.index, toClusterError(message.error));
         return;
       case 'reads':
-        this.#read(this.#host.reads, message);
+        this.#readFor(this.#host, message);
         return;
       case 'forwardedReads':
         this.#read(this.#forwarded, message);
         return;
       case 'clientReads':
-        this.#read(this.#attachedClients.get(message.client)?.reads, message);
+        this.#readFor(this.#attachedClients.get(message.client), message);
         return;
       case 'clientSession': {
         const client = this.#attachedClients.get(message.client);
@@ -299,9 +314,10 @@ export class NodeStore {
     this.#announceTimes();
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
-    this.#postResults(answer ? results : this.#resent.among(results));
+    if (answer) this.#postResults(results);
+    else this.#postResent(this.#resent.among(results));
     this.#pullAgain(bytesOf(runs));
-    this.snapshots.suspend(this.#checks.isReplayInDoubt(this.#state.appliedIndex, replayEnd));
+    this.snapshots.suspend(this.#checks.isReplayInDoubt);
     // A replay is no write, so that a start with the wrong code does not make its state permanent.
     const writeIndex = this.#machine.definition?.lastWriteIndex() ?? 0;
     if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
@@ -335,7 +351,7 @@ export class NodeStore {
     if (message.kind === 'query') client.reads.answerLocal(message.batch);
     else if (message.kind === 'forget') client.reads.forget(message.reads);
     else if (message.kind === 'more') client.reads.continue(message.read);
-    else if (message.kind === 'resent') this.#postResults(this.#resent.add(message.writes));
+    else if (message.kind === 'resent') this.#postResent(this.#resent.add(message.writes));
     else this.#publisher?.receive(message, client.post);
   }
 
@@ -353,19 +369,35 @@ export class NodeStore {
     for (const [session, owner] of this.#sessions) if (owner === client) this.#sessions.delete(session);
   }
 
-  /** The read queue is undefined if the client has ended. Its last heartbeat must then not reach the controller. */
-  #read(
-    readQueue: ReadQueue | undefined,
-    { index, batch }: { readonly index: number; readonly batch: ReadBatch },
-  ): void {
-    if (readQueue === undefined) return;
+  #clients(): Client[] {
+    return [this.#host, ...this.#attachedClients.values()];
+  }
+
+  /** The client is undefined if it has ended. Its last heartbeat must then not reach the controller. */
+  #readFor(client: Client | undefined, reads: ConfirmedReads): void {
+    if (client === undefined) return;
+    if (this.resultDifference() === null) this.#read(client.reads, reads);
+    else this.#refuseReads(client, [reads.batch]);
+  }
+
+  #refuseReads({ post }: Client, batches: readonly ReadBatch[]): void {
+    if (batches.length > 0) post({ kind: 'readsRefused', batches: batches.map(({ id }) => id) });
+  }
+
+  #read(readQueue: ReadQueue, { index, batch }: ConfirmedReads): void {
     this.#controllerHolder?.onRequests(batch.requests, this.#moment());
     readQueue.wait(index, batch);
     this.#control();
   }
 
+  /** These entries are a former leader's, which may have published no hashes for them. */
+  #postResent(results: readonly Result[]): void {
+    if (results.length > 0) this.#checks.publish();
+    this.#postResults(results);
+  }
+
   #postResults(results: readonly Result[]): void {
-    if (results.length === 0) return;
+    if (results.length === 0 || this.#checks.difference !== null) return;
     this.#tracer?.resultsSent(results);
     const byClient = new Map<Client, ResultRun[]>();
     for (const run of toResultRuns(results)) {

@@ -14,6 +14,8 @@ import { ADVICE } from '../../base/errors/advice.js';
 
 /** Under load, a snapshot uses a third of its thread. */
 const PAUSE_PER_SLICE = 2;
+/** How often a captured state is checked until its entries are compared. */
+const COMPARISON_INTERVAL_MS = 5;
 /** A step that blocks the thread for this share of the calls' timeout gets a warning. */
 const WARNED_SHARE_OF_TIMEOUT = 1 / 2;
 const UNSAVED_WRITES =
@@ -71,6 +73,10 @@ export interface SnapshotKeepingOptions {
   /** The default timeout of the calls that wait while a step of a snapshot runs. */
   readonly callTimeoutMs: number;
   readonly appliedIndex: () => number;
+  /** A captured state is written only once this has reached its index. */
+  readonly comparedIndex: () => number;
+  /** Called whenever the log of a diverged Raft node needs a snapshot. */
+  readonly onRefused: () => void;
   readonly capture: () => NewSnapshot;
   /** Called when a snapshot is durable. `tookMs` is the time spent on it. */
   readonly kept: (index: number, tookMs: number) => void;
@@ -81,7 +87,10 @@ export class SnapshotKeeping {
   readonly #target: TargetTraits;
   /** The snapshot being written, and the callers that wait for it. */
   #keeping: Generator<void, void, void> | null = null;
+  #keepingIndex = 0;
   #ended: Ended[] = [];
+  /** The callers that wait for further entries. */
+  readonly #waitingForEntries: (() => void)[] = [];
   #reason: SnapshotReason = 'log';
   /** The time spent on the latest snapshot, from its capture on. */
   #keepingMs = 0;
@@ -115,7 +124,8 @@ export class SnapshotKeeping {
   setDivergence(refusal: ClusterError | null): void {
     this.#refusal = refusal;
     this.#submittedIndex = 0;
-    this.#options.shell.postNode({ kind: 'divergence', isDiverged: refusal !== null });
+    if (this.#target.isShared) this.#options.shell.postNode({ kind: 'divergence', isDiverged: refusal !== null });
+    else this.#end(refusal);
     if (refusal !== null) for (const wake of this.#waitingForShared.splice(0)) wake(refusal);
     this.#schedule();
   }
@@ -147,7 +157,8 @@ export class SnapshotKeeping {
   async saveWrites(): Promise<void> {
     const { store } = this.#options;
     const wanted = this.#pacer.lastUnsavedIndex;
-    if (!this.#savesWrites || wanted === 0) return;
+    // The hashes of a follower's last entries may never come, and its leader saves those that it has acknowledged.
+    if (!this.#savesWrites || wanted === 0 || this.#options.comparedIndex() < wanted) return;
     if (this.#target.isShared) {
       await this.take(wanted);
       return;
@@ -159,13 +170,15 @@ export class SnapshotKeeping {
   /** Records that this many more bytes were applied. */
   applied(bytes: number): void {
     this.#pacer.applied(bytes);
+    for (const wake of this.#waitingForEntries.splice(0)) wake();
     this.#beginIfDue();
   }
 
-  /** Resolves with the index of a snapshot that covers `wanted`, and takes one if there is none. */
+  /** Resolves with the index of a snapshot that covers `wanted`. If there is none, takes one once that is applied. */
   async take(wanted = this.#options.appliedIndex()): Promise<number> {
-    const { store } = this.#options;
+    const { store, appliedIndex } = this.#options;
     if (this.#target.isShared && this.#sharedIndex >= wanted) return this.#sharedIndex;
+    while (appliedIndex() < wanted) await new Promise<void>((resolve) => this.#waitingForEntries.push(resolve));
     while ((store.storedIndex ?? store.index) < wanted) {
       const failure = await this.#requested('caller');
       if (failure !== null) throw new SnapshotNotSaved(failure);
@@ -198,7 +211,8 @@ export class SnapshotKeeping {
   /** Begins a snapshot unless one is being written. `ended` is called when that one is durable or abandoned. */
   request(ended: Ended, reason: SnapshotReason = 'log'): void {
     this.#ended.push(ended);
-    if (this.#keeping === null) this.#begin(reason);
+    if (this.#isRefused) this.#end(this.#refusal);
+    else if (this.#keeping === null) this.#begin(reason);
   }
 
   #requested(reason: SnapshotReason): Promise<ClusterError | null> {
@@ -226,6 +240,7 @@ export class SnapshotKeeping {
   keepReceived(snapshot: NewSnapshot): void {
     this.#end();
     for (const keeping = this.#options.store.keep(snapshot); keeping.next().done !== true;);
+    for (const wake of this.#waitingForEntries.splice(0)) wake();
     this.#pacer.saved(snapshot.description.index);
     this.#schedule();
   }
@@ -242,10 +257,16 @@ export class SnapshotKeeping {
     return !this.#isStopped && !this.#isSuspended && this.#refusal === null;
   }
 
+  /** On etcd, the engine refuses the upload instead, and the user may still force this state. */
+  get #isRefused(): boolean {
+    return this.#refusal !== null && !this.#target.isShared;
+  }
+
   #beginIfDue(): void {
-    const { appliedIndex, store } = this.#options;
-    if (this.#isSuspended || this.#keeping !== null) return;
-    if (this.#pacer.isDueForLog(appliedIndex() - store.index)) this.#begin('log');
+    const { appliedIndex, store, onRefused } = this.#options;
+    if (this.#isSuspended || this.#keeping !== null || !this.#pacer.isDueForLog(appliedIndex() - store.index)) return;
+    if (this.#isRefused) onRefused();
+    else this.#begin('log');
   }
 
   /** The writes wait for a snapshot that is being written or saved, which may cover them. */
@@ -283,7 +304,8 @@ export class SnapshotKeeping {
   #begin(reason: SnapshotReason): void {
     this.#keepingMs = 0;
     this.#reason = reason;
-    const { store, capture } = this.#options;
+    const { store, capture, appliedIndex } = this.#options;
+    this.#keepingIndex = appliedIndex();
     const start = this.#beginStep();
     this.#pacer.beginSnapshot(reason === 'writes', start.at);
     this.#keeping = store.keep({
@@ -297,15 +319,17 @@ export class SnapshotKeeping {
   }
 
   #writeSlice(start = this.#beginStep()): void {
-    const { shell, store, kept } = this.#options;
-    const done = this.#step();
+    const { shell, store, kept, comparedIndex } = this.#options;
+    const isCompared = this.#keepingIndex <= comparedIndex();
+    const done = isCompared && this.#step();
     if (done === null) return;
     const tookMs = this.#endStep(start);
     this.#keepingMs += tookMs;
     // The last step mostly waits for the disk, which takes no CPU time from the other nodes.
     this.#pacer.spentTime(done ? tookMs : this.#target.nodes * tookMs);
     if (!done) {
-      this.#scheduleSlice(tookMs);
+      if (isCompared) this.#scheduleSlice(tookMs);
+      else shell.startTimer('snapshotSlice', COMPARISON_INTERVAL_MS);
       return;
     }
     kept(store.index, this.#keepingMs);

@@ -110,6 +110,8 @@ export type StoreToHost =
   | TimesAllowed
   | AwaitHashes
   | DivergenceMessage
+  | SnapshotOverdue
+  | Extract<EngineToHost, { readonly kind: 'readsRefused' }>
   | SubscriptionMessage;
 
 /** On a shared log: from now on, envelopes may have a time. */
@@ -123,10 +125,15 @@ interface AwaitHashes {
   readonly index: number;
 }
 
-/** Only on etcd. Null: the user has made this store's state that of the prefix. */
+/** The store now sends no results of writes, and refuses linearizable reads. Null: it is sound again. */
 interface DivergenceMessage {
   readonly kind: 'divergence';
   readonly difference: ResultDifference | null;
+}
+
+/** The log of a diverged Raft node needs a snapshot, which its store must not save. */
+interface SnapshotOverdue {
+  readonly kind: 'snapshotOverdue';
 }
 
 export type ListedResults =
@@ -188,6 +195,8 @@ export interface StateStoreConfig {
   readonly keepsRules?: true;
   /** The option `compareResults` of a user's state machine. */
   readonly checksResults?: boolean;
+  /** With that option on Raft: the memory of the cluster's `SharedHashes`. */
+  readonly hashes?: SharedArrayBuffer;
 }
 
 // ---------------------------------------------------------------- control planes (comlink)
@@ -244,6 +253,8 @@ export type PreparedUpgrade = ({ readonly entry: Uint8Array | null } | { readonl
 export interface StateStoreControl {
   readonly captures: CaptureControl;
   resultDifference(): ResultDifference | null;
+  /** For a difference that `verify()` has found. */
+  markDiverged(difference: ResultDifference): void;
   /** See `NodeStore.saveConfirmedReplay`. */
   saveConfirmedReplay(): void;
   appliedIndex(): number;
@@ -256,8 +267,8 @@ export interface StateStoreControl {
   /** See `DefinedMachine.prepareUpgrade`. Other state machines need no entry. */
   prepareUpgrade(isShared: boolean): PreparedUpgrade;
   metrics(): MetadataStoreMetrics;
-  /** Takes a snapshot of the current state. Resolves with its index once it is durable. */
-  takeSnapshot(): Promise<number>;
+  /** Takes a snapshot now, or once `index` is applied. Resolves with its index once it is durable. */
+  takeSnapshot(index?: number): Promise<number>;
   /** Takes a snapshot if a definition has writes that no saved snapshot covers. */
   saveWrites(): Promise<void>;
   /** Only on etcd: saves the newest snapshot that this store has taken. */

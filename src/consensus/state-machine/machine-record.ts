@@ -1,26 +1,21 @@
 /**
- * What one incarnation of a user's state machine has recently done: a ring buffer of result hashes, a progress counter,
- * and the times of its handlers. The machine's thread writes these, and the host reads them. The record is in shared
- * memory, so that it costs no messages and can be read while the thread is blocked, paused or dead.
+ * What one incarnation of a user's state machine is doing: its log indexes, a progress counter, and the times of its
+ * handlers. The machine's thread writes these, and the host reads them. The record is in shared memory, so that it
+ * costs no messages and can be read while the thread is blocked, paused or dead.
  */
 import { ABANDONED_READS_BYTES, AbandonedReads } from './abandoned-reads.js';
 import { HANDLER_TIMES_BYTES, HandlerTimes } from './handler-times.js';
 import type { ParkedRead } from '../engine.js';
-
-/** A power of two, so that the count of results may overflow. */
-export const RECORDED_RESULTS = 2 ** 17;
 
 const METHODS = [null, 'apply', 'query', 'snapshot', 'restore', 'migrate'] as const;
 /** `migrate`: a definition's upgrade, in its trials and in the log. */
 export type RecordedMethod = NonNullable<(typeof METHODS)[number]>;
 /** Positions in `METHODS`. */
 export const Method = { none: 0, apply: 1, query: 2, snapshot: 3, restore: 4, migrate: 5 } as const;
-const Header = { results: 0, progress: 1, method: 2, isDefinition: 3, length: 4 } as const;
-/** The entry that is being applied, and the read that is being answered. */
-const Running = { index: 0, batch: 1, position: 2, length: 3 } as const;
-const HASHES_OFFSET = RECORDED_RESULTS * Float64Array.BYTES_PER_ELEMENT;
-const RUNNING_OFFSET = HASHES_OFFSET + RECORDED_RESULTS * Int32Array.BYTES_PER_ELEMENT;
-const TIMES_OFFSET = RUNNING_OFFSET + Running.length * Float64Array.BYTES_PER_ELEMENT;
+const Header = { progress: 0, method: 1, isDefinition: 2, length: 3 } as const;
+/** The entry that is being applied, the read that is being answered, and how far results have got. */
+const Running = { index: 0, batch: 1, position: 2, lastIndex: 3, comparedIndex: 4, length: 5 } as const;
+const TIMES_OFFSET = Running.length * Float64Array.BYTES_PER_ELEMENT;
 const ABANDONED_OFFSET = TIMES_OFFSET + HANDLER_TIMES_BYTES;
 const HEADER_OFFSET = ABANDONED_OFFSET + ABANDONED_READS_BYTES;
 const RECORD_BYTES = HEADER_OFFSET + Header.length * Int32Array.BYTES_PER_ELEMENT;
@@ -34,17 +29,12 @@ export interface SharedReplica {
 
 export class MachineRecord {
   readonly memory: SharedArrayBuffer;
-  readonly #indexes: Float64Array;
-  readonly #hashes: Int32Array;
   readonly #running: Float64Array;
   readonly #header: Int32Array;
-  #readCount = 0;
 
   constructor(memory = new SharedArrayBuffer(RECORD_BYTES)) {
     this.memory = memory;
-    this.#indexes = new Float64Array(memory, 0, RECORDED_RESULTS);
-    this.#hashes = new Int32Array(memory, HASHES_OFFSET, RECORDED_RESULTS);
-    this.#running = new Float64Array(memory, RUNNING_OFFSET, Running.length);
+    this.#running = new Float64Array(memory, 0, Running.length);
     this.#header = new Int32Array(memory, HEADER_OFFSET, Header.length);
   }
 
@@ -102,50 +92,24 @@ export class MachineRecord {
 
   /** The log index of the latest result, or 0. */
   get lastIndex(): number {
-    return this.#indexes[slotOf(this.#count() - 1)] ?? 0;
+    return this.#running[Running.lastIndex] ?? 0;
+  }
+
+  set lastIndex(index: number) {
+    this.#running[Running.lastIndex] = index;
+  }
+
+  /** On Raft: the entries up to this index agree with the acknowledged ones. */
+  get comparedIndex(): number {
+    return this.#running[Running.comparedIndex] ?? 0;
+  }
+
+  set comparedIndex(index: number) {
+    this.#running[Running.comparedIndex] = index;
   }
 
   noteProgress(method: number = Method.none): void {
     this.#header[Header.method] = method;
     this.#header[Header.progress] = (this.#header[Header.progress] ?? 0) + 1;
   }
-
-  addResult(index: number, hash: number): void {
-    const count = this.#header[Header.results] ?? 0;
-    this.#indexes[slotOf(count)] = index;
-    this.#hashes[slotOf(count)] = hash;
-    Atomics.store(this.#header, Header.results, count + 1);
-  }
-
-  /** Visits the results that were added since the last call, except those that are already overwritten. */
-  readNewResults(visit: (index: number, hash: number) => void): void {
-    const end = this.#count();
-    while (this.#readCount !== end) {
-      const from = slotOf(this.#readCount);
-      const to = from + ((end - this.#readCount) >>> 0);
-      const indexes = this.#indexes.slice(from, to);
-      const hashes = this.#hashes.slice(from, to);
-      // Counted after the copy, since the writer never waits. It may be writing one more slot.
-      const overwritten = ((this.#count() - this.#readCount) >>> 0) + 1 - RECORDED_RESULTS;
-      for (let position = Math.max(0, overwritten); position < indexes.length; position += 1) {
-        const index = indexes[position] ?? 0;
-        if (index !== 0) visit(index, hashes[position] ?? 0);
-      }
-      this.#readCount = (this.#readCount + indexes.length) | 0;
-    }
-  }
-
-  /** Makes the next read begin at the oldest result. */
-  rewind(): void {
-    this.#readCount = (this.#count() - RECORDED_RESULTS) | 0;
-  }
-
-  #count(): number {
-    return Atomics.load(this.#header, Header.results);
-  }
-}
-
-/** The place of a count or a log index in a ring buffer of results. */
-export function slotOf(position: number): number {
-  return position & (RECORDED_RESULTS - 1);
 }

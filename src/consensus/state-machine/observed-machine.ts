@@ -1,16 +1,12 @@
-/** Wraps a user's machine, so that the host can see what it runs, how long that takes, and the hash of each result. */
+/** Wraps a user's machine, so that the host can see what it runs, and how long that takes. */
 import type { HandlerTimes } from './handler-times.js';
 import { Method, type MachineRecord } from './machine-record.js';
-import { withoutErrorFields } from './outcome.js';
-import { hashResult } from './result-hash.js';
 import type { HostedStateMachine } from './state-machine.js';
 
-/** `withResults`: whether a host reads the hashes. */
 export function observeMachine(
   machine: HostedStateMachine,
   record: MachineRecord,
   times: HandlerTimes,
-  withResults: boolean,
 ): HostedStateMachine {
   function run<Result>(method: number, call: () => Result): Result {
     record.noteProgress(method);
@@ -21,10 +17,6 @@ export function observeMachine(
     }
   }
   const { definition } = machine;
-  function hashEffect(index: number): number {
-    const migration = definition?.lastMigration();
-    return migration?.index === index ? migration.hash : (definition?.writeHashAt(index) ?? 0);
-  }
   record.isDefinition = definition !== undefined;
   definition?.onUpgrade(() => record.noteProgress(Method.migrate));
   definition?.onCall((name) => times.name(name));
@@ -48,8 +40,7 @@ export function observeMachine(
       const result = machine.apply(command, context);
       times.end();
       record.noteProgress();
-      if (withResults)
-        record.addResult(context.index, hashResult(withoutErrorFields(result)) ^ hashEffect(context.index));
+      record.lastIndex = context.index;
       return result;
     },
     noteRead: (batch, position) => record.noteRead(batch, position),

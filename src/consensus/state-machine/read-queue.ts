@@ -68,6 +68,11 @@ export class ReadQueue {
     this.#answerWaiting();
   }
 
+  /** Removes and returns the confirmed reads that still wait for their index. */
+  takeWaiting(): ReadBatch[] {
+    return this.#waiting.splice(0).map(({ batch }) => batch);
+  }
+
   /** Answers from whatever was applied so far. */
   answerLocal(batch: ReadBatch): void {
     this.#answer(batch, false);

@@ -1,31 +1,44 @@
 /** An entry whose result or writes differ from the acknowledged ones, and the words for it. */
 import { ADVICE } from '../../base/errors/advice.js';
 import { invalid, type ClusterError, type ErrorValue } from '../../base/errors/errors.js';
+import { capitalized } from '../../base/text/words.js';
 
-/** The first entry of a replay, or of a process on etcd, whose result or writes differ from the acknowledged ones. */
+/** The first entry of a replica, or of a replay, whose result or writes differ from the acknowledged ones. */
 export interface ResultDifference {
   readonly index: number;
-  /** Null for a state machine with bytes, and if the entry is no longer known. */
+  /** Null for a state machine with bytes, for a difference of whole states, and if the entry is no longer known. */
   readonly command: string | null;
+  /** Only if `verify()` has found it: the place in the state, such as `state.codes.ann`. It may have begun earlier. */
+  readonly path?: string;
 }
 
-export function describeDifference({ index, command }: ResultDifference): string {
+/** What follows the description of a divergence, on both engines. */
+export const DIVERGENCE_ADVICE =
+  "The usual causes are a library that makes ids, a module's variable or cache, and another version of a library or of Node. " +
+  `Correct the code, and restart all replicas: stop them all cleanly before you start any. ${ADVICE.compareResults}`;
+
+/** For the reasons of a status on either engine. Undefined unless a replica has diverged. */
+export function adviseOnDivergence(reasons: readonly { readonly reason: string }[]): string | undefined {
+  return reasons.some(({ reason }) => reason === 'diverged' || reason === 'divergedNodes')
+    ? DIVERGENCE_ADVICE
+    : undefined;
+}
+
+export function describeDifference({ index, command, path }: ResultDifference): string {
+  if (path !== undefined) return `${path} differs from the leader's at log index ${index}`;
   const what = command === null ? 'the entry' : `the command "${command}"`;
-  return `${what} at log index ${index} has another result or other writes in this process than where it was acknowledged`;
+  return `${what} at log index ${index} has another result or other writes than where it was acknowledged`;
 }
 
-/** For a process on etcd that has diverged while it ran. */
-export function explainDifference(difference: ResultDifference): string {
-  return (
-    `This process has diverged, and refuses calls: ${describeDifference(difference)}. ` +
-    `The process that wrote the entry may be the wrong one. Before you restart any process, compare their states with ${ADVICE.localReads}. ` +
-    "If this state is wrong, restart this process with the writer's code and environment. " +
-    `${ADVICE.forceSnapshot} ${ADVICE.compareResults}`
-  );
+/** For a process on etcd that has diverged while it ran. It knows nothing of the others. */
+export function describeDivergedProcess(difference: ResultDifference): string {
+  const sound = 'the sound replicas are the processes that are still ready';
+  return `this process has diverged, and refuses calls: ${describeDifference(difference)}; ${sound}`;
 }
 
-export function refuseDivergedCall(difference: ResultDifference): ClusterError {
-  return invalid(explainDifference(difference), { reason: 'diverged', index: difference.index });
+/** `description`: what has diverged, as in the status. */
+export function refuseDiverged(description: string, { index }: ResultDifference): ClusterError {
+  return invalid(`${capitalized(description)}. ${DIVERGENCE_ADVICE}`, { reason: 'diverged', index });
 }
 
 export function refuseReplay(difference: ResultDifference, source: 'folder' | 'etcd'): ClusterError {

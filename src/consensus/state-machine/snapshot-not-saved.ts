@@ -1,6 +1,6 @@
 /** How a store tells its host, and the host its user, that a snapshot was not saved. */
-import { ClusterError, invalid, isError, type ErrorValue } from '../../base/errors/errors.js';
-import { explainDifference, type ResultDifference } from './result-difference.js';
+import { ClusterError, isError, type ErrorValue } from '../../base/errors/errors.js';
+import { describeDifference, refuseDiverged, type ResultDifference } from './result-difference.js';
 
 /** The cause of the one warning for all snapshots that fail after a write or at a stop. */
 export const FAILED_SNAPSHOT = 'failed snapshot';
@@ -25,5 +25,6 @@ export function reviveSnapshotError(error: unknown): unknown {
 }
 
 export function refuseSnapshot(difference: ResultDifference): ClusterError {
-  return invalid(`No snapshot was saved. ${explainDifference(difference)}`, { reason: 'diverged' });
+  const description = `no snapshot was saved, since this replica has diverged: ${describeDifference(difference)}`;
+  return refuseDiverged(description, difference);
 }

@@ -14,6 +14,12 @@ export interface SnapshotFolder {
   readonly folder: string;
 }
 
+export interface AdoptingNode extends SnapshotFolder {
+  readonly identity: StorageIdentity;
+  /** Its own snapshot may be wrong, so it also takes one at an equal index. */
+  readonly isDiverged?: boolean | undefined;
+}
+
 export interface AdoptedSnapshot {
   readonly description: SnapshotDescription;
   readonly bytes: Uint8Array;
@@ -24,14 +30,15 @@ export interface AdoptedSnapshot {
  * first entry. Throws `CorruptLog` and `StorageFailed` only for the node's own folder.
  */
 export function adoptNewestSnapshot(
-  { disk, folder, identity }: SnapshotFolder & { readonly identity: StorageIdentity },
+  { disk, folder, identity, isDiverged }: AdoptingNode,
   others: readonly SnapshotFolder[],
   bootstrap: Configuration,
 ): AdoptedSnapshot | null {
   const ownIndex = newestSnapshot(disk, folder, identity)?.description.index ?? 0;
+  const leastIndex = isDiverged === true ? ownIndex : ownIndex + 1;
   const newer = others
     .flatMap((other) => findSnapshot(other) ?? [])
-    .filter((found) => found.identity.clusterId === identity.clusterId && found.description.index > ownIndex)
+    .filter((found) => found.identity.clusterId === identity.clusterId && found.description.index >= leastIndex)
     .sort((one, other) => other.description.index - one.description.index);
   for (const found of newer) {
     const bytes = unlessUnreadable(() => readSnapshotContent(found.disk, found.path));

@@ -17,6 +17,7 @@ export interface NodeRequest {
   readonly wipe?: { readonly needed: number; readonly stopped: readonly Member[] };
   /** The nodes whose newest snapshot it may adopt. */
   readonly sources?: readonly number[];
+  readonly isDiverged?: boolean;
 }
 
 export interface ClusterPlace extends Pick<LogFilesOptions, 'durability'> {
@@ -42,14 +43,15 @@ export class NodeFolders {
   }
 
   /** Returns the identity with which the node starts. Throws `CorruptLog` and `StorageFailed`. */
-  prepare({ id, incarnation, isBlank, wipe, sources = [] }: FolderRequest): Member {
+  prepare({ id, incarnation, isBlank, wipe, sources = [], isDiverged }: FolderRequest): Member {
     const disk = this.#disk;
     const { dataDir, clusterId, bootstrap } = this.#place;
     const folder = nodeFolder(dataDir, id);
     if (wipe !== undefined && !this.#othersKeepState(wipe)) this.#setAside(id);
     const member = isBlank ? this.#make(id, incarnation) : (this.#readMember(id, incarnation) ?? this.#make(id));
     const others = sources.map((other) => ({ disk, folder: nodeFolder(dataDir, other) }));
-    if (others.length > 0) adoptNewestSnapshot({ disk, folder, identity: { clusterId, member } }, others, bootstrap);
+    const identity = { clusterId, member };
+    if (others.length > 0) adoptNewestSnapshot({ disk, folder, identity, isDiverged }, others, bootstrap);
     return member;
   }
 

@@ -70,7 +70,9 @@ function describeHealth({ healthy, reasons }: ClusterEvent): Pick<EventLine, 'te
   return { text: texts.join('; '), tone: 'bad' };
 }
 
-function describeNode({ node, change, stopReason }: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
+function describeNode(event: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
+  const { node, change, stopReason } = event;
+  if (change === 'diverged') return { text: String(event['message']), tone: 'bad' };
   const why = typeof stopReason === 'string' && stopReason !== change ? ` (${stopReason})` : '';
   const tone = change === 'stopped' ? 'bad' : change === 'started' ? 'good' : 'plain';
   return { text: `node ${String(node)} ${String(change)}${why}`, tone };

@@ -94,9 +94,8 @@ function FirstProblem({ dashboard }: { readonly dashboard: DashboardState }): JS
 }
 
 /** The health indicator. Missing brokers count too: they matter more to a Kafka client than the nodes do. */
-function Health({ healthy, metadata, groupedFaults, stateWarnings }: DashboardState): JSX.Element | null {
+function Health({ healthy, metadata, groupedFaults }: DashboardState): JSX.Element | null {
   if (!healthy) return <span class="bad">! not healthy</span>;
-  if (stateWarnings !== undefined) return <span class="warn">! healthy, with warnings</span>;
   if (metadata?.problems.length) return <span class="warn">! degraded</span>;
   return groupedFaults.total === 0 ? <span class="good">✓ healthy</span> : null;
 }
@@ -156,19 +155,10 @@ export function Banner({ state: { dashboard, connection } }: { readonly state: P
           <ul aria-label="Problems">
             {problems.map((problem) => (
               <li key={problem.reason} class="name">
-                {reasonText(problem)}
+                {printable(reasonText(problem))}
               </li>
             ))}
-          </ul>
-        </div>
-      )}
-      {dashboard?.stateWarnings !== undefined && (
-        <div class="banner titled">
-          <strong>Warnings</strong>
-          <ul aria-label="Warnings">
-            {dashboard.stateWarnings.map(({ message }) => (
-              <li key={message}>{printable(message)}</li>
-            ))}
+            {dashboard?.advice !== undefined && <li>{dashboard.advice}</li>}
           </ul>
         </div>
       )}

@@ -18,10 +18,11 @@ import { ForcedState } from './forced-state.js';
 import { HashPublishing } from './hash-publishing.js';
 import type { EtcdLogConfig, EtcdLogInput, EtcdLogStatus, Surroundings } from './inputs.js';
 import { Joining, type JoinedLog } from './joining.js';
-import type { KvFailure, TxnResult } from './kv.js';
+import type { KeyValue, KvFailure, TxnResult } from './kv.js';
 import { type Head, UnreadableLog } from './layout.js';
 import { LeadershipEvents } from './leadership-events.js';
 import { LogTail } from './log-tail.js';
+import { MissingHashes } from './missing-hashes.js';
 import { Outbox, type EtcdLogEffect } from './outbox.js';
 import { ReadBarrier, type BarredBatch } from './read-barrier.js';
 import { SnapshotSaving } from './snapshot-saving.js';
@@ -60,9 +61,11 @@ export class EtcdLog {
     const maintenance = new Maintenance({ outbox, now, unixMs });
     const delivery = new StoreDelivery(outbox, config.writer);
     const forced = new ForcedState(config);
+    const missingHashes = new MissingHashes(config);
     const tail = new LogTail({
       taken: (batch) => {
         forced.follow(batch);
+        missingHashes.follow(batch);
         delivery.addBatch(batch);
         trailing.add({ lastIndex: lastIndexOf(batch), bytes: batch.data.length });
         maintenance.grew(batch.data.length);
@@ -86,14 +89,20 @@ export class EtcdLog {
     this.#leadership = new LeadershipEvents(outbox, delivery);
     this.#failureTracker = new FailureTracker(shared);
     this.#hashes = new HashPublishing(shared);
+    const readHashes = (stored: readonly KeyValue[]): void => this.#following.takeHashes(stored);
     const isForcing = (): boolean => controller.takeover === 'waiting';
     this.#appender = new Appender({ ...shared, turns, isForcing });
-    this.#barrier = new ReadBarrier({ ...shared, confirmed: (batches, head) => this.#confirm(batches, head) });
-    this.#following = new Following({ ...shared, controller, calls, saving, turns });
+    this.#barrier = new ReadBarrier({
+      ...shared,
+      listHashReads: () => missingHashes.reads(tail.head.index),
+      readHashes,
+      confirmed: (batches, head) => this.#confirm(batches, head),
+    });
+    this.#following = new Following({ ...shared, controller, calls, saving, turns, missingHashes });
     this.#joining = new Joining({
       ...shared,
       backlog: delivery,
-      readHashes: (stored) => this.#following.takeHashes(stored),
+      readHashes,
       joined: (log) => this.#join(log),
     });
     this.#joining.begin();

@@ -5,6 +5,7 @@ import type { EtcdLogConfig } from './inputs.js';
 import type { KeyChange, KeyValue, KvFailure } from './kv.js';
 import { answersKey, decodeBatch, decodeHashes, decodeSnapshotRecord, keys, readLogKey } from './layout.js';
 import type { LogTail } from './log-tail.js';
+import type { MissingHashes } from './missing-hashes.js';
 import type { Outbox } from './outbox.js';
 import { isOwnKey } from './own-keys.js';
 import type { Turns } from './turns.js';
@@ -20,6 +21,7 @@ export interface FollowingOptions extends Pick<EtcdLogConfig, 'stateMachine' | '
   readonly saving: SnapshotSaving;
   readonly turns: Turns;
   readonly maintenance: Maintenance;
+  readonly missingHashes: MissingHashes;
   readonly failed: (failure: KvFailure) => void;
 }
 
@@ -54,9 +56,12 @@ export class Following {
   }
 
   takeHashes(stored: readonly KeyValue[]): void {
-    const { outbox, checksResults } = this.#options;
+    const { outbox, checksResults, missingHashes } = this.#options;
     if (checksResults !== true || stored.length === 0) return;
-    outbox.toStore({ kind: 'resultHashes', hashes: stored.flatMap(decodeHashes) });
+    const lists = stored.map(decodeHashes);
+    for (const [index, , of] of lists.flatMap((list) => list.slice(-1)))
+      if (of === undefined) missingHashes.received(index);
+    outbox.toStore({ kind: 'resultHashes', hashes: lists.flat() });
   }
 
   /** Calls from other processes, if the controller runs here. */

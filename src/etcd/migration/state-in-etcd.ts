@@ -7,6 +7,7 @@ import { createReplicatedState, type ReplicatedState } from '../../consensus/sta
 import type { ResultDifference } from '../../consensus/state-machine/result-difference.js';
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
+import { hashEntries } from '../../consensus/node/hashed-entries.js';
 import { ResultCheck } from '../../consensus/node/result-check.js';
 import { refuseState } from '../../offline/stored-state.js';
 import { CompactedRevision, type EtcdKeys } from './etcd-keys.js';
@@ -101,10 +102,7 @@ async function tryToRead<Machine extends HostedStateMachine>(
   const machine = await source.create();
   const state = createReplicatedState(machine, noMembers);
   // Only a user's state machine has hashes.
-  const check =
-    source.name === undefined
-      ? null
-      : new ResultCheck({ definition: machine.definition, publish: () => undefined, found: () => undefined });
+  const check = source.name === undefined ? null : new ResultCheck({ definition: machine.definition });
   try {
     if (snapshot !== null) {
       const bytes = await readChunks(find, snapshot);
@@ -113,7 +111,7 @@ async function tryToRead<Machine extends HostedStateMachine>(
       }
     }
     if (check !== null) await readHashes(find, check, state.appliedIndex);
-    await applyUpTo(find, { state, check }, head, source.name);
+    await applyUpTo(find, { state, check, machine }, head, source.name);
   } catch (error) {
     if (error instanceof MissingKey && revision !== first.revision) return null;
     throw error;
@@ -154,15 +152,16 @@ async function readHashes(find: Find, check: ResultCheck, appliedIndex: number):
 interface Replay {
   readonly state: ReplicatedState;
   readonly check: ResultCheck | null;
+  readonly machine: HostedStateMachine;
 }
 
 /** The last batch must be the one that `head` names, since the prefix may have a new log by now. */
-async function applyUpTo(find: Find, { state, check }: Replay, head: Head, name?: string): Promise<void> {
+async function applyUpTo(find: Find, { state, check, machine }: Replay, head: Head, name?: string): Promise<void> {
   const apply = (batch: LogBatch): void => {
     const isOfOtherLog = lastIndexOf(batch) >= head.index && batch.batch !== head.batch;
     if (batch.firstIndex !== state.appliedIndex + 1 || isOfOtherLog) throw missingEntry(state.appliedIndex + 1);
     const results = state.applyRuns([batch]);
-    check?.applied([batch], results, false);
+    check?.applied([batch], hashEntries([batch], results, machine.definition));
   };
   const rest = state.appliedIndex < head.index ? await findBatchFrom(find, state.appliedIndex + 1, name) : null;
   if (rest !== null) apply(rest);

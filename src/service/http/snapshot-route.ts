@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
-import { ClusterError, invalid } from '../../base/errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.js';
 import { causeOf } from '../../base/errors/system-errors.js';
 import { removeAll } from '../../base/platform/files.js';
 import { makeTemporaryFolder } from '../../base/platform/temporary-folder.js';
@@ -29,17 +29,13 @@ export function addSnapshotRoute(app: App, { served: { cluster }, limits }: Comm
     if (running >= limits.longAnswers)
       throw new ClusterError('Overloaded', `${running} snapshots are being sent already. Try again later.`);
     const wait = { ...waitOf(context), signal: context.req.raw.signal };
-    const acceptsDoubtful = context.req.query('doubtful') === 'true';
     let folder: string | undefined;
     running += 1;
     try {
       folder = makeFolder();
       const file = join(folder, 'snapshot');
-      const saved = await cluster.saveSnapshot(file, wait).then(
-        () => file,
-        (error: unknown) => doubtfulFileOf(error, acceptsDoubtful),
-      );
-      await send(saved, context.env.outgoing, limits.idleMs);
+      await cluster.saveSnapshot(file, wait).catch(explainStorageFailure);
+      await send(file, context.env.outgoing, limits.idleMs);
       return RESPONSE_ALREADY_SENT;
     } finally {
       running -= 1;
@@ -55,14 +51,6 @@ function makeFolder(): string {
     const remedy = 'Start it with a writable folder in TMPDIR.';
     throw new ClusterError('StorageFailed', `The service cannot write to ${tmpdir()}: ${causeOf(error)}. ${remedy}`);
   }
-}
-
-/** Throws unless the backup has failed only for a doubt, which the client accepts. */
-function doubtfulFileOf(error: unknown, isAccepted: boolean): string {
-  if (!(error instanceof ClusterError) || error.details['reason'] !== 'doubtfulBackup') explainStorageFailure(error);
-  const { reason, file, doubt } = error.details;
-  if (isAccepted) return String(file);
-  throw invalid(`The backup is doubtful. ${String(doubt)} To get it anyway, add ?doubtful=true.`, { reason, doubt });
 }
 
 /** The client would otherwise suspect its own disk. */

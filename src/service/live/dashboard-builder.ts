@@ -22,6 +22,7 @@ import type {
   DashboardNode,
   DashboardState,
 } from './dashboard-state.js';
+import { adviseOnDivergence } from '../../consensus/state-machine/result-difference.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
 import type { Served, ServedStatus } from '../served.js';
 import { clusterInternals } from '../../cluster/internals.js';
@@ -53,7 +54,7 @@ export class DashboardBuilder {
     const metrics = await served.handle.metrics({ metadata: false });
     const status = await this.#judgement(metrics);
     const { healthy, reasons, metadata } = status;
-    const stateWarnings = isEtcd(status) ? undefined : status.stateWarnings;
+    const advice = adviseOnDivergence(reasons);
     const faults = withPartitionAsOne(faultsInForce(served, status, metrics), metrics);
     return {
       at: Date.now(),
@@ -65,7 +66,7 @@ export class DashboardBuilder {
       ...optionsOf(served),
       upMs: Math.round(performance.now() - startedAtMs),
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
-      ...(stateWarnings && { stateWarnings }),
+      ...(advice !== undefined && { advice }),
       stateMachine: served.machine && { name: served.machine.name, version: status.version ?? null },
       partition: partitionIn(metrics),
       healthy,

@@ -12,7 +12,6 @@ import type {
   LinkStatus,
   MetadataHealth,
   NodeStatus,
-  StateWarning,
 } from '../../index.js';
 
 export interface FaultSummary {
@@ -48,7 +47,8 @@ export interface DashboardState {
   readonly healthy: boolean;
   readonly reasons: readonly HealthProblem[];
   readonly metadata: MetadataHealth | null;
-  readonly stateWarnings?: readonly StateWarning[];
+  /** What to do about a divergence among the `reasons`. */
+  readonly advice?: string;
   readonly nodes: readonly DashboardNode[];
   readonly links: readonly DashboardLink[];
   /** The groups of nodes that cannot reach each other. Null if the network is not partitioned. */

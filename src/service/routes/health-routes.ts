@@ -37,8 +37,8 @@ function healthOf(status: ServedStatus, needsAllBrokers: boolean): object {
   const healthy = status.healthy && ofBrokers.length === 0;
   const reasons = [...status.reasons, ...ofBrokers];
   if (!isEtcd(status)) {
-    const { leader, brokerProblems, stateWarnings } = status;
-    return { healthy, leader, reasons, metadata, brokerProblems, stateWarnings };
+    const { leader, brokerProblems } = status;
+    return { healthy, leader, reasons, metadata, brokerProblems };
   }
   const { engine, controller, writer, refused } = status;
   return { healthy, engine, controller, writer, reasons, refused, metadata };

@@ -6,6 +6,7 @@ import type { Random } from '../../base/random/random.js';
 import type { Image } from '../../metadata/image.js';
 import type { HostedController } from '../../consensus/state-machine/hosted-controller.js';
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
+import type { Lineage } from '../checks/lineage.js';
 import type { Plan } from '../plan.js';
 
 export interface Workload {
@@ -13,6 +14,8 @@ export interface Workload {
   createMachine(plan: Plan): WorkloadMachine;
   /** Draws the next operation of a client. */
   operation(random: Random): Uint8Array;
+  /** Present if the stores compare their results, as those of a user's state machine do in a real cluster. */
+  readonly compared?: { readonly hashes: SharedArrayBuffer; readonly lineage: Lineage };
 }
 
 export interface WorkloadMachine {
@@ -23,6 +26,8 @@ export interface WorkloadMachine {
   restored(): void;
   /** Compares query results with those of the machines that were at this log index earlier. Throws a `Violation`. */
   compareQueries?(index: number): void;
+  /** Its replicas may have different results and states. */
+  readonly mayDiffer?: boolean;
   /** Equal states may have different snapshot bytes. */
   readonly hasUnstableSnapshots?: boolean;
   /** Absent if the state machine has no controller. */

@@ -9,19 +9,22 @@ import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.js'
 
 const test = suite('replicas: divergence');
 
-test('one warning comes unasked, the status names the nodes and the first index, and writes go on', async () => {
+test('one warning comes unasked, the status names the nodes and the first index, and commands are refused', async () => {
   const warnings = await warningsOf((soFar) =>
     withCluster('diverged', { stateMachine }, async (cluster) => {
+      await cluster.transferLeadership(1);
       const { index } = await cluster.propose(entryOf('threadId'));
-      await cluster.propose(entryOf('threadId'));
       await eventually(() => soFar.length > 0, 'a warning');
-      const line = `log index ${index}, on node 1 versus node 2 versus node 3`;
+      const line = `nodes 2 and 3 have diverged: the entry at log index ${index}`;
       await eventually(async () => (await cluster.status()).problems.join().includes(line), line);
       const { healthy, reasons } = await cluster.status();
       assert.is(healthy, false);
-      assert.equal(reasons.find(({ reason }) => reason === 'divergedNodes')?.names, ['1', '2', '3']);
+      assert.equal(reasons.find(({ reason }) => reason === 'divergedNodes')?.names, ['2', '3']);
       await rejects(cluster.waitForHealthy(), { retryable: false, message: /cannot become healthy.*diverged/ });
-      assert.is((await cluster.propose(entryOf('count'))).result, 3);
+      await rejects(cluster.propose(entryOf('count')), {
+        code: 'InvalidArgument',
+        details: { reason: 'diverged', index },
+      });
     }),
   );
   assert.is(warnings.length, 1);
@@ -45,10 +48,10 @@ test('a single node is compared with its own results before a restart', async ()
       await cluster.propose(entryOf('threadId'));
       await cluster.node(1).kill();
       await cluster.node(1).restart();
-      await cluster.propose(entryOf('count'));
+      await rejects(cluster.propose(entryOf('count')), /Node 1 has diverged/);
     }),
   );
-  assert.match(warnings.join(), 'a restarted node has applied the entry again');
+  assert.match(warnings.join(), 'no node is known to be sound');
 });
 
 for (const snapshotEntries of [1, 1_000])

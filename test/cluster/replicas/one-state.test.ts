@@ -104,7 +104,7 @@ test("a write that no result shows makes running nodes unhealthy, and any node's
           'the divergence',
         );
       });
-      assert.match(warning, 'the results or writes first differ');
+      assert.match(warning, `Node ${drifting} has diverged: the command "drift"`);
       removeSnapshots(dataDir);
       await refuses({ dataDir }, 'drift');
       await warningsOf(() => recover(dataDir, { fromNode: drifting, acceptDataLoss: true }));
@@ -151,7 +151,7 @@ async function diverge(dataDir: string, leader: number): Promise<void> {
 
 const allHave = (page: string) => async (cluster: Cluster) => {
   for (const node of cluster.nodeIds) assert.is(await cluster.client(ledger, { node }).page(7), page);
-  assert.is((await cluster.status()).stateWarnings, undefined);
+  assert.is((await cluster.status()).divergence, undefined);
 };
 const keptIn = (dataDir: string) => fs.readdirSync(dataDir).filter((name) => name.startsWith('diverged-'));
 

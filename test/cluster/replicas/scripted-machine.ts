@@ -14,6 +14,7 @@ export const Command = {
   throwLater: 7,
 } as const;
 
+export const name = 'scripted';
 export const scriptedMachine = new URL(import.meta.url);
 export const entryOf = (command: keyof typeof Command): Uint8Array => Uint8Array.of(Command[command]);
 

@@ -5,7 +5,6 @@
 import { rejects } from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterError } from '../../../src/index.js';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { leaderAndFollowers, registerBrokers, snapshotAll, whileWriting, withCluster } from '../../support/clusters.js';
@@ -54,33 +53,18 @@ test('under load it names the nodes and the path of a difference, and the cluste
     await cluster.waitForHealthy();
   }));
 
-test('the status keeps one warning of a difference until all nodes are equal, and backups are doubtful', () =>
+test('with compareResults: false it only reports', () =>
   withDataDir((folder) =>
-    withCluster('remembered', UNHASHED, async (cluster) => {
-      const client = cluster.client(ledger);
-      const verify = async () => {
-        const { equal } = await cluster.verify();
-        const { stateWarnings = [] } = await cluster.status();
-        const reason = await cluster.saveSnapshot(join(folder, 'backup')).then(
-          () => null,
-          (error: unknown) => (error as ClusterError).details['reason'],
-        );
-        assert.is(reason, stateWarnings.length === 0 ? null : 'doubtfulBackup');
-        return [equal, ...stateWarnings.map(({ kind }) => kind)];
-      };
-      await client.drift(2, 0);
-      for (let round = 0; round < 2; round += 1) assert.equal(await verify(), [false, 'snapshotsDiffer']);
-      await cluster.node(2).pause();
-      assert.equal(await verify(), [true, 'snapshotsDiffer']);
-      await cluster.node(2).resume();
-      await client.drift(0, 0);
-      assert.equal(await verify(), [true]);
-      await client.drift(3, 0);
-      assert.equal(await verify(), [false, 'snapshotsDiffer']);
+    withCluster('reported', UNHASHED, async (cluster) => {
+      await cluster.client(ledger).drift(2, 0);
+      assert.is((await cluster.verify()).equal, false);
+      assert.is((await cluster.waitForHealthy()).divergence, undefined);
+      assert.is(await cluster.client(ledger, { node: 2 }).page(0), 'secret');
+      await cluster.saveSnapshot(join(folder, 'backup'));
     }),
   ));
 
-test('a backup of the metadata is doubtful after a difference too', () =>
+test('for the metadata it only reports', () =>
   withDataDir(async (dataDir) => {
     const options = { dataDir, proposalTimeoutMs: 60_000 };
     await withCluster('filling', options, async (cluster) => {
@@ -90,7 +74,8 @@ test('a backup of the metadata is doubtful after a difference too', () =>
     rewriteSnapshot(dataDir, 2, (content) => content.replaceAll(':9092', ':9093'));
     await withCluster('different', options, async (cluster) => {
       assert.is((await cluster.verify()).equal, false);
-      await rejects(cluster.saveSnapshot(join(dataDir, 'backup')), /backup\.doubtful.*snapshotsDiffer/);
+      assert.is((await cluster.waitForHealthy()).divergence, undefined);
+      await cluster.saveSnapshot(join(dataDir, 'backup'));
     });
   }));
 

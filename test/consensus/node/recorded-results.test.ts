@@ -6,20 +6,26 @@ import * as assert from 'uvu/assert';
 import { DEFINED, type DefinedMachine } from '../../../src/consensus/state-machine/state-machine.js';
 import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
 import { ResultFile } from '../../../src/consensus/storage/result-file.js';
+import { hashEntries } from '../../../src/consensus/node/hashed-entries.js';
 import { RecordedResults } from '../../../src/consensus/node/recorded-results.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import ledger from '../../support/machines/ledger-machine.js';
 
 const test = suite('recorded results');
 const SLOTS = 2 ** 17;
+const definition = Reflect.get(ledger(), DEFINED) as DefinedMachine;
 
 const resultsFrom = (firstIndex: number, letters: string, session = 'one') =>
-  Array.from(letters, (result, sequence) => ({ session, sequence, index: firstIndex + sequence, result }));
+  hashEntries(
+    [],
+    Array.from(letters, (result, sequence) => ({ session, sequence, index: firstIndex + sequence, result })),
+    definition,
+  );
 
 const withRecord = (body: (recorded: RecordedResults, path: string) => void) => () =>
   withDataDir((folder) => {
     const file = new ResultFile(createNodeDisk(), folder);
-    body(new RecordedResults(file, Reflect.get(ledger(), DEFINED) as DefinedMachine), join(folder, 'result-hashes'));
+    body(new RecordedResults(file), join(folder, 'result-hashes'));
     file.close();
     return Promise.resolve();
   });
@@ -27,13 +33,11 @@ const withRecord = (body: (recorded: RecordedResults, path: string) => void) => 
 test(
   'a change is found on both sides of the end of the ring, but not for other entries',
   withRecord((recorded, path) => {
-    recorded.record([], resultsFrom(SLOTS - 2, 'abcd'));
-    const found = ['abcd', 'aXcd', 'abcX'].map(
-      (letters) => recorded.compare([], resultsFrom(SLOTS - 2, letters))?.index,
-    );
+    recorded.record(resultsFrom(SLOTS - 2, 'abcd'));
+    const found = ['abcd', 'aXcd', 'abcX'].map((letters) => recorded.compare(resultsFrom(SLOTS - 2, letters))?.index);
     assert.equal(found, [undefined, SLOTS - 1, SLOTS + 1]);
-    assert.is(recorded.compare([], resultsFrom(2 * SLOTS - 2, 'XXXX')), null);
-    assert.is(recorded.compare([], resultsFrom(SLOTS - 2, 'XXXX', 'other')), null);
+    assert.is(recorded.compare(resultsFrom(2 * SLOTS - 2, 'XXXX')), null);
+    assert.is(recorded.compare(resultsFrom(SLOTS - 2, 'XXXX', 'other')), null);
     assert.is(fs.statSync(path).size, 2 ** 20);
   }),
 );
@@ -42,12 +46,12 @@ test(
   'a file that is cut or changed at any byte raises no alarm',
   withRecord((recorded, path) => {
     const results = resultsFrom(1, 'abcd');
-    recorded.record([], results);
+    recorded.record(results);
     const whole = fs.readFileSync(path);
     for (const [position, byte] of whole.entries()) {
       for (const damaged of [whole.subarray(0, position), whole.with(position, byte ^ 1)]) {
         fs.writeFileSync(path, damaged);
-        assert.is(recorded.compare([], results), null);
+        assert.is(recorded.compare(results), null);
       }
     }
   }),
@@ -56,10 +60,10 @@ test(
 test(
   'a file that is missing or cannot be opened fails nothing',
   withRecord((recorded, path) => {
-    assert.is(recorded.compare([], resultsFrom(1, 'a')), null);
+    assert.is(recorded.compare(resultsFrom(1, 'a')), null);
     fs.mkdirSync(path);
-    recorded.record([], resultsFrom(1, 'a'));
-    assert.is(recorded.compare([], resultsFrom(1, 'X')), null);
+    recorded.record(resultsFrom(1, 'a'));
+    assert.is(recorded.compare(resultsFrom(1, 'X')), null);
   }),
 );
 
@@ -68,7 +72,7 @@ test(
   withRecord((recorded, path) => {
     fs.writeFileSync(path, Buffer.from('0000000000000000cd516a536b796913', 'hex'));
     assert.equal(
-      ['a', 'X'].map((letter) => recorded.compare([], resultsFrom(1, letter))?.index),
+      ['a', 'X'].map((letter) => recorded.compare(resultsFrom(1, letter))?.index),
       [undefined, 1],
     );
   }),

@@ -4,9 +4,12 @@ import * as assert from 'uvu/assert';
 import type { ResultHashes } from '../../../src/consensus/engine.js';
 import { packPayloads } from '../../../src/consensus/raft/entries.js';
 import { sealEnvelope } from '../../../src/consensus/state-machine/envelope.js';
-import type { DefinedMachine, MigrationHash } from '../../../src/consensus/state-machine/state-machine.js';
+import type { DefinedMachine } from '../../../src/consensus/state-machine/state-machine.js';
 import { decodeHashes, encodeHashes, hashesKey, migrationKey } from '../../../src/etcd/log/layout.js';
+import { hashEntries } from '../../../src/consensus/node/hashed-entries.js';
 import { ResultCheck } from '../../../src/consensus/node/result-check.js';
+import { StoreChecks } from '../../../src/consensus/node/store-checks.js';
+import { TimedShell } from './timed-shell.js';
 
 const test = suite('results in a shared log');
 const session = 's'.repeat(16);
@@ -16,22 +19,33 @@ const commandIn = (entry: Uint8Array): string => Buffer.from(entry).toString();
 function run(
   results: readonly unknown[],
   hashes?: { readonly before?: ResultHashes; readonly after?: ResultHashes },
-  migration: MigrationHash | null = null,
+  migration: { index: number; hash: number } | null = null,
 ) {
   const definition = {
     commandIn,
-    lastMigration: () => migration,
+    migrationHashAt: (index: number) => (index === migration?.index ? migration.hash : null),
     writeHashAt: () => null,
   } as unknown as DefinedMachine;
-  let published: ResultHashes = [];
-  const check = new ResultCheck({ definition, publish: (own) => (published = own), found: () => undefined });
+  const shell = new TimedShell();
+  let appliedIndex = 0;
+  const check = new StoreChecks(shell, {
+    definition,
+    appliedIndex: () => appliedIndex,
+    hashes: 'sharedLog',
+    resultFile: undefined,
+    setDivergence: () => undefined,
+    onPublishing: () => undefined,
+    onCompared: undefined,
+  });
   const envelope = { session, sequence: 1, lowestUnanswered: 1, fingerprint: 0 };
   const payloads = packPayloads(results.map((_, place) => sealEnvelope(envelope, Buffer.from(`command ${place + 1}`))));
   const applied = results.map((result, place) => ({ session, sequence: 1, index: place + 1, result }));
-  check.acknowledged(hashes?.before ?? [], 0);
-  check.applied([{ firstIndex: 1, term: 1, ...payloads }], applied, hashes === undefined);
-  check.acknowledged(hashes?.after ?? [], results.length);
-  return { published, difference: check.difference, check };
+  check.acknowledged(hashes?.before ?? []);
+  appliedIndex = results.length;
+  check.applied([{ firstIndex: 1, term: 1, ...payloads }], applied, hashes === undefined, 0);
+  check.acknowledged(hashes?.after ?? []);
+  const published = shell.posted.flatMap((each) => (each.kind === 'resultHashes' ? each.hashes : []));
+  return { published, difference: check.difference };
 }
 
 test('the first difference is found, whether the hashes or the entries come first', () => {
@@ -72,11 +86,31 @@ test('the stored hash of a migration keeps its key and its form', () => {
   assert.equal(decodeHashes(stored), [[12, -7, 'migration']]);
 });
 
-test('a state awaits the hashes of its own results only', () => {
-  const { check } = run(['a', 'b', 'c'], { after: run(['a']).published });
-  assert.equal([check.awaitsHashes(1), check.awaitsHashes(2)], [false, true]);
+function applyBytes(count: number): ResultCheck {
+  const check = new ResultCheck({ definition: undefined });
+  const results = Array.from({ length: count }, (_, place) => ({
+    session,
+    sequence: 1,
+    index: place + 1,
+    result: 'a',
+  }));
+  check.applied([], hashEntries([], results, undefined));
+  return check;
+}
+
+test('a state awaits the hashes of its own results only, and an overdue one is still compared', () => {
+  const check = applyBytes(3);
+  check.acknowledged(run(['a']).published, 3);
+  assert.is(check.awaitedIndex, 2);
   check.stopAwaiting(2);
-  assert.equal([check.awaitsHashes(2), check.awaitsHashes(3)], [false, true]);
+  assert.is(check.awaitedIndex, 3);
+  check.acknowledged([[2, 0]], 3);
+  assert.equal(check.difference, { index: 2, command: null });
+});
+
+test('only the newest entries of a writer without hashes are kept', () => {
+  const check = applyBytes(2 ** 17 + 1);
+  assert.equal([check.awaitedIndex, check.isConfirmed], [2 ** 16 + 2, false]);
 });
 
 test.run();

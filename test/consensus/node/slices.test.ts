@@ -68,7 +68,7 @@ test('only abandoned reads are skipped', () => {
 test("the user's calls are timed, but neither watches nor Conclave's own count as queries", () => {
   let nowMs = 0;
   const times = new HandlerTimes(() => (nowMs += 1));
-  const machine = observeMachine(hostUserMachine(defineText()()), new MachineRecord(), times, false);
+  const machine = observeMachine(hostUserMachine(defineText()()), new MachineRecord(), times);
   machine.query(encodeCall(BuiltInQuery.describe, []));
   assert.is(times.read().ms, 0);
   machine.query(READ_TEXT, true);
@@ -81,7 +81,7 @@ test("the user's calls are timed, but neither watches nor Conclave's own count a
   assert.ok(ms > command.ms + query.ms);
 
   const ofBytes = new HandlerTimes(() => 0);
-  observeMachine(hostUserMachine(createListMachine()), new MachineRecord(), ofBytes, false).apply(Uint8Array.of(1), {
+  observeMachine(hostUserMachine(createListMachine()), new MachineRecord(), ofBytes).apply(Uint8Array.of(1), {
     index: 1,
     term: 1,
   });
@@ -90,7 +90,7 @@ test("the user's calls are timed, but neither watches nor Conclave's own count a
 
 test('an observed machine has the digest and the dump of its own machine', () => {
   const own = hostUserMachine(createListMachine());
-  const machine = observeMachine(own, new MachineRecord(), new HandlerTimes(() => 0), false);
+  const machine = observeMachine(own, new MachineRecord(), new HandlerTimes(() => 0));
   machine.apply(Uint8Array.of(1), { index: 1, term: 1 });
   assert.equal([machine.digest(), machine.dump()], [own.digest(), own.dump()]);
 });

@@ -43,7 +43,11 @@ class Bench {
   constructor(options: Partial<NodeStoreOptions>) {
     this.store = new NodeStore(this.shell, {
       machine: {
-        definition: { lastWriteIndex: () => this.#state.appliedIndex, lastMigration: () => null, writeHashAt: () => 0 },
+        definition: {
+          lastWriteIndex: () => this.#state.appliedIndex,
+          migrationHashAt: () => null,
+          writeHashAt: () => 0,
+        },
       } as never,
       controller: null,
       pendingRules: () => null,
@@ -307,7 +311,7 @@ test("a caller's snapshot that fails rejects its call, and the store goes on", a
 });
 
 test('a replay whose results are compared gets no snapshot before its end', () => {
-  const bench = new Bench({ ...SHARED, snapshotEntries: 1, checksResults: true });
+  const bench = new Bench({ ...SHARED, snapshotEntries: 1, hashes: 'sharedLog' });
   bench.replayEnd = 2;
   bench.apply({ answer: false });
   assert.equal(bench.capturedAt, []);
@@ -316,14 +320,14 @@ test('a replay whose results are compared gets no snapshot before its end', () =
 });
 
 test('a state machine with bytes gets snapshots during its replay too', () => {
-  const bench = new Bench({ ...SHARED, machine: {} as never, snapshotEntries: 1, checksResults: true });
+  const bench = new Bench({ ...SHARED, machine: {} as never, snapshotEntries: 1, hashes: 'sharedLog' });
   bench.replayEnd = 2;
   bench.apply({ answer: false });
   assert.equal(bench.capturedAt, [0]);
 });
 
 test('the first write after a compared replay is saved', () => {
-  const bench = new Bench({ ...SHARED, checksResults: true });
+  const bench = new Bench({ ...SHARED, hashes: 'sharedLog' });
   bench.replayEnd = Infinity;
   bench.apply({ answer: false });
   bench.replayEnd = 1;
@@ -334,7 +338,7 @@ test('the first write after a compared replay is saved', () => {
 
 test("a snapshot leaves only after the hash of another process's result, or a second without it", () => {
   const kindsAfter = (then: (bench: Bench) => void): string[] => {
-    const bench = new Bench({ ...SHARED, snapshotEntries: 1, checksResults: true });
+    const bench = new Bench({ ...SHARED, snapshotEntries: 1, hashes: 'sharedLog' });
     bench.results = [{ session: 's', sequence: 1, index: 1, result: 'here' }];
     bench.apply({ answer: false });
     bench.shell.posted.length = 0;

@@ -8,6 +8,8 @@ import { hashResult } from '../../../src/consensus/state-machine/result-hash.js'
 import { diskFailure } from '../../../src/consensus/storage/disk.js';
 import { ResultFile } from '../../../src/consensus/storage/result-file.js';
 import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.js';
+import { hashEntries } from '../../../src/consensus/node/hashed-entries.js';
+import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.js';
 import { ResultCheck } from '../../../src/consensus/node/result-check.js';
 import type { StoreToHost } from '../../../src/consensus/ports/messages.js';
 import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
@@ -19,7 +21,7 @@ import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.js';
 const test = suite('the data of a store');
 
 const batch = { id: 1, requests: [READ_TEXT] };
-const SHARED = { checksResults: true, snapshotTarget: { kind: 'sharedLog', jitter: 0 } } as const;
+const SHARED = { hashes: 'sharedLog', snapshotTarget: { kind: 'sharedLog', jitter: 0 } } as const;
 const FIRST_CHUNK = { to: { id: 2, incarnation: 'a' }, index: 3, offset: 0, length: 1 << 20 };
 
 const readsIn = (messages: readonly StoreToHost[]): unknown[] =>
@@ -171,14 +173,10 @@ test('every field of a result counts in the comparison of a state machine with b
   const differences: number[] = [];
   const check = new ResultCheck({
     definition: undefined,
-    publish: () => undefined,
     found: ({ index }) => differences.push(index),
   });
-  check.applied(
-    [],
-    [1, 2].map((index) => ({ session: 'one', sequence: index, index, result: { message: 'a' } })),
-    false,
-  );
+  const results = [1, 2].map((index) => ({ session: 'one', sequence: index, index, result: { message: 'a' } }));
+  check.applied([], hashEntries([], results, undefined));
   check.acknowledged(
     ['a', 'b'].map((message, position) => [position + 1, hashResult({ message })]),
     2,
@@ -188,7 +186,10 @@ test('every field of a result counts in the comparison of a state machine with b
 
 function startOn(disk: FaultyDisk, suffix = ''): DrivenStore {
   if (!disk.list('.').includes('data')) disk.makeFolder('data');
-  return new DrivenStore({ resultFile: new ResultFile(disk, 'data') }, suffix);
+  const hashes = new SharedHashes(createHashMemory());
+  // As the leader of the start does.
+  hashes.complete(REPLAY.replayEnd);
+  return new DrivenStore({ resultFile: new ResultFile(disk, 'data'), hashes }, suffix);
 }
 const REPLAY = { answer: false, replayEnd: 3 };
 
@@ -233,14 +234,14 @@ test('on etcd, the host learns before each result which hashes it must wait for'
   );
 });
 
-test('a store that has diverged tells its host before any later result, and publishes no hash', () => {
+test('a store that has diverged tells its host, and sends no later result or hash', () => {
   const [hashes] = new DrivenStore(SHARED).commit('+a').toEngine('resultHashes');
   const driven = new DrivenStore(SHARED, '!').commit('+a', { answer: false });
   driven.store.receiveFromNode(must(hashes, 'the hashes'));
   driven.commit('b');
   assert.equal(
     [driven.toHost.map(({ kind }) => kind), driven.toEngine('resultHashes')],
-    [['timesAllowed', 'divergence', 'answers'], []],
+    [['timesAllowed', 'divergence'], []],
   );
 });
 
@@ -252,7 +253,7 @@ for (const isEarly of [true, false]) {
     if (isEarly) driven.store.receiveFromNode(hashes);
     driven.commit('+ab', { answer: false });
     if (!isEarly) driven.store.receiveFromNode(hashes);
-    assert.equal(driven.store.resultDifference, { index: 2, command: 'add' });
+    assert.equal(driven.store.resultDifference(), { index: 2, command: 'add' });
     driven.snapshotsLater();
     await driven.store.snapshots.saveWrites();
     await rejects(driven.store.snapshots.take());
@@ -261,7 +262,7 @@ for (const isEarly of [true, false]) {
     driven.store.receiveFromNode(hashes);
     const taken = driven.store.snapshots.take();
     driven.store.receiveFromNode({ kind: 'snapshotSaved', index: 3, bytes: 1 });
-    assert.equal([await taken, driven.store.resultDifference], [3, null]);
+    assert.equal([await taken, driven.store.resultDifference()], [3, null]);
     assert.equal(
       driven.toEngine('divergence').map(({ isDiverged }) => isDiverged),
       [true, false],

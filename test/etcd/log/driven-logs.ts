@@ -33,6 +33,8 @@ export class DrivenLog {
   readonly log: EtcdLog;
   /** Its requests stay on their way, and it hears nothing. */
   isPaused = false;
+  /** Its requests are answered, but its watch delivers nothing. */
+  isWatchLate = false;
   /** How its next request fails. */
   failure: { readonly kind: KvFailure['kind']; readonly isPerformed: boolean } | null = null;
   /** The code of the error that has ended it. */
@@ -58,6 +60,10 @@ export class DrivenLog {
 
   toStore<Kind extends EngineToStore['kind']>(kind: Kind) {
     return this.#toStore.filter((each): each is Extract<EngineToStore, { kind: Kind }> => each.kind === kind);
+  }
+
+  get kindsToStore(): string[] {
+    return this.#toStore.map(({ kind }) => kind);
   }
 
   /** The texts that the store has got, in order. */
@@ -104,7 +110,7 @@ export class DrivenLog {
       const result = failure === null ? etcd.perform(txn, false) : { kind: failure.kind, message: 'planted' };
       this.step('succeeded' in result ? { kind: 'answered', id, result } : { kind: 'failed', id, failure: result });
     }
-    if (this.#watch !== null) {
+    if (this.#watch !== null && !this.isWatchLate) {
       const { id, fromRevision } = this.#watch;
       this.#watch = { id, fromRevision: etcd.revision + 1 };
       for (const { changes } of etcd.changesFrom(fromRevision) ?? []) this.step({ kind: 'watched', id, changes });

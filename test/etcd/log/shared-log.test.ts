@@ -148,6 +148,31 @@ for (const [name, disturb] of Object.entries<(log: DrivenLog, prefix: Prefix) =>
   });
 }
 
+for (const hasEntry of [true, false]) {
+  test(`a read brings the acknowledged hashes that the watch has not, ${hasEntry ? 'with' : 'without'} their entry`, () => {
+    const { prefix, controller: reader, other } = start(BANK);
+    const third = prefix.start(BANK);
+    reader.isWatchLate = !hasEntry;
+    other.write(['a']);
+    prefix.wait();
+    // The hash of a later entry says nothing of this one.
+    third.write(['b']);
+    prefix.wait();
+    third.fromStore({ kind: 'resultHashes', hashes: [[3, 33]] });
+    prefix.wait();
+    reader.isWatchLate = true;
+    other.fromStore({ kind: 'resultHashes', hashes: [[2, 22]] });
+    prefix.wait(60);
+    for (const id of [1, 2]) {
+      reader.read(id, false);
+      prefix.wait(1);
+    }
+    const received = reader.toStore('resultHashes').flatMap(({ hashes }) => hashes.map(String));
+    assert.ok(reader.kindsToStore.indexOf('reads') > reader.kindsToStore.indexOf('resultHashes'));
+    assert.equal(received, hasEntry ? ['3,33', '2,22'] : ['2,22', '3,33', '2,22', '3,33']);
+  });
+}
+
 test('results are released once etcd has their hashes, or takes no writes', () => {
   for (const kind of [null, 'unavailable', 'noSpace'] as const) {
     const { prefix, other } = start(BANK);

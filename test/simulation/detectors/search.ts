@@ -51,6 +51,10 @@ export async function search({
       const { simulateSeed } = await import('../../../src/simulation/seed.js');
       return searchSeeds((seed) => throwFailure(simulateSeed({ seed }).failure), seeds);
     }
+    case 'divergence': {
+      const { simulateDivergence } = await import('../../../src/simulation/seed.js');
+      return searchSeeds((seed) => throwFailure(simulateDivergence({ seed }).failure), seeds);
+    }
     case 'control plane':
       return searchSeeds(await controlPlane(nodes), seeds);
     case 'every disk call':

@@ -64,6 +64,7 @@ export class UnseenFailures {
   async *#observeEvents(events: AsyncIterable<ClusterEvent>): AsyncGenerator<ClusterEvent> {
     for await (const event of events) {
       if (event.kind === 'node' && event['change'] === 'stopped') this.#seeCrash(event['node']);
+      if (event.kind === 'node' && event['change'] === 'diverged') this.#seenKeys.add(DIVERGENCE.key);
       if (event.kind === 'health') this.#seeReasons(event['reasons'] as ClusterStatus['reasons']);
       yield event;
     }

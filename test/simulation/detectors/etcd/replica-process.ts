@@ -60,7 +60,7 @@ export class ReplicaProcess {
     const state = this.#createState();
     const definition = {
       lastWriteIndex: () => state.appliedIndex,
-      lastMigration: () => null,
+      migrationHashAt: () => null,
       writeHashAt: () => 0,
       commandIn: () => null,
     };
@@ -80,7 +80,7 @@ export class ReplicaProcess {
         if (message.kind !== 'answers') return;
         for (const { results, firstIndex } of message.runs) acknowledged(String(results[0]), firstIndex);
       },
-      checksResults: true,
+      hashes: 'sharedLog',
       isTracing: false,
     });
   }

@@ -1,0 +1,48 @@
+/** Shows the `Lineage` what one incarnation of a store acknowledges, saves and serves. */
+import { must } from '../../base/errors/assert.js';
+import type { StoreToHost } from '../../consensus/ports/messages.js';
+import type { SimulatedNode } from '../simulated-node.js';
+import type { Lineage } from './lineage.js';
+
+export class DivergenceChecks {
+  isDiverged = false;
+  readonly #lineage: Lineage;
+  readonly #node: SimulatedNode;
+  /** The last acknowledged index when each open read arrived, by its id. */
+  readonly #reads = new Map<number, number>();
+  #capturedState = 0;
+
+  constructor(lineage: Lineage, node: SimulatedNode) {
+    this.#lineage = lineage;
+    this.#node = node;
+  }
+
+  readArrived(id: number): void {
+    this.#reads.set(id, this.#lineage.acknowledgedIndex);
+  }
+
+  captured(): void {
+    this.#capturedState = this.#state;
+  }
+
+  snapshotKept(): void {
+    this.#lineage.noteSnapshot(this.#node.member.id, this.#capturedState);
+  }
+
+  posted(message: StoreToHost): void {
+    const { id } = this.#node.member;
+    if (message.kind === 'readAnswers')
+      this.#lineage.checkRead(id, this.#state, must(this.#reads.get(message.batch), 'an open read'));
+    else if (message.kind === 'answers') {
+      const results = message.runs.flatMap((run) => run.results);
+      for (const state of results) if (typeof state === 'number') this.#lineage.noteResult(id, state);
+    } else if (message.kind === 'divergence') {
+      this.isDiverged = message.difference !== null;
+      if (message.difference !== null) this.#lineage.checkVerdict(id, message.difference.index);
+    }
+  }
+
+  get #state(): number {
+    return this.#node.machine.inner.hosted.dump() as number;
+  }
+}

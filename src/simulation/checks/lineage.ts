@@ -1,0 +1,78 @@
+/**
+ * Checks replicas that may differ. Each state is a point in a tree, whose parent is the state before its entry. Every
+ * acknowledged result and every saved snapshot must lie on one path, and no linearizable read may leave that path.
+ */
+import { must } from '../../base/errors/assert.js';
+import { demand } from './violation.js';
+
+interface State {
+  readonly index: number;
+  readonly parent: number;
+}
+
+export const EMPTY_STATE = 0;
+
+export class Lineage {
+  /** The log index of the latest acknowledged result. */
+  acknowledgedIndex = 0;
+  /** By their numbers. */
+  readonly #states: State[] = [{ index: 0, parent: EMPTY_STATE }];
+  readonly #numbers = new Map<string, number>();
+  /** The state at each log index that is settled for good. */
+  readonly #path = new Map<number, number>([[0, EMPTY_STATE]]);
+  #firstForkIndex = Number.POSITIVE_INFINITY;
+
+  /** The state after an entry. A correct run has the variant 0. */
+  next(parent: number, index: number, variant: number): number {
+    const key = `${parent} ${index} ${variant}`;
+    if (variant !== 0) this.#firstForkIndex = Math.min(this.#firstForkIndex, index);
+    const number = this.#numbers.get(key) ?? this.#states.push({ index, parent }) - 1;
+    this.#numbers.set(key, number);
+    return number;
+  }
+
+  noteResult(node: number, state: number): void {
+    this.#settle(state, `node ${node} acknowledges`);
+    this.acknowledgedIndex = Math.max(this.acknowledgedIndex, this.#stateOf(state).index);
+  }
+
+  noteSnapshot(node: number, state: number): void {
+    this.#settle(state, `node ${node} saves`);
+  }
+
+  /** `acknowledgedIndex`: its value when the read began. */
+  checkRead(node: number, state: number, acknowledgedIndex: number): void {
+    let seen = state;
+    while (this.#stateOf(seen).index > acknowledgedIndex) seen = this.#stateOf(seen).parent;
+    const { index } = this.#stateOf(seen);
+    demand(
+      this.#path.get(index) === seen,
+      'linearizable read',
+      () => `node ${node} serves a read, although it differs from the acknowledged result at ${index}`,
+    );
+  }
+
+  checkVerdict(node: number, index: number): void {
+    demand(
+      index >= this.#firstForkIndex,
+      'equal answers',
+      () => `node ${node} counts as diverged at ${index}, although all runs were equal so far`,
+    );
+  }
+
+  #settle(state: number, action: string): void {
+    for (let each = state; this.#path.get(this.#stateOf(each).index) !== each; each = this.#stateOf(each).parent) {
+      const { index } = this.#stateOf(each);
+      demand(
+        !this.#path.has(index),
+        'equal answers',
+        () => `${action} a state that differs at ${index} from one that was acknowledged or saved`,
+      );
+      this.#path.set(index, each);
+    }
+  }
+
+  #stateOf(number: number): State {
+    return must(this.#states[number], 'a known state');
+  }
+}

@@ -1,0 +1,211 @@
+/**
+ * What a cluster does once nodes have diverged: they never serve and never win, and a restart keeps the acknowledged
+ * state.
+ * @long Each test starts a cluster with a user's state machine.
+ */
+import { rejects } from 'node:assert/strict';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { restoreSnapshot, type Cluster, type ClusterOptions } from '../../../src/index.js';
+import { checkReadiness } from '../../../src/service/readiness.js';
+import { snapshotAll, withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
+import orders, { ordersAt } from '../../support/machines/order-machine.js';
+import { rewriteSnapshot } from '../../support/storage/damaged-files.js';
+import { withDataDir } from '../../support/storage/data-dirs.js';
+import { warningsOf } from '../../support/warnings.js';
+import { entryOf, scriptedMachine } from './scripted-machine.js';
+
+const test = suite('replicas: the verdict');
+const DIVERGED = (error: { code: string; details: { reason?: string } }) =>
+  error.code === 'InvalidArgument' && error.details.reason === 'diverged';
+
+/** Node 1 leads at first. Resolves with the warnings. */
+function run(options: ClusterOptions, body: (cluster: Cluster) => Promise<unknown>): Promise<string[]> {
+  const all = { stateMachine: ordersAt(), proposalTimeoutMs: 60_000, electionTimeoutMs: 2_000, ...options };
+  return warningsOf(() =>
+    withCluster('verdict', all, async (cluster) => {
+      await cluster.transferLeadership(1);
+      await body(cluster);
+    }),
+  );
+}
+
+function untilDiverged(cluster: Cluster, nodes: number[]) {
+  const hasThem = async () => String((await cluster.status()).divergence?.nodes) === String(nodes);
+  return eventually(hasThem, `the divergence of ${nodes.join()}`);
+}
+
+const idsOn = (cluster: Cluster, node: number) => cluster.client(orders, { node }).ids();
+
+test('a diverged minority serves only local reads, gets no lead, and is sound after its restart', async () => {
+  const warnings = await run({}, async (cluster) => {
+    const client = cluster.client(orders);
+    await client.placeOn([2]);
+    await untilDiverged(cluster, [2]);
+    const status = await cluster.status();
+    const { index = 0, ...divergence } = status.divergence ?? {};
+    await eventually(async () => (await cluster.status()).divergence?.soundNodes.length === 2, 'two sound nodes');
+    assert.equal(
+      { ...divergence, soundNodes: [] },
+      { command: 'placeOn', nodes: [2], soundNodes: [], refusesCommands: false },
+    );
+    assert.is(checkReadiness(status), null);
+    const event = cluster.recentEvents().find(({ change }) => change === 'diverged');
+    assert.equal([event?.['node'], event?.['command'], event?.['index']], [2, 'placeOn', index]);
+    assert.match(String(event?.['message']), /node 2 has diverged: .*"placeOn".*; nodes? 1.* sound/);
+    assert.is(await client.hit(), 1);
+    await rejects(idsOn(cluster, 2), DIVERGED);
+    await rejects(cluster.client(orders, { node: 2 }).hit(), DIVERGED);
+    assert.equal(await cluster.client(orders, { node: 2, consistency: 'local' }).ids(), ['odd']);
+    await rejects(cluster.transferLeadership(2), DIVERGED);
+    await rejects(cluster.node(2).takeSnapshot(), DIVERGED);
+    await cluster.node(1).stop();
+    assert.is((await cluster.waitForLeader()).id, 3);
+    await cluster.node(1).restart();
+    await cluster.node(2).kill();
+    await cluster.node(2).restart();
+    assert.equal(await idsOn(cluster, 2), ['usual']);
+    assert.is((await cluster.waitForHealthy()).divergence, undefined);
+  });
+  assert.is(warnings.length, 1);
+  assert.match(warnings.join(), /Node 2 has diverged.*"placeOn".*library that makes ids.*restart all.*compareResults/);
+});
+
+test('with half of the voters diverged, commands are refused, and queries and backups come from the sound node', () =>
+  withDataDir(async (folder) => {
+    let id = '';
+    await run({ nodes: 2 }, async (cluster) => {
+      const client = cluster.client(orders);
+      id = (await client.place()) ?? '';
+      await untilDiverged(cluster, [2]);
+      await rejects(
+        client.hit(),
+        /Node 2 has diverged.*"place" at log index \d+.*node 1 is sound; commands are refused/,
+      );
+      assert.equal(await client.ids(), [id]);
+      assert.match(checkReadiness(await cluster.status()) ?? '', 'diverged');
+      await rejects(cluster.removeNode(1), /cannot be removed.*last sound node/);
+      assert.is((await cluster.saveSnapshot(join(folder, 'backup'))).node, 1);
+      await cluster.removeNode(2);
+      assert.is(await client.hit(), 1);
+    });
+    const dataDir = join(folder, 'data');
+    await warningsOf(() => restoreSnapshot(join(folder, 'backup'), dataDir, { stateMachine: orders, nodes: 1 }));
+    await run({ dataDir }, async (cluster) => assert.equal(await idsOn(cluster, 1), [id]));
+  }));
+
+test('a diverged leader serves nothing, and hands the lead to a sound node that returns later', () =>
+  run({ electionTimeoutMs: 500 }, async (cluster) => {
+    const client = cluster.client(orders);
+    const id = await client.place();
+    await untilDiverged(cluster, [2, 3]);
+    const watched = cluster.watch(orders).ids();
+    assert.equal((await watched.next()).value, [id]);
+    await cluster.node(1).stop();
+    await cluster.waitForLeader();
+    await rejects(client.ids(), DIVERGED);
+    await rejects(watched.next(), DIVERGED);
+    await rejects(cluster.node(1).restart({ wipe: true }), /cannot be wiped.*last sound node/);
+    await cluster.node(1).restart();
+    assert.equal(await client.ids(), [id]);
+    const isHandedOver = () =>
+      cluster.recentEvents().some(({ leader, reason }) => leader === 1 && reason === 'diverged');
+    await eventually(isHandedOver, 'the transfer');
+  }).then(() => undefined));
+
+test('commands wait for the hand-over, and no preference gives a diverged node the lead back', () =>
+  run({ preferredLeaders: [1, 2] }, async (cluster) => {
+    const client = cluster.client(orders);
+    await client.placeOn([2]);
+    await untilDiverged(cluster, [2]);
+    // Only node 2 has the last entry, so only it can win.
+    await cluster.link(1, 3).cut();
+    await client.hit();
+    await cluster.node(1).kill();
+    assert.equal([await client.hit(), await client.ids()], [2, ['usual']]);
+    const leaders = cluster.recentEvents().flatMap(({ leader }) => (typeof leader === 'number' ? [leader] : []));
+    assert.equal(leaders.slice(-2), [2, 3]);
+  }).then(() => undefined));
+
+test('a diverged node ends when its log needs a snapshot, but only while a sound majority runs', () =>
+  run({ snapshotEntries: 20 }, async (cluster) => {
+    const client = cluster.client(orders);
+    await client.placeOn([2]);
+    await untilDiverged(cluster, [2]);
+    await cluster.node(3).kill();
+    for (let count = 0; count < 50; count += 1) await client.hit();
+    assert.is((await cluster.node(2).status()).role, 'follower');
+    await cluster.node(3).restart();
+    await eventually(async () => (await client.hit(), (await cluster.node(2).status()).role === 'stopped'), 'its end');
+    assert.match((await cluster.node(2).status()).stopMessage ?? '', /cannot trim its log.*"placeOn"/);
+    await cluster.node(2).restart();
+    await cluster.waitForHealthy();
+  }).then(() => undefined));
+
+test('a learner whose replay differs is not promoted', () =>
+  run({ nodes: 1 }, async (cluster) => {
+    await cluster.client(orders).placeOn([2]);
+    await rejects(cluster.addNode(), /Node 2 cannot become a voter.*"placeOn"/);
+    assert.equal([cluster.nodeIds, (await cluster.waitForHealthy()).divergence], [[1], undefined]);
+  }).then(() => undefined));
+
+test('every command that was acknowledged during a burst survives the kill of all nodes, also with bytes', () =>
+  withDataDir(async (dataDir) => {
+    for (const place of [{}, { dataDir }])
+      await run({ stateMachine: scriptedMachine, ...place }, async (cluster) => {
+        const sending = [];
+        for (let count = 0; count < 60; count += 1) {
+          sending.push(cluster.propose(entryOf(count % 2 === 0 ? 'threadId' : 'slow')));
+          sending.at(-1)?.catch(() => undefined);
+          // Each command gets its own batch.
+          await new Promise(setImmediate);
+        }
+        const done = (await Promise.allSettled(sending)).flatMap((each) => ('value' in each ? each.value.index : []));
+        await untilDiverged(cluster, [2, 3]);
+        const isSaved = async () => (await cluster.node(1).status()).snapshotIndex >= Math.max(...done);
+        await eventually(isSaved, 'the second snapshot');
+        for (const id of [1, 2, 3]) await cluster.node(id).kill();
+        await Promise.all([1, 2, 3].map((id) => cluster.node(id).restart()));
+        await cluster.waitForHealthy();
+        assert.is((await cluster.propose(entryOf('count'))).result, done.length + 1);
+      });
+  }));
+
+test('a stop right after the command keeps its result, also with bytes', () =>
+  withDataDir(async (dataDir) => {
+    await run({ dataDir, stateMachine: scriptedMachine }, (cluster) => cluster.propose(entryOf('threadId')));
+    const warnings = await run({ dataDir, stateMachine: scriptedMachine }, (cluster) => cluster.waitForHealthy());
+    assert.equal(warnings, []);
+  }));
+
+test("verify() gives the verdict, and the leader's state wins although a diverged node leads last", () =>
+  withDataDir(async (dataDir) => {
+    const options = { dataDir, stateMachine: ledgerAt() };
+    const pageOn = (cluster: Cluster, node: number) => cluster.client(ledger, { node }).page(7);
+    await run(options, async (cluster) => {
+      await cluster.client(ledger).drift(0, 7);
+      await cluster.waitForHealthy();
+      await snapshotAll(cluster);
+      for (const id of [2, 3]) {
+        await cluster.node(id).kill();
+        rewriteSnapshot(dataDir, id, (content) => content.replaceAll('usual', 'wrong'));
+        await cluster.node(id).restart();
+      }
+      await cluster.waitForHealthy();
+      await snapshotAll(cluster);
+      assert.is((await cluster.verify()).equal, false);
+      const { divergence } = await cluster.status();
+      assert.equal([divergence?.nodes, divergence?.path], [[2, 3], 'state.pages.get(7)']);
+      await rejects(pageOn(cluster, 2), /have diverged: the state differs/);
+      await cluster.node(1).kill();
+      await cluster.waitForLeader();
+    });
+    await run(options, async (cluster) => {
+      for (const node of [1, 2, 3]) assert.is(await pageOn(cluster, node), 'usual');
+    });
+  }));
+
+test.run();

@@ -1,0 +1,185 @@
+/** The stores of a Raft cluster that share their hashes: who diverges, and what a diverged one no longer does. */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { NodeStoreOptions } from '../../../src/consensus/node/node-store.js';
+import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.js';
+import { ResultFile } from '../../../src/consensus/storage/result-file.js';
+import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
+import { sessionOf } from '../state-machine/replicated-tester.js';
+import { DrivenStore, READ_TEXT } from './driven-store.js';
+
+const test = suite('stores that share their hashes');
+const FOLLOWED = { answer: false };
+const AT_A = { index: 2, command: 'add' };
+
+/** The result starts a store. One with a suffix has other code. */
+function createCluster(slots?: number) {
+  const memory = createHashMemory(slots);
+  return (suffix = '', options: Partial<NodeStoreOptions> = {}) =>
+    new DrivenStore({ hashes: new SharedHashes(memory), ...options }, suffix);
+}
+
+const kindsOf = ({ toHost }: DrivenStore) => toHost.splice(0).map(({ kind }) => kind);
+
+function read(driven: DrivenStore, index = driven.state.appliedIndex) {
+  driven.store.receiveFromNode({ kind: 'reads', index, batch: { id: 1, requests: [READ_TEXT] } });
+  return kindsOf(driven);
+}
+
+function resend(driven: DrivenStore, letter: string) {
+  const sequence = letter.charCodeAt(0);
+  const writes = [{ session: sessionOf(1), sequence, fingerprint: sequence }];
+  driven.store.receiveFromClient({ kind: 'resent', writes }, null);
+}
+
+test('the acknowledged run is right against any majority, and only local reads remain', () => {
+  const start = createCluster();
+  const leader = start('!').commit('+ab');
+  for (const follower of [start(), start()]) {
+    follower.commit('+ab', FOLLOWED);
+    assert.equal(follower.toHost.splice(0), [{ kind: 'divergence', difference: AT_A }]);
+    assert.equal(read(follower), ['readsRefused']);
+    follower.store.receiveFromClient({ kind: 'query', batch: { id: 2, requests: [READ_TEXT] } }, null);
+    assert.equal(kindsOf(follower), ['readAnswers']);
+  }
+  assert.equal(read(leader), ['answers', 'readAnswers']);
+});
+
+test('a follower that is ahead serves reads until the acknowledgement, and none afterwards', () => {
+  const start = createCluster();
+  const follower = start('!').commit('+a', FOLLOWED);
+  assert.equal(read(follower), ['readAnswers']);
+  start().commit('+a');
+  assert.equal(read(follower), ['divergence', 'readsRefused']);
+});
+
+test('a read that waits for the differing entry is refused', () => {
+  const start = createCluster();
+  start().commit('+a');
+  const follower = start('!');
+  assert.equal(read(follower, 2), []);
+  assert.equal(kindsOf(follower.commit('+a', FOLLOWED)), ['divergence', 'readsRefused']);
+});
+
+test('an idle follower finds a late hash, and still names the command', () => {
+  const start = createCluster();
+  const follower = start('!').commit('+a', FOLLOWED).commit('b', FOLLOWED);
+  follower.shell.wait(5_000);
+  start().commit('+a');
+  follower.shell.wait(100);
+  assert.equal(follower.toHost, [{ kind: 'divergence', difference: AT_A }]);
+});
+
+test('a new leader publishes what earlier entries lack, so the former one compares and sends nothing', () => {
+  for (const suffix of ['', '!']) {
+    const start = createCluster();
+    start().commit('+a', FOLLOWED).commit('b');
+    assert.equal(kindsOf(start(suffix).commit('+a')), [suffix === '' ? 'answers' : 'divergence']);
+  }
+});
+
+test('the result of a resent write leaves only with its hash, whether it is applied already or later', () => {
+  for (const isApplied of [true, false]) {
+    const start = createCluster();
+    const leader = start();
+    if (isApplied) leader.commit('+a', FOLLOWED);
+    resend(leader, 'a');
+    if (!isApplied) leader.commit('+a', FOLLOWED);
+    assert.equal(kindsOf(leader), ['answers']);
+    assert.equal(start('!').commit('+a', FOLLOWED).store.resultDifference(), AT_A);
+  }
+});
+
+test('a diverged leader responds to no write, and makes no other store diverge', () => {
+  const start = createCluster();
+  const sound = start().commit('+a');
+  const diverged = start('!').commit('+a', FOLLOWED).commit('b');
+  resend(diverged, 'a');
+  assert.equal(kindsOf(diverged), ['divergence']);
+  assert.is(sound.commit('b', FOLLOWED).commit('c').store.resultDifference(), null);
+});
+
+test('a hash that is no longer kept counts as equal, and a late leader overwrites no newer one', () => {
+  const start = createCluster(4);
+  start().commit('+abcdefg');
+  const late = start('!').commit('+abc');
+  assert.is(late.store.resultDifference(), null);
+  assert.equal(late.commit('d', FOLLOWED).store.resultDifference(), { index: 5, command: 'add' });
+  assert.is(start().commit('+abcdefg', FOLLOWED).store.resultDifference(), null);
+});
+
+test('a follower keeps its snapshot only once its entries are compared, and drops it if they differ', () => {
+  for (const suffix of ['', '!']) {
+    const start = createCluster();
+    const follower = start(suffix, { snapshotEntries: 2 }).commit('+a', FOLLOWED);
+    follower.shell.wait(5_000);
+    assert.equal(follower.toEngine('snapshotDurable'), []);
+    start().commit('+a');
+    assert.equal(follower.snapshotsLater(), suffix === '' ? [2] : []);
+  }
+});
+
+test('a diverged store saves nothing, and tells its host when its log needs a snapshot', async () => {
+  const start = createCluster();
+  start().commit('+a');
+  const diverged = start('!', { snapshotEntries: 4 }).commit('+ab', FOLLOWED);
+  await rejects(diverged.store.snapshots.take(), /"add" at log index 2/);
+  await diverged.store.snapshots.saveWrites();
+  assert.equal([kindsOf(diverged), kindsOf(diverged.commit('c', FOLLOWED))], [['divergence'], ['snapshotOverdue']]);
+  assert.equal(diverged.snapshotsLater(), []);
+});
+
+test('a clean stop does not wait for hashes that may never come', async () => {
+  const follower = createCluster()().commit('+a', FOLLOWED);
+  await follower.store.snapshots.saveWrites();
+  assert.equal(follower.toEngine('snapshotDurable'), []);
+});
+
+test('a snapshot can be requested for an entry that is not applied yet', async () => {
+  const leader = createCluster()('', { snapshotTarget: { kind: 'none' } }).commit('+a');
+  const taken = leader.store.snapshots.take(4);
+  leader.commit('b').commit('c');
+  assert.is(await taken, 4);
+});
+
+test('a diverged store sends its earlier snapshot, unless its whole state was found to differ', () => {
+  const chunksOf = (driven: DrivenStore) => {
+    const to = { id: 2, incarnation: 'a' };
+    driven.store.receiveFromNode({ kind: 'snapshotRead', read: { to, index: 0, offset: 0, length: 1_000 } });
+    return driven.toEngine('snapshotChunk').length;
+  };
+  const start = createCluster();
+  const marked = start().commit('+a');
+  marked.store.markDiverged({ index: 2, command: null, path: 'state.text' });
+  assert.equal([chunksOf(start('!').commit('+a', FOLLOWED)), chunksOf(marked)], [1, 0]);
+});
+
+test("a sound leader's snapshot ends a divergence", () => {
+  const start = createCluster();
+  const captured = start().commit('+ab').state.capture();
+  const follower = start('!').commit('+a', FOLLOWED);
+  const write = {
+    snapshot: captured.description,
+    offset: 0,
+    bytes: Buffer.concat([...captured.serialize()]),
+    done: true,
+  };
+  follower.store.receiveFromNode({ kind: 'snapshotWrite', write });
+  assert.equal(follower.toHost.splice(0).at(-1), { kind: 'divergence', difference: null });
+  assert.equal(read(follower), ['readAnswers']);
+});
+
+test('a data folder gets the hashes that a new leader publishes, and not those of a late former one', () => {
+  const disk = new FaultyDisk();
+  disk.makeFolder('data');
+  const inFolder = () => ({ resultFile: new ResultFile(disk, 'data') });
+  const start = createCluster();
+  start('', inFolder()).commit('+a', FOLLOWED).commit('b');
+  start('!', inFolder()).commit('+a');
+  const replay = (suffix: string) => createCluster()(suffix, inFolder()).commit('+a', { answer: false, replayEnd: 2 });
+  assert.not.throws(() => replay(''));
+  assert.throws(() => replay('!'), /"add" at log index 2/);
+});
+
+test.run();

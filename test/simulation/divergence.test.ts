@@ -1,0 +1,35 @@
+/**
+ * Simulated replicas that differ on purpose, under the usual faults: every linearizable read agrees with the
+ * acknowledged results, or is refused.
+ * @long It simulates whole clusters, and copies the code for each defect.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { simulateDivergence } from '../../src/simulation/seed.js';
+import { isInFull } from '../support/in-full.js';
+import { searchDefect } from './defective-core.js';
+import { SEEDED_DEFECTS } from './seeded-defects.js';
+import { resultsInTable } from './seeded-table.js';
+
+const test = suite('the simulation of replicas that differ');
+const SEEDS = isInFull ? 300 : 20;
+
+test('no seed violates a property, with or without a difference', () => {
+  let diverged = 0;
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
+    const { failure, faults } = simulateDivergence({ seed });
+    assert.is(failure?.message, undefined, `seed ${seed}`);
+    if (faults.divergedReplica !== undefined) diverged += 1;
+  }
+  assert.ok(diverged > SEEDS / 5 && diverged < SEEDS, `${diverged} seeds with a divergence`);
+});
+
+const results = resultsInTable();
+for (const [place, defect] of SEEDED_DEFECTS.entries()) {
+  if (defect.detector !== 'divergence') continue;
+  test(`it finds the planted defect: ${defect.name}`, async () => {
+    assert.ok(await searchDefect(defect, results[place]?.seeds));
+  });
+}
+
+test.run();
