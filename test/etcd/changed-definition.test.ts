@@ -63,7 +63,7 @@ onCluster('a process notices a differing result, live and in a replay, and saves
     for (const replica of [writer, reworded, unchecked]) assert.is((await replica.status()).divergence, undefined);
   });
   assert.is(warnings.length, 1);
-  assert.match(warnings.join(), /the command "pay" at log index \d+ has another result.*may be the wrong one/);
+  assert.match(warnings.join(), /the command "pay" at log index \d+ has another result.*the sound replicas are/);
 });
 
 onCluster('etcd has the hash of each command before it is acknowledged, so that a kill loses none', async (etcd) => {

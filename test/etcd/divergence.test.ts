@@ -55,7 +55,7 @@ onCluster('a diverged controller resigns, and the healthy process saves the snap
 onCluster('a diverged process refuses all but local reads', async (etcd) => {
   const refusal = {
     code: 'InvalidArgument',
-    message: /may be the wrong one.*force: true/,
+    message: /the sound replicas are.*usual causes.*restart all replicas/,
     details: { reason: 'diverged', index: 4 },
   };
   await warningsOf(async () => {
@@ -85,7 +85,7 @@ onCluster("force makes a diverged replica's state the prefix's own, once the oth
     {
       await using wrong = await connect(etcd, '/force', 'step=100');
       await diverge(right, wrong);
-      await rejects(right.takeSnapshot(), { code: 'InvalidArgument', message: /takeSnapshot\(\{ force: true \}\)/ });
+      await rejects(right.takeSnapshot(), { code: 'InvalidArgument', message: /No snapshot was saved.*diverged/ });
       await rejects(right.takeSnapshot({ force: true }), { code: 'InvalidArgument', message: /another process/ });
     }
     await rejects(right.takeSnapshot({ force: 1 as never }), /force must be true or false/);

@@ -43,7 +43,7 @@ const ROWS: readonly [condition: string, cause: Cause, onNodes: Outcome, onEtcd:
   ['healthy', 'add', ready(null), ready(null)],
   ['blocked in a command', 'blockCommand', unready('blockedNodes'), unready('blocked')],
   ['blocked in a query', 'blockQuery', unready('blockedNodes'), unready('blocked')],
-  ['diverged', 'diverge', ready('divergedNodes'), unready('diverged')],
+  ['diverged', 'diverge', unready('divergedNodes'), unready('diverged')],
   ['crashed', 'crashCommand', unready('stoppedNodes'), 'fails'],
   ['without a quorum', 'loseQuorum', unready('noLeader'), unready('noEngine')],
   ['stopped', 'stop', 'stops', 'stops'],

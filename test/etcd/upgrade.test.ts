@@ -122,7 +122,7 @@ onCluster(
         ])
           assert.is((await ask(service, route)).status, 200, route);
         const call = (...flags: string[]) => runInProcess(['call', 'amounts', '--url', service.url, ...flags]);
-        assert.match((await call()).stderr, 'conclave call QUERY --local');
+        assert.match((await call()).stderr, /has diverged.*restart all replicas/);
         assert.is((await call('--local')).stdout, '[]\n');
       });
     });

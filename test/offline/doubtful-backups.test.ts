@@ -19,7 +19,7 @@ import { onEtcd } from '../support/etcd/stores-in-etcd.js';
 import bank from '../support/machines/bank-machine.js';
 import ledger from '../support/machines/ledger-machine.js';
 import { moduleOf, v1, v2 } from '../support/machines/till.js';
-import { ask, withService } from '../support/service/service.js';
+import { withService } from '../support/service/service.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('doubtful backups');
@@ -46,21 +46,17 @@ async function failureOf(...words: string[]): Promise<string> {
   return stderr;
 }
 
-test('nodes that differ, by the library, the command and HTTP, and after their stop', () =>
+test('a stopped folder whose snapshots differ', () =>
   withDataDir(async (folder) => {
     const dataDir = `${folder}/data`;
-    await withCluster('different', { dataDir, stateMachine: LEDGER, ...PATIENT }, async (runner) => {
-      await runner.client(ledger).drift(2, 0);
-      assert.is((await runner.verify()).equal, false);
-      await assertDoubtful(folder, /nodes differ/, (file) => runner.saveSnapshot(file).then(() => 'saved', String));
-      await withService({ name: 'ledger', definition: ledger, runner }, {}, async (service) => {
-        await assertDoubtful(folder, /nodes differ/, (file) =>
-          failureOf('snapshot', 'save', file, '--url', service.url),
-        );
-        const { status, text } = await ask(service, 'POST /v1/snapshot');
-        assert.match(`${status} ${text}`, /^400 .*\?doubtful=true.*doubtfulBackup/);
-      });
-    });
+    await withCluster(
+      'different',
+      { dataDir, stateMachine: LEDGER, compareResults: false, ...PATIENT },
+      async (runner) => {
+        await runner.client(ledger).drift(2, 0);
+        assert.is((await runner.verify()).equal, false);
+      },
+    );
     const source = ['--data', dataDir, '--state-machine', fileURLToPath(LEDGER)];
     await assertDoubtful(folder, /snapshots have diverged/, (file) => failureOf('snapshot', 'save', file, ...source));
   }));

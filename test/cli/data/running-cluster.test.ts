@@ -42,7 +42,7 @@ test('diverged nodes are shown, and recover gives all the state of the chosen on
   withDataDir(async (folder) => {
     const dataDir = join(folder, 'data');
     const flags = [moduleIn(folder), `--data=${dataDir}`];
-    await withCluster('diverge', { ...OPTIONS, dataDir }, async (cluster) => {
+    await withCluster('diverge', { ...OPTIONS, dataDir, compareResults: false }, async (cluster) => {
       await cluster.client(ledger).drift(2, 7);
       await snapshotAll(cluster);
     });
@@ -50,12 +50,6 @@ test('diverged nodes are shown, and recover gives all the state of the chosen on
       const { exitCode, stdout } = await runInProcess(['verify', ...at]);
       assert.is(exitCode, 1);
       assert.match(stdout, /state\.pages\.get\(7\) differs .* nodes 1 and 3 versus node 2\n.*recover --data/);
-      assert.match(
-        (await runInProcess(['snapshot', 'save', join(folder, 'backup'), ...at])).stderr,
-        'reports snapshotsDiffer',
-      );
-      assert.match(await printedInProcess('status', ...at), /warning +The nodes' states were compared/);
-      assert.match(await printedInProcess('health', '--exit-when-healthy', ...at), "! The nodes' states were compared");
     });
     const recovery = await runInProcess(['recover', `--data=${dataDir}`, '--from-node=2', '--accept-data-loss']);
     assert.match(`${recovery.exitCode} ${recovery.stderr}`, /^0 .*this\.index can repeat/);
@@ -65,6 +59,19 @@ test('diverged nodes are shown, and recover gives all the state of the chosen on
       assert.match(await printedInProcess('call', 'page', '7', ...at), 'secret');
     });
     assert.not.match(stderr, 'Warning');
+  }));
+
+test('verify, status and health name the diverged node, the sound ones and the step', () =>
+  withDataDir(async (folder) => {
+    await whileUp([moduleIn(folder)], async (...at) => {
+      await printedInProcess('node', 'transfer', '1', ...at);
+      await printedInProcess('call', 'drift', '2', '7', ...at);
+      for (const command of ['verify', 'status', 'health']) {
+        const { stdout } = await runInProcess([command, ...at]);
+        assert.match(stdout, /ode 2 has diverged: the command "drift" at log index \d+.*nodes 1 and 3 are sound/);
+        assert.match(stdout, /restart all replicas.*start conclave up with --no-compare-results/);
+      }
+    });
   }));
 
 test('after a replay that differs, a start with the old code has the acknowledged state', () =>

@@ -28,6 +28,7 @@ test('it pauses after a failed transfer, longer after the next, and warns of the
     router: { leader: () => ({ id: 1, committedInTerm: true }) },
     changes: new Changes(),
     leaving: new Set(),
+    divergence: new Set(),
     stopped: false,
     checkRuns: () => undefined,
   };

@@ -62,7 +62,8 @@ async function backUp(file: string, ...leaders: Leader[]): Promise<unknown> {
     options: { proposalTimeoutMs: 60_000 },
     changes: { until },
     router: { currentIndex: () => Promise.resolve(ACKNOWLEDGED_INDEX), leader: () => ({ id }) },
-    status: () => Promise.resolve({ reasons: [] }),
+    divergence: new Set(),
+    application: { storeConfig: {} },
   };
   try {
     return await saveRunningCluster(host as never, file, deadlineIn(60_000, null, 'the backup'));

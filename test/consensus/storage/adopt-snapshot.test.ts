@@ -2,7 +2,11 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adoptNewestSnapshot } from '../../../src/consensus/storage/adopt-snapshot.js';
-import { createSnapshotWriter, newestSnapshot } from '../../../src/consensus/storage/snapshot-files.js';
+import {
+  createSnapshotWriter,
+  newestSnapshot,
+  readSnapshotContent,
+} from '../../../src/consensus/storage/snapshot-files.js';
 import { identity, snapshotAt } from './support/logs.js';
 import { createMemoryDisk } from './support/memory-disk.js';
 
@@ -25,6 +29,21 @@ test('the newest snapshot is adopted, whichever node has it', () => {
     assert.equal(adopted?.bytes, Uint8Array.of(9));
     assert.is(newestSnapshot(disk, 'own', identity)?.description.index, 9);
   }
+});
+
+test('only a diverged node adopts a snapshot at the index of its own', () => {
+  const disk = createMemoryDisk();
+  for (const folder of ['own', 'other']) {
+    const writer = createSnapshotWriter(disk, folder, { identity, description: snapshotAt(7, 3) });
+    writer.write(Buffer.from(folder));
+    writer.finish();
+  }
+  const contents = [false, true].map((isDiverged) => {
+    const own = { disk, folder: 'own', identity, isDiverged };
+    adoptNewestSnapshot(own, [{ disk, folder: 'other' }], { voters: [], learners: [] });
+    return String(Buffer.from(readSnapshotContent(disk, newestSnapshot(disk, 'own', identity)?.path ?? '')));
+  });
+  assert.equal(contents, ['own', 'other']);
 });
 
 test.run();

@@ -39,7 +39,7 @@ export async function checkRaftScenarios(words: readonly string[], summary: RegE
   const unseen = [
     /Node 3 has crashed.*a planted crash/,
     /sum\.cjs:10\b/,
-    /ClusterError.*diverged|^ +The state machine's replicas have diverged/m,
+    /ClusterError.*diverged|^ +Node 3 has diverged/m,
   ];
   for (const pattern of [summary, /on purpose/, /Node 2 +stopped/, ...unseen]) assert.match(output, pattern, output);
   // One for the store and one for the state machine, whose set-ups both write.

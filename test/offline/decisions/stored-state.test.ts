@@ -3,6 +3,7 @@ import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
+import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.js';
 import { ResultFile } from '../../../src/consensus/storage/result-file.js';
 import type { ClusterError } from '../../../src/base/errors/errors.js';
 import { createStandIn, readState, type ReplayOptions } from '../../../src/offline/stored-state.js';
@@ -85,7 +86,7 @@ test('only the voters of the latest configuration count towards a majority', () 
 test('the first result that differs from the acknowledged one is refused', () => {
   const folder = folderOf(['+ab']);
   const resultFile = new ResultFile(folder.disk, '/data');
-  new DrivenStore({ resultFile }).commit('+ab');
+  new DrivenStore({ resultFile, hashes: new SharedHashes(createHashMemory()) }).commit('+ab');
   resultFile.close();
   assert.equal(read(folder), ['ab']);
   throws(() => read(folder, { own: ownMachine('!') }), { message: /"add" at log index 2 / });

@@ -31,13 +31,13 @@ test('a divergence shows the call that caused it, and an earlier status does not
       await cluster.status();
       await cluster.propose(DIVERGE);
     }),
-    { stack: /replicas have diverged.*\n +at diverge / },
+    { stack: /Node 3 has diverged.*\n +at diverge / },
   ));
 
 test('a divergence in a far region is found, although the last entry takes over a second to get there', () =>
   rejects(
     asOneTest({ ...OPTIONS, regions: [[1, 2]], linkDelayMs: 1_100 }, (cluster) => cluster.propose(DIVERGE)),
-    /replicas have diverged/,
+    /Node 3 has diverged/,
   ));
 
 test('compareResults: false excuses a divergence, but no crash', async () => {
