@@ -143,14 +143,15 @@ inBrowser('an empty optional field is left out, also before a filled one', () =>
 inBrowser('a warning about the state is shown', () =>
   withCluster(
     'warned',
-    { nodes: 2, compareResults: false, stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 },
+    { nodes: 2, stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 },
     (runner) =>
       withService({ name: 'ledger', definition: ledger, runner }, {}, ({ url }) =>
         withPage(browser(), { url }, async (page) => {
+          await runner.transferLeadership(1);
           await runner.client(ledger).drift(2, 0);
-          await runner.verify();
-          await page.getByRole('list', { name: 'Warnings' }).getByText('state.pages').waitFor();
-          await page.getByText('healthy, with warnings').waitFor();
+          const problems = page.getByRole('list', { name: 'Problems' });
+          await problems.getByText(/node 2 has diverged: the command "drift" at log index \d+.*node 1 is sound/).waitFor();
+          await problems.getByText('restart all replicas').waitFor();
         }),
       ),
   ),
