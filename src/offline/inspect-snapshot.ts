@@ -67,7 +67,7 @@ function inspect(path: string, versionIn: (bytes: Uint8Array) => number | undefi
       learners: configuration.learners.map(({ id }) => id),
       contentBytes: file.contentBytes,
       sessions: records.sessions.sessions.length,
-      requestIds: records.requestIds.entries.length,
+      requestIds: records.requestIds.count,
       state: isMetadataSnapshot(records.machine) ? metadataOf(path, records.machine) : null,
       ...(version !== undefined && { version }),
     };
@@ -78,7 +78,10 @@ function inspect(path: string, versionIn: (bytes: Uint8Array) => number | undefi
 
 function recordsOf(path: string, content: Uint8Array): SnapshotRecords {
   try {
-    return decodeSnapshot(content);
+    const records = decodeSnapshot(content);
+    // Reading an entry checks it.
+    for (const _ of records.requestIds.entries());
+    return records;
   } catch (error) {
     throw corruptLog(path, 0, `its content is not a valid snapshot: ${String(error)}`);
   }

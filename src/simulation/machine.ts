@@ -12,7 +12,7 @@ import { createReplicatedState, type ReplicatedState } from '../consensus/state-
 import { toJson } from '../consensus/state-machine/plain-data.js';
 import { atIndex, type HostedStateMachine } from '../consensus/state-machine/state-machine.js';
 import { demand } from './checks/violation.js';
-import { digestBytes, digestValue } from './digest.js';
+import { digestBytes, digestText, digestValue } from './digest.js';
 import type { SnapshotFile } from './disk/disk.js';
 import type { Plan } from './plan.js';
 import { readCommand } from './proposal.js';
@@ -174,7 +174,8 @@ export function captureSnapshot(machine: Machine, { snapshots }: Outcomes): Snap
   const { description, ...captured } = machine.replicated.capture();
   const bytes = joinBytes(captured.serialize());
   if (machine.inner.hasUnstableSnapshots === true) return { description, bytes };
-  const digest = digestBytes(bytes);
+  const digest =
+    machine.inner.hasUnorderedResults === true ? digestText(machine.replicated.digest()) : digestBytes(bytes);
   const expected = snapshots.get(description.index);
   if (expected === undefined) snapshots.set(description.index, digest);
   demand(

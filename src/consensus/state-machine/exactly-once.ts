@@ -68,13 +68,14 @@ export function createReplicatedState(
   bootstrap: Configuration,
   { sessions = MAX_SESSIONS, results = MAX_RESULTS, requestIds }: ReplicatedLimits = {},
 ): ReplicatedState {
-  return new ExactlyOnceState(machine, bootstrap, new SessionTable(sessions, results), new RequestIdTable(requestIds));
+  const requestIdTable = new RequestIdTable(machine.sizeOfResult, requestIds);
+  return new ExactlyOnceState(machine, bootstrap, new SessionTable(sessions, results), requestIdTable);
 }
 
 class ExactlyOnceState implements ReplicatedState {
   readonly #machine: HostedStateMachine;
   readonly #sessions: SessionTable;
-  readonly #requestIds: RequestIdTable;
+  #requestIds: RequestIdTable;
   #appliedIndex = 0;
   #appliedTerm = 0;
   #configuration: Configuration;
@@ -147,9 +148,10 @@ class ExactlyOnceState implements ReplicatedState {
     try {
       const snapshot = decodeSnapshot(bytes);
       if (snapshot.index !== index || snapshot.term !== term) return false;
+      const requestIds = this.#requestIds.restored(snapshot.requestIds);
       this.#machine.restore(snapshot.machine);
       this.#sessions.replaceAll(snapshot.sessions);
-      this.#requestIds.replaceAll(snapshot.requestIds);
+      this.#requestIds = requestIds;
     } catch (error) {
       // The snapshot is valid, but a newer program wrote it, so this node cannot use it.
       if (error instanceof ClusterError && error.code === 'UnsupportedVersion') throw error;

@@ -3,6 +3,7 @@
  */
 import { assert } from '../../base/errors/assert.js';
 import { isIndexOrTerm } from '../raft/well-formed.js';
+import { canonicalJson } from './canonical-json.js';
 import { fromJson, toJson } from './plain-data.js';
 
 const REFUSALS = ['forgotten', 'differentOperation', 'alreadyProcessed'] as const;
@@ -16,8 +17,12 @@ export interface Outcome {
   readonly refusal?: (typeof REFUSALS)[number];
 }
 
-/** The form in snapshots. */
-export function outcomeToJson(outcome: Outcome): unknown {
+/** The form in snapshots. A result keeps the order of its fields, since a caller may pass it on under a request id. */
+export function outcomeToSnapshot(outcome: Outcome): string {
+  return JSON.stringify(outcomeToJson(outcome));
+}
+
+function outcomeToJson(outcome: Outcome): unknown {
   const { fingerprint, index, refusal } = outcome;
   return refusal === undefined
     ? { fingerprint, index, result: toJson(outcome.result) }
@@ -28,8 +33,8 @@ export function outcomeToJson(outcome: Outcome): unknown {
  * The form in digests, without the messages of errors. Versions of the program word them differently, and a node that
  * restored a snapshot keeps the wording of the program that wrote it.
  */
-export function outcomeToDigest(outcome: Outcome): unknown {
-  return withoutMessages(outcomeToJson({ ...outcome, result: withoutErrorFields(outcome.result) }));
+export function outcomeToDigest(outcome: Outcome): string {
+  return canonicalJson(withoutMessages(outcomeToJson({ ...outcome, result: withoutErrorFields(outcome.result) })));
 }
 
 /** The own fields of a definition's error, such as a time or a random id, may differ between equal replicas. */
@@ -47,7 +52,7 @@ function withoutMessages(json: unknown, isError = false): unknown {
   return Object.fromEntries(members.map(([name, value]) => [name, withoutMessages(value, name === 'error')]));
 }
 
-/** Throws on anything that `outcomeToJson` did not write. */
+/** Throws on anything that `outcomeToSnapshot` did not write. */
 export function outcomeFromJson(json: unknown): Outcome {
   const { fingerprint, index, result, refusal } = json as Outcome;
   assert(isIndexOrTerm(fingerprint) && isIndexOrTerm(index), 'an outcome has a fingerprint and an index');

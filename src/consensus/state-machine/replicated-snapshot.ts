@@ -2,7 +2,8 @@
  * Converts a replicated state to bytes and back. The parts are: a first line (canonical JSON: format, index, term), the
  * bytes of the state machine, the sessions with one or more lines each, the request ids with one line each, and a last
  * line with the lengths of these parts. The lengths come last because the parts are produced one after another, between
- * writes. Two equal states of the same program version give equal bytes. Another version may word errors differently.
+ * writes. Two equal states of the same program version give equal bytes, if their results have one order of fields.
+ * Another version may word errors differently.
  *
  * Format 4 has two binary parts after the request ids: their times, and the digests of older ids. It is written only
  * once the log has ended the programs that read only format 3.
@@ -78,7 +79,7 @@ export function* encodeSnapshot(content: SnapshotContent): Generator<Uint8Array,
   yield* lines(['', canonicalJson(last)]);
 }
 
-/** Throws on bytes that `encodeSnapshot` did not write. */
+/** Throws on bytes that `encodeSnapshot` did not write. The request ids are checked only when they are read. */
 export function decodeSnapshot(bytes: Uint8Array): SnapshotRecords {
   const machineStart = bytes.indexOf(NEWLINE) + 1;
   const first = parseLine(bytes.subarray(0, machineStart)) as FirstLine;
@@ -103,8 +104,9 @@ export function decodeSnapshot(bytes: Uint8Array): SnapshotRecords {
   const digestsStart = timesStart + timesBytes;
   assert(digestsStart + digestsBytes + 1 === lastStart, 'a snapshot is as long as its last line says');
   assert(digestsBytes % DIGEST_BYTES === 0, 'the digests of request ids are complete');
-  const entries = Array.from(readLines(bytes.subarray(requestIdsStart, timesStart)), entryFromLine);
-  const marks = decodeMarks(bytes.subarray(timesStart, digestsStart), firstRequestId + entries.length);
+  const requestIds = bytes.subarray(requestIdsStart, timesStart);
+  const count = countLines(requestIds);
+  const marks = decodeMarks(bytes.subarray(timesStart, digestsStart), firstRequestId + count);
   return {
     index: first.index,
     term: first.term,
@@ -115,7 +117,8 @@ export function decodeSnapshot(bytes: Uint8Array): SnapshotRecords {
     },
     requestIds: {
       first: firstRequestId,
-      entries,
+      count,
+      entries: () => map(readLines(requestIds), entryFromLine),
       times: first.format === FORMAT ? null : { marks, behindSince },
       digests: bytes.subarray(digestsStart, digestsStart + digestsBytes),
     },
@@ -130,6 +133,13 @@ export function findMachinePart(snapshot: {
   const end = snapshot.read(Math.max(0, snapshot.contentBytes - OUTER_LINE_BYTES), OUTER_LINE_BYTES);
   const { machineBytes } = parseLine(end.subarray(startOfLastLine(end))) as LastLine;
   return { offset: snapshot.read(0, OUTER_LINE_BYTES).indexOf(NEWLINE) + 1, length: machineBytes };
+}
+
+function countLines(bytes: Uint8Array): number {
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  let count = 0;
+  for (let end = buffer.indexOf(NEWLINE); end !== -1; end = buffer.indexOf(NEWLINE, end + 1)) count += 1;
+  return count;
 }
 
 function startOfLastLine(bytes: Uint8Array): number {

@@ -2,17 +2,21 @@
  * Outcomes by the users' own request ids, for the last operations that carried one. The oldest are dropped in log
  * order. Entries are stored in append-only segments, so that a capture copies only the list of segments, and a full
  * segment is hashed once. An id that is dropped within ten minutes of its write keeps a digest until those have passed.
+ *
+ * The results of a user's state machine have a budget, beyond which the oldest ids keep only a refusal. Which results
+ * stay follows from their sizes alone, so a replica that reads an untrimmed snapshot agrees with all others.
  */
 import { assert, must } from '../../base/errors/assert.js';
-import { canonicalJson } from './canonical-json.js';
 import { digestOf } from './digest.js';
 import type { Outcome } from './outcome.js';
-import { outcomeFromJson, outcomeToDigest, outcomeToJson } from './outcome.js';
+import { outcomeFromJson, outcomeToDigest, outcomeToSnapshot } from './outcome.js';
+import type { HostedStateMachine } from './state-machine.js';
 import { RequestDigests } from './request-digests.js';
 import { encodeMarks, RequestTimes, type CapturedTimes } from './request-times.js';
 
 export const MAX_REQUEST_IDS = 100_000;
 const MAX_REQUEST_DIGESTS = 8_000_000;
+const MAX_RESULT_BYTES = 32 * 2 ** 20;
 const SEGMENT_LENGTH = 1_000;
 
 export interface RequestIdEntry {
@@ -26,6 +30,8 @@ export interface RequestIdEntry {
 interface Segment {
   readonly start: number;
   readonly entries: RequestIdEntry[];
+  /** The number of captures before this object was made. Later ones share it, so it is copied before a change. */
+  readonly generation: number;
 }
 
 /** Entries `first` to `next - 1`, and the digests of those before. */
@@ -40,7 +46,9 @@ export interface CapturedRequestIds {
 
 /** What a snapshot has. */
 export interface StoredRequestIds extends Pick<CapturedRequestIds, 'first' | 'times'> {
-  readonly entries: readonly RequestIdEntry[];
+  readonly count: number;
+  /** Decodes one entry at a time, since all results together may not fit into the heap. Throws for a damaged one. */
+  readonly entries: () => Iterable<RequestIdEntry>;
   readonly digests: Uint8Array;
 }
 
@@ -51,17 +59,26 @@ export interface RequestIdLimits {
 
 export class RequestIdTable {
   readonly #limits: RequestIdLimits;
+  readonly #sizeOfResult: HostedStateMachine['sizeOfResult'];
   readonly #outcomes = new Map<string, Outcome>();
   #segments: Segment[] = [];
   #first = 0;
   #next = 0;
+  /** The entries before this one have lost their results. */
+  #firstWithResult = 0;
+  #resultBytes = 0;
+  #generation = 0;
   /** Of the ids directly before `#first`. */
   #digests = new RequestDigests();
   /** Null while programs that know no times may read the log and its snapshots. */
   #times: RequestTimes | null = null;
 
-  /** Only tests use smaller limits. */
-  constructor(limits: RequestIdLimits = { outcomes: MAX_REQUEST_IDS, digests: MAX_REQUEST_DIGESTS }) {
+  /** Without `sizeOfResult`, results have no budget. Only tests use smaller limits. */
+  constructor(
+    sizeOfResult?: HostedStateMachine['sizeOfResult'],
+    limits: RequestIdLimits = { outcomes: MAX_REQUEST_IDS, digests: MAX_REQUEST_DIGESTS },
+  ) {
+    this.#sizeOfResult = sizeOfResult;
     this.#limits = limits;
   }
 
@@ -91,17 +108,23 @@ export class RequestIdTable {
   }
 
   /** Stores an id that is not known yet. */
-  remember(requestId: string, outcome: Outcome): void {
+  remember(requestId: string, given: Outcome): void {
+    const bytes = this.#sizeOf(given);
+    // A result that exceeds the budget by itself must not push out all others.
+    const outcome = bytes > MAX_RESULT_BYTES ? withoutResult(given) : given;
     if (this.#next % SEGMENT_LENGTH === 0 || this.#segments.length === 0) {
-      this.#segments.push({ start: this.#next, entries: [] });
+      this.#segments.push({ start: this.#next, entries: [], generation: this.#generation });
     }
     must(this.#segments.at(-1), 'pushed above').entries.push({ requestId, outcome });
     this.#outcomes.set(requestId, outcome);
     this.#next += 1;
+    if (outcome === given) this.#resultBytes += bytes;
     if (this.#next - this.#first > this.#limits.outcomes) this.#forgetOldest();
+    while (this.#resultBytes > MAX_RESULT_BYTES) this.#dropOldestResult();
   }
 
   capture(): CapturedRequestIds {
+    this.#generation += 1;
     return {
       first: this.#first,
       next: this.#next,
@@ -111,17 +134,39 @@ export class RequestIdTable {
     };
   }
 
-  replaceAll({ first, entries, times, digests }: StoredRequestIds): void {
-    this.#digests = new RequestDigests(digests);
-    this.#times = times && new RequestTimes(times);
-    this.#outcomes.clear();
-    this.#segments = [];
-    this.#first = first;
-    this.#next = first;
-    for (const { requestId, outcome } of entries) this.remember(requestId, outcome);
+  /** Returns a new table with the same limits. This one stays as it is, even if the entries are damaged. */
+  restored({ first, entries, times, digests }: StoredRequestIds): RequestIdTable {
+    const table = new RequestIdTable(this.#sizeOfResult, this.#limits);
+    table.#digests = new RequestDigests(digests);
+    table.#times = times && new RequestTimes(times);
+    table.#first = table.#firstWithResult = table.#next = first;
+    for (const { requestId, outcome } of entries()) table.remember(requestId, outcome);
+    return table;
+  }
+
+  #sizeOf({ result, refusal }: Outcome): number {
+    return refusal === undefined ? (this.#sizeOfResult?.(result) ?? 0) : 0;
+  }
+
+  #dropOldestResult(): void {
+    const position = Math.floor(this.#firstWithResult / SEGMENT_LENGTH) - Math.floor(this.#first / SEGMENT_LENGTH);
+    let segment = must(this.#segments[position], 'a segment for each result');
+    if (segment.generation !== this.#generation) {
+      segment = { start: segment.start, entries: [...segment.entries], generation: this.#generation };
+      this.#segments[position] = segment;
+    }
+    const offset = this.#firstWithResult - segment.start;
+    const { requestId, outcome } = must(segment.entries[offset], 'the oldest result');
+    const refusal = withoutResult(outcome);
+    segment.entries[offset] = { requestId, outcome: refusal };
+    this.#outcomes.set(requestId, refusal);
+    this.#resultBytes -= this.#sizeOf(outcome);
+    this.#firstWithResult += 1;
   }
 
   #forgetOldest(): void {
+    // The segment holds the entry until all its others are forgotten too.
+    if (this.#sizeOfResult !== undefined && this.#firstWithResult === this.#first) this.#dropOldestResult();
     const segment = must(this.#segments[0], 'a segment for what is kept');
     const oldest = must(segment.entries[this.#first - segment.start], 'the oldest entry');
     this.#outcomes.delete(oldest.requestId);
@@ -132,6 +177,11 @@ export class RequestIdTable {
     this.#first += 1;
     if (this.#first % SEGMENT_LENGTH === 0) this.#segments.shift();
   }
+}
+
+/** The fingerprint stays, so that another operation with the same id is still told apart from a retry. */
+function withoutResult({ fingerprint, index }: Outcome): Outcome {
+  return { fingerprint, index, refusal: 'alreadyProcessed' };
 }
 
 /** One line for each entry kept, in log order. */
@@ -167,6 +217,6 @@ function keptEntries(segment: Segment, { first, next }: CapturedRequestIds): rea
   return segment.entries.slice(Math.max(0, first - segment.start), next - segment.start);
 }
 
-function entryToLine({ requestId, outcome }: RequestIdEntry, toJson = outcomeToJson): string {
-  return canonicalJson({ requestId, outcome: toJson(outcome) });
+function entryToLine({ requestId, outcome }: RequestIdEntry, toText = outcomeToSnapshot): string {
+  return `{"outcome":${toText(outcome)},"requestId":${JSON.stringify(requestId)}}`;
 }

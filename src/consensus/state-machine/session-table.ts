@@ -8,7 +8,7 @@ import { assert, must } from '../../base/errors/assert.js';
 import { isIndexOrTerm } from '../raft/well-formed.js';
 import { canonicalJson } from './canonical-json.js';
 import type { Outcome } from './outcome.js';
-import { outcomeFromJson, outcomeToJson } from './outcome.js';
+import { outcomeFromJson, outcomeToSnapshot } from './outcome.js';
 import { KeptResults, type ReadonlyResults } from './kept-results.js';
 
 export const MAX_SESSIONS = 10_000;
@@ -185,13 +185,13 @@ const LINE_LENGTH = 1 << 26;
 const LINE_HEAD = '{"answers":[';
 
 /**
- * Usually one line of canonical JSON for each session. Answers that do not fit follow in further lines. Each answer is
- * yielded alone, since a line with the results of a burst takes long to encode. `toJson`: the form of the answers.
+ * Usually one line of JSON for each session. Answers that do not fit follow in further lines. Each answer is
+ * yielded alone, since a line with the results of a burst takes long to encode. `toText`: the form of the answers.
  */
 export function* sessionTexts(
   sessions: Iterable<Session>,
   lineEnd: string,
-  toJson = outcomeToJson,
+  toText = outcomeToSnapshot,
 ): Generator<string, void, void> {
   for (const { id, openedIndex, usedIndex, lowestUnanswered, answers } of sessions) {
     const tail = `],${canonicalJson({ id, openedIndex, usedIndex, lowestUnanswered }).slice(1)}${lineEnd}`;
@@ -202,7 +202,7 @@ export function* sessionTexts(
         yield tail + LINE_HEAD;
         length = 0;
       }
-      const text = canonicalJson([sequence, toJson(outcome)]);
+      const text = `[${sequence},${toText(outcome)}]`;
       yield length === 0 ? text : `,${text}`;
       length += text.length;
     }

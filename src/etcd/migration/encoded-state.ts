@@ -39,7 +39,7 @@ export function encodeState(state: ReplicatedState, isMetadata: boolean): Encode
     topics: Object.keys(topics).length,
     partitions: Object.keys(partitions).length,
     sessions: sessions.sessions.length,
-    requestIds: requestIds.entries.length,
+    requestIds: requestIds.count,
   };
   return { position: { index, term }, content, summary };
 }

@@ -25,6 +25,8 @@ export interface WorkloadMachine {
   compareQueries?(index: number): void;
   /** Equal states may have different snapshot bytes. */
   readonly hasUnstableSnapshots?: boolean;
+  /** Equal results may have their fields in different orders, which a snapshot keeps. */
+  readonly hasUnorderedResults?: boolean;
   /** Absent if the state machine has no controller. */
   readonly controlled?: ControlledMetadata;
 }

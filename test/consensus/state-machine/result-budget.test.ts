@@ -1,0 +1,128 @@
+/** The results that request ids keep: their budget, and the order of their fields. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { packPayloads } from '../../../src/consensus/raft/entries.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
+import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.js';
+import { sizeOfDefinedResult, sizeOfPlainResult } from '../../../src/consensus/state-machine/result-size.js';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
+import { simulate } from '../../../src/simulation/testing.js';
+import { BOOTSTRAP, opening, seal, sessionOf } from './replicated-tester.js';
+
+const test = suite('state machine: kept results');
+const MIB = 2 ** 20;
+
+/** A command is a number of MiB, which its result has, a few bytes less. Without a budget, it acts like 2.0.0. */
+function createTester({
+  hasBudget = true,
+  outcomes = 100_000,
+  resultOf = (mib: number): unknown => 'x'.repeat(mib * MIB - 64),
+} = {}) {
+  const { sizeOfResult, ...machine } = hostUserMachine({
+    apply: (entry) => resultOf(Number(Buffer.from(entry))),
+    snapshot: () => new Uint8Array(),
+    restore: () => undefined,
+  });
+  const state = createReplicatedState({ ...machine, ...(hasBudget && sizeOfResult && { sizeOfResult }) }, BOOTSTRAP, {
+    requestIds: { outcomes, digests: 10 },
+  });
+  const apply = (payload: Uint8Array) =>
+    state.applyRuns([{ firstIndex: state.appliedIndex + 1, term: 1, ...packPayloads([payload]) }])[0];
+  apply(opening(1));
+  const write = (requestId: string | undefined, mib: number) => {
+    const sequence = state.appliedIndex;
+    return apply(seal({ session: 1, sequence, lowestUnanswered: sequence, command: String(mib), requestId }));
+  };
+  const restore = (from: Pick<typeof state, 'capture'>): void => {
+    const captured = from.capture();
+    assert.ok(state.restore(joinBytes(captured.serialize()), captured.description));
+  };
+  return { state, apply, write, restore };
+}
+
+test('beyond 32 MiB the oldest ids lose their results, and still do not run again', () => {
+  const { write } = createTester();
+  const first = write('id-0', 4);
+  for (let id = 1; id < 8; id += 1) write(`id-${id}`, 4);
+  assert.is(write('id-0', 4)?.result, first?.result);
+  write('id-8', 5);
+  assert.equal(
+    [0, 1, 2].map((id) => write(`id-${id}`, 4)?.refusal),
+    ['alreadyProcessed', 'alreadyProcessed', undefined],
+  );
+  assert.is(write('id-0', 3)?.refusal, 'differentOperation');
+});
+
+test('a result above the whole budget reaches its caller, and pushes out no other', () => {
+  const { write } = createTester();
+  write('small', 1);
+  assert.type(write('large', 33)?.result, 'string');
+  assert.equal([write('large', 33)?.refusal, write('small', 1)?.refusal], ['alreadyProcessed', undefined]);
+});
+
+test('forgotten ids return their bytes to the budget, across segments', () => {
+  const { write } = createTester({ outcomes: 1_500 });
+  for (let id = 0; id < 4_000; id += 1) write(`id-${id}`, 1 / 64);
+  assert.equal([write('id-2500', 1 / 64)?.index, write('id-2500', 1 / 64)?.refusal], [2_502, undefined]);
+  write('large', 31);
+  assert.equal(
+    [3_935, 3_936].map((id) => write(`id-${id}`, 1 / 64)?.refusal),
+    ['alreadyProcessed', undefined],
+  );
+});
+
+test('a replay, an untrimmed snapshot and a trimmed one give the same state, and a capture keeps its results', () => {
+  const replayed = createTester();
+  const untrimmed = createTester({ hasBudget: false });
+  const writeBoth = (sizes: number[]) => {
+    for (const mib of sizes)
+      for (const { write, state } of [replayed, untrimmed]) write(`id-${state.appliedIndex}`, mib);
+  };
+  writeBoth([1, 2]);
+  const captured = replayed.state.capture();
+  const before = joinBytes(captured.serialize());
+  writeBoth([20, 33, 10, 1]);
+  assert.is(Buffer.compare(joinBytes(captured.serialize()), before), 0);
+  assert.is.not(untrimmed.state.digest(), replayed.state.digest());
+  for (const { state } of [untrimmed, replayed]) {
+    const restored = createTester();
+    restored.restore(state);
+    assert.is(restored.state.digest(), replayed.state.digest());
+  }
+});
+
+test("a size leaves out an error's message and fields, but no other message, and the metadata has none", () => {
+  const long = 'x'.repeat(1_000);
+  const failure = (text: string) => ({ name: 'Error', message: text, fields: text });
+  assert.is(sizeOfDefinedResult(failure(long)), sizeOfDefinedResult({ name: 'Error', message: '' }));
+  assert.is(sizeOfPlainResult([{ error: { message: long } }]), sizeOfPlainResult([{ error: { message: '' } }]));
+  for (const result of [{ name: 'ann', message: long }, [new Uint8Array(1_000)], { [long]: 1 }, 256n ** 1_000n])
+    assert.ok(sizeOfPlainResult(result) > 1_000);
+  assert.is(createMetadataMachine().sizeOfResult, undefined);
+});
+
+test('a result keeps the order of its fields in a snapshot, while the digest ignores that order', () => {
+  const result = { b: [{ z: 1, y: undefined }], a: { $: 1, '#': 2 } };
+  const tester = createTester({ resultOf: () => result });
+  const reordered = createTester({ resultOf: () => ({ a: result.a, b: result.b }) });
+  for (const { write } of [tester, reordered]) write('mine', 1);
+  assert.is(tester.state.digest(), reordered.state.digest());
+  const restored = createTester();
+  restored.restore(tester.state);
+  for (const [offset, requestId] of ['mine', generatedRequestId({ session: sessionOf(1), sequence: 1 })].entries()) {
+    const retry = restored.apply(seal({ session: 1, sequence: 2 + offset, command: '1', requestId }));
+    assert.is(JSON.stringify(retry?.result), JSON.stringify(result));
+  }
+});
+
+test('simulate() passes a state machine whose results have another order of fields after a restore', () => {
+  const stateMachine = () => {
+    let result: object = { b: 1, a: 2 };
+    return { apply: () => result, snapshot: () => new Uint8Array(), restore: () => void (result = { a: 2, b: 1 }) };
+  };
+  assert.is(simulate({ stateMachine, operations: () => Uint8Array.of(1), seeds: 3 }).failure?.message, undefined);
+});
+
+test.run();
