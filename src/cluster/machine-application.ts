@@ -68,7 +68,10 @@ export class MachineApplication implements Application {
       files &&
       ((version: number): Promise<unknown> => {
         const saved = backUpBeforeVersion(host, files.dataDir, version);
-        this.#onBackup?.(version, saved);
+        this.#onBackup?.(
+          version,
+          saved.catch(() => null),
+        );
         return saved;
       });
     await upgradeAtStart(store, createProposer(this.router), deadline, backUp);

@@ -12,6 +12,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviseOnSavedState } from '../../src/cluster/former-code.js';
 import { startObservedCluster } from '../../src/cluster/start-cluster.js';
+import { backUpBeforeVersion } from '../../src/cluster/upgrade-backup.js';
 import { upgradeAtStart } from '../../src/cluster/upgrade-definition.js';
 import { nextBackupName } from '../../src/consensus/storage/backup-names.js';
 import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
@@ -161,7 +162,7 @@ test('the upgrade is not proposed after an abort, even if the nodes still run', 
   await rejects(upgrading, { code: 'Aborted' }).finally(() => deadline.end());
 });
 
-test("without room for each node's next snapshot, the start warns and goes on", () =>
+test("without room for each node's next snapshot, the upgrade is refused, and the former code still starts", () =>
   withDataDir(async (dataDir) => {
     await withCluster('first', at(dataDir, 1, 3), (cluster) => cluster.client(ledger).add(1));
     const { size } = fs.statSync(
@@ -172,11 +173,28 @@ test("without room for each node's next snapshot, the start warns and goes on", 
     );
     const { statfsSync } = fs;
     Object.assign(fs, { statfsSync: () => ({ bsize: 1, blocks: 2 ** 30, bavail: RESERVED_BYTES + 2 * size }) });
-    const warnings = await warningsOf(() =>
-      withCluster('second', at(dataDir, 2, 3), async (cluster) => assert.is((await cluster.status()).version, 2)),
-    ).finally(() => Object.assign(fs, { statfsSync }));
-    assert.match(warnings.join(), /before version 2 could not be saved.*next snapshot of each node/);
+    await rejects(startTestCluster(at(dataDir, 2, 3)), {
+      code: 'StorageFailed',
+      message: /upgrade to version 2 was refused.*next snapshot of each node.*former code still starts/,
+    }).finally(() => Object.assign(fs, { statfsSync }));
     assert.equal(backupsIn(dataDir), []);
+    for (const version of [1, 2])
+      await withCluster('again', at(dataDir, version, 3), async (cluster) =>
+        assert.equal([(await cluster.status()).version, await cluster.client(ledger).amounts()], [version, [1]]),
+      );
+  }));
+
+test('nodes that differ do not prevent the upgrade that may repair them', () =>
+  withDataDir(async (dataDir) => {
+    const save = () => {
+      fs.writeFileSync(join(dataDir, backupsIn(dataDir)[0] ?? '', 'snapshot'), 'state');
+      return Promise.resolve({ node: 1, index: 1 });
+    };
+    const status = () => Promise.resolve({ reasons: [{ reason: 'divergedNodes' }] });
+    const host = { options: {}, nodes: new Map(), changes: { until: save }, status };
+    const warnings = await warningsOf(() => backUpBeforeVersion(host as never, dataDir, 2));
+    assert.match(warnings.join(), /Before the upgrade to version 2: The backup is doubtful/);
+    assert.equal(backupsIn(dataDir), ['before-version-2.snapshot.doubtful']);
   }));
 
 test('a backup may take longer than the time limit of the library, and of the command', () =>
