@@ -11,7 +11,12 @@ export interface QueryContext {
 export interface CommandContext extends QueryContext {
   /** The command's log index. It grows, but not always by one. */
   readonly index: number;
+  /** The next number from 0 to below 1 of this command's own sequence, which no library can shift. It is no secret. */
+  readonly random: () => number;
 }
+
+/** The `this` of `migrate`. Its `now` is the time of the upgrade. */
+export type MigrationContext = Omit<CommandContext, 'index'>;
 
 /**
  * An argument's type is `never`, so that a handler may declare any. TypeScript checks the default of a pattern, as in
@@ -39,7 +44,7 @@ export interface VersionOptions<State, Previous> {
   /** The definition of the version before this one. It runs the log entries from before the upgrade. */
   readonly previous?: StateMachineDefinition<Previous> | undefined;
   /** Gets a copy of the previous version's state, and returns this version's. It must be deterministic. */
-  readonly migrate?: ((state: Previous) => State) | undefined;
+  readonly migrate?: ((this: MigrationContext, state: Previous) => State) | undefined;
 }
 
 /** The part of https://standardschema.dev that checks a value. zod, valibot and ArkType implement it. */
@@ -79,8 +84,8 @@ export interface ResultOptions {
 
 export interface CheckOptions extends ArgumentOptions, ResultOptions {
   /**
-   * False: this version's commands and `migrate` get the real `Date` and random functions, such as for log lines. They
-   * must then neither store nor return those values.
+   * False: this version's commands, queries and `migrate` get the real clock and random functions, such as for log
+   * lines. Commands and `migrate` must then neither store nor return those values.
    */
   readonly checkDeterminism?: boolean | undefined;
 }
@@ -97,7 +102,7 @@ export type AnyDefinition = Required<DefinitionOptions<object, object, object>> 
   CheckOptions & {
     readonly version?: number | undefined;
     readonly previous?: AnyDefinition | undefined;
-    readonly migrate?: ((state: object) => unknown) | undefined;
+    readonly migrate?: ((this: MigrationContext, state: object) => unknown) | undefined;
   };
 
 export interface Replica<State> extends Required<StateMachine> {

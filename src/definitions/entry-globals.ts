@@ -1,6 +1,6 @@
 /**
- * Wraps `Date` and the random functions, so that a command or migration gets their values from its log entry. Queries
- * and all other code keep the real ones.
+ * Wraps the clocks and the random functions, so that a command, query or migration gets their values from its inputs.
+ * All other code keeps the real ones.
  */
 import { syncBuiltinESMExports } from 'node:module';
 import type { EntryInputs } from './entry-inputs.js';
@@ -11,12 +11,27 @@ const crypto = process.getBuiltinModule('node:crypto');
 /** The global that holds the `Slot`, since the actor and the user's module each load a copy of this file. */
 const SLOT = Symbol.for('conclave.runningEntry');
 /** Libraries fill pools with the other random functions, so whether a command calls one differs between replicas. */
-const REFUSED_FUNCTIONS = ['randomBytes', 'randomInt', 'randomUUID'];
+const REFUSED_FUNCTIONS = ['randomBytes', 'randomInt', 'randomUUID', 'randomUUIDv7'];
+/** The functions of `Temporal.Now`, and the method that derives each one's result from a `ZonedDateTime`. */
+const TEMPORAL_CLOCKS = {
+  instant: 'toInstant',
+  zonedDateTimeISO: null,
+  plainDateTimeISO: 'toPlainDateTime',
+  plainDateISO: 'toPlainDate',
+  plainTimeISO: 'toPlainTime',
+};
+const NS_PER_MS = 1_000_000n;
 
 type Callable = (...args: unknown[]) => unknown;
 
 interface Slot {
   running: EntryInputs | null;
+}
+
+/** The part of the global that is used here. Its early form in V8 has `timeZone` instead of `timeZoneId`. */
+interface Temporal {
+  readonly Now: { readonly zonedDateTimeISO: (zone: unknown) => { timeZoneId?: unknown; timeZone?: unknown } };
+  readonly ZonedDateTime: new (epochNs: bigint, zone: unknown) => Record<string, () => unknown>;
 }
 
 /** Has an effect only where the globals are wrapped. */
@@ -33,41 +48,117 @@ export function runWithInputs<Result>(inputs: EntryInputs | null, work: () => Re
 
 /**
  * Returns the function that puts the former globals back. A thread calls it before it loads the user's module, and
- * keeps the wrappers, since that module may hold references to them. A frozen property is not wrapped.
+ * keeps the wrappers, since that module may hold references to them.
  */
 export function wrapGlobals(): () => void {
-  const slot: Slot = { running: null };
-  const undoSteps: (() => void)[] = [];
-  const replace = (owner: object, name: PropertyKey, value: unknown): void => {
-    const former = Reflect.getOwnPropertyDescriptor(owner, name);
-    Reflect.set(owner, name, value);
-    undoSteps.push(() =>
-      former === undefined ? Reflect.deleteProperty(owner, name) : Reflect.defineProperty(owner, name, former),
-    );
-  };
-  const wrap = (owner: object, name: string, ask: (inputs: EntryInputs) => unknown): void => {
-    const apply = (target: Callable, self: unknown, args: unknown[]): unknown =>
-      (slot.running && ask(slot.running)) ?? Reflect.apply(target, self, args);
-    replace(owner, name, new Proxy(Reflect.get(owner, name) as Callable, { apply }));
-  };
-  replace(globalThis, SLOT, slot);
-  wrap(Date, 'now', (inputs) => inputs.now());
+  const wrappers = wrapFunctions();
   const wrappedDate = createDate(Date, () => null);
-  replace(Date.prototype, 'constructor', wrappedDate);
-  replace(globalThis, 'Date', wrappedDate);
-  wrap(Math, 'random', (inputs) => inputs.random());
-  for (const name of REFUSED_FUNCTIONS) wrap(crypto, name, (inputs) => inputs.beforeCrypto(name));
-  wrap(Object.getPrototypeOf(crypto.webcrypto) as object, 'randomUUID', (inputs) => inputs.beforeCrypto('randomUUID'));
+  wrappers.replace(Date.prototype, 'constructor', wrappedDate);
+  wrappers.replace(globalThis, 'Date', wrappedDate);
+  for (const owner of [crypto, Object.getPrototypeOf(crypto.webcrypto) as object])
+    for (const name of REFUSED_FUNCTIONS) wrappers.wrap(owner, name, (inputs) => inputs.beforeCrypto(name));
   syncBuiltinESMExports();
   return () => {
-    for (const undo of undoSteps.reverse()) undo();
+    wrappers.undo();
     syncBuiltinESMExports();
   };
 }
 
-/** The time of the running entry. Null outside a command or migration, and for one that has the real clock. */
+/**
+ * The part of `wrapGlobals` that may stay in the thread of a test. Fake timers swap the class `Date` for the one that
+ * they have found at their own load, and Jest's test files share one `crypto`.
+ */
+export function wrapFunctions(): Wrappers {
+  const wrappers = new Wrappers();
+  wrappers.wrap(Math, 'random', (inputs) => inputs.random());
+  wrappers.wrap(Date, 'now', (inputs) => inputs.now('Date'));
+  if ('Intl' in globalThis) wrapIntl(wrappers);
+  if ('Temporal' in globalThis) wrapTemporal(wrappers, Reflect.get(globalThis, 'Temporal') as Temporal);
+  return wrappers;
+}
+
+function wrapIntl(wrappers: Wrappers): void {
+  const { prototype } = Intl.DateTimeFormat;
+  const withEntryTime: Ask = (inputs, [date], callReal) =>
+    date === undefined ? callReal(inputs.now('Intl.DateTimeFormat') ?? undefined) : null;
+  wrappers.wrap(prototype, 'formatToParts', withEntryTime);
+  // `format` is a getter, which returns one bound function for each formatter.
+  const getFormat = Reflect.getOwnPropertyDescriptor(prototype, 'format')?.get as (() => Callable) | undefined;
+  if (getFormat === undefined) return;
+  const formats = new WeakMap<Callable, Callable>();
+  function get(this: unknown): Callable {
+    const format = Reflect.apply(getFormat as () => Callable, this, []);
+    const wrapped = formats.get(format) ?? wrappers.create(format, withEntryTime);
+    formats.set(format, wrapped);
+    return wrapped;
+  }
+  wrappers.define(prototype, 'format', { get });
+}
+
+function wrapTemporal(wrappers: Wrappers, { Now, ZonedDateTime }: Temporal): void {
+  const { zonedDateTimeISO } = Now;
+  for (const [name, convert] of Object.entries(TEMPORAL_CLOCKS))
+    wrappers.wrap(Now, name, (inputs, [zone]) => {
+      const now = inputs.now('Temporal.Now');
+      if (now === null) return null;
+      // Only the time zone of this value is used.
+      const real = zonedDateTimeISO(name === 'instant' ? 'UTC' : zone);
+      const zoned = new ZonedDateTime(BigInt(now) * NS_PER_MS, real.timeZoneId ?? real.timeZone);
+      return convert === null ? zoned : zoned[convert]?.();
+    });
+}
+
+/** Returns the result of a wrapped function, or nothing for its real result. */
+type Ask = (inputs: EntryInputs, args: unknown[], callReal: Callable) => unknown;
+
+/** Replaces properties, and remembers the former ones. A frozen or missing function is not wrapped. */
+class Wrappers {
+  /** Shared with earlier wrappers, to which a library may hold references. */
+  readonly #slot = findSlot() ?? { running: null };
+  readonly #undoSteps: (() => void)[] = [];
+
+  constructor() {
+    this.replace(globalThis, SLOT, this.#slot);
+  }
+
+  create(real: Callable, ask: Ask): Callable {
+    const slot = this.#slot;
+    const apply = (target: Callable, self: unknown, args: unknown[]): unknown =>
+      (slot.running && ask(slot.running, args, (...others) => Reflect.apply(target, self, others))) ??
+      Reflect.apply(target, self, args);
+    return new Proxy(real, { apply });
+  }
+
+  wrap(owner: object, name: string, ask: Ask): void {
+    const real: unknown = Reflect.get(owner, name);
+    if (typeof real === 'function') this.replace(owner, name, this.create(real as Callable, ask));
+  }
+
+  replace(owner: object, name: PropertyKey, value: unknown): void {
+    this.#remember(owner, name);
+    Reflect.set(owner, name, value);
+  }
+
+  define(owner: object, name: string, descriptor: PropertyDescriptor): void {
+    this.#remember(owner, name);
+    Reflect.defineProperty(owner, name, descriptor);
+  }
+
+  undo(): void {
+    for (const step of this.#undoSteps.reverse()) step();
+  }
+
+  #remember(owner: object, name: PropertyKey): void {
+    const former = Reflect.getOwnPropertyDescriptor(owner, name);
+    this.#undoSteps.push(() =>
+      former === undefined ? Reflect.deleteProperty(owner, name) : Reflect.defineProperty(owner, name, former),
+    );
+  }
+}
+
+/** The time of the running command, query or migration. Null outside those, and for one that has the real clock. */
 export function readEntryClock(): number | null {
-  return findSlot()?.running?.now() ?? null;
+  return findSlot()?.running?.now('Date') ?? null;
 }
 
 /** A `Date` whose present time is that of the running entry, or else that of `otherClock`, or else the real one. */

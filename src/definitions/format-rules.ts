@@ -4,9 +4,9 @@
  */
 
 /** The format in force decides how commands behave. */
-export type FormatVersion = 1 | 2 | 3;
+export type FormatVersion = 1 | 2 | 3 | 4;
 
-export const NEWEST_FORMAT = 3;
+export const NEWEST_FORMAT = 4;
 
 export interface FormatRules {
   /** The draft of a `Map` or `Set` is a real one. Otherwise it is a proxy, whose iterators end at a `break`. */
@@ -39,6 +39,14 @@ export interface FormatRules {
   readonly refusesLostWrites: boolean;
   /** The hash of a command covers its writes. Otherwise it covers only its result. */
   readonly hashesWrites: boolean;
+  /** That hash covers the order in which a command has inserted and removed the elements of an array. */
+  readonly hashesSpliceOrder: boolean;
+  /** How often a command can read the clock before that advances. */
+  readonly stillClockReads: number;
+  /** `Intl` and `Temporal` read the entry's clock, and `randomUUIDv7()` is refused. Otherwise they are real. */
+  readonly hasOneClock: boolean;
+  /** A snapshot has the types that `state()` declares for its top-level fields. */
+  readonly recordsTypes: boolean;
 }
 
 const FORMAT_1: FormatRules = {
@@ -58,6 +66,10 @@ const FORMAT_1: FormatRules = {
   hasDeterministicInputs: false,
   refusesLostWrites: false,
   hashesWrites: false,
+  hashesSpliceOrder: false,
+  stillClockReads: 1_000,
+  hasOneClock: false,
+  recordsTypes: false,
 };
 
 const FORMAT_2: FormatRules = {
@@ -83,4 +95,17 @@ const FORMAT_3: FormatRules = {
   hashesWrites: true,
 };
 
-export const FORMAT_RULES: Readonly<Record<FormatVersion, FormatRules>> = { 1: FORMAT_1, 2: FORMAT_2, 3: FORMAT_3 };
+const FORMAT_4: FormatRules = {
+  ...FORMAT_3,
+  hashesSpliceOrder: true,
+  stillClockReads: 1_000_000,
+  hasOneClock: true,
+  recordsTypes: true,
+};
+
+export const FORMAT_RULES: Readonly<Record<FormatVersion, FormatRules>> = {
+  1: FORMAT_1,
+  2: FORMAT_2,
+  3: FORMAT_3,
+  4: FORMAT_4,
+};

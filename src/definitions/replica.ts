@@ -6,12 +6,13 @@ import {
   type DefinedMachine,
   type MigrationHash,
 } from '../consensus/state-machine/state-machine.js';
-import { findDroppedField, type DeclaredFields } from './versions/added-fields.js';
-import type { AnyDefinition, CommandContext, Replica } from './definition.js';
+import { findDroppedField } from './versions/added-fields.js';
+import { refuseUnstableFields } from './versions/unstable-fields.js';
+import type { AnyDefinition, Replica } from './definition.js';
 import { Engine, type Handler } from './drafts/engine.js';
 import { toFailure } from './drafts/failure.js';
 import { runWithInputs } from './entry-globals.js';
-import { inputsFor } from './entry-inputs.js';
+import { inputsFor, queryInputs, withRandom, type EntryInputs, type Seed } from './entry-inputs.js';
 import { FORMAT_RULES, NEWEST_FORMAT, type FormatRules } from './format-rules.js';
 import {
   BuiltInCommand,
@@ -37,7 +38,7 @@ import {
   initialState,
   missingVersion,
   planUpgrade,
-  refuseRenamedField,
+  refuseChangedField,
   requireVersion,
   versionOf,
   type DeclaredState,
@@ -57,12 +58,13 @@ const KEPT_FRAMES = 4_096;
 export class DefinedReplica implements Replica<object> {
   readonly [DEFINED]: DefinedMachine;
   readonly #definition: AnyDefinition;
+  readonly #queryInputs: (now: number) => EntryInputs;
   /** The stack frames of the latest failed commands, by log index. They are not replicated. */
   readonly #frames = new Map<number, string>();
   #inForce = FIRST_IN_FORCE;
   /** Null while the log is empty, if the definition lacks version 1. */
   #engine: Engine | null = null;
-  #declared: DeclaredFields = null;
+  #declaration: Omit<DeclaredState, 'state'> = { declared: null, types: null };
   /** Whether this replica has neither applied an entry nor restored a state. */
   #isNew = true;
   #lastWriteIndex = 0;
@@ -75,7 +77,8 @@ export class DefinedReplica implements Replica<object> {
   /** By their causes. */
   readonly #trialWarnings = new Map<string, string>();
 
-  constructor(definition: AnyDefinition) {
+  constructor(definition: AnyDefinition, inputsOfQuery = queryInputs) {
+    this.#queryInputs = inputsOfQuery;
     this.#definition = definition;
     // A wrong state() must fail the start, and not the upgrade.
     const own = initialState(definition, this.#warnings.about('state()'));
@@ -91,6 +94,7 @@ export class DefinedReplica implements Replica<object> {
       writeHashAt: (index) => this.#writeHashes.get(index) ?? null,
       version: () => this.#inForce.version,
       lacksVersion: () => findVersion(definition, this.#inForce.version) === undefined,
+      hasOlderFormat: () => this.#inForce.format < NEWEST_FORMAT,
       allowsRequestTimes: () => this.#inForce.format >= FIRST_FORMAT_WITH_TIMES,
       lastWriteIndex: () => this.#lastWriteIndex,
       lastMigration: () => this.#lastMigration,
@@ -125,7 +129,9 @@ export class DefinedReplica implements Replica<object> {
     if (handler !== undefined) {
       this.#onCall?.(String(name));
       const warn = this.#warnings.about(`the query ${String(name)}()`);
-      return this.#requireEngine().query({ handler, context: { now }, args, decodeArgs: () => argsIn(request), warn });
+      const query = { handler, context: { now }, args, decodeArgs: () => argsIn(request), warn };
+      const inputs = running?.checkDeterminism === false ? null : this.#queryInputs(now);
+      return runWithInputs(inputs, () => this.#requireEngine().query(query));
     }
     if (running !== this.#definition)
       throw Object.assign(new Error(notInVersion(this.#describe(), 'query', String(name))), { reason: 'notInVersion' });
@@ -137,18 +143,19 @@ export class DefinedReplica implements Replica<object> {
   }
 
   restore(snapshot: Uint8Array): void {
-    const { inForce, declared, state } = decodeSnapshot(snapshot);
+    const { inForce, declared, types, state } = decodeSnapshot(snapshot);
     if (inForce.version > versionOf(this.#definition)) throw missingVersion(this.#definition, inForce.version);
     // Such a snapshot is older than every command, so this replica has run none.
     if (state === null) return;
+    const stored = { declared, types, state };
     // Only at a start: a running process must follow the snapshots of the others.
-    if (this.#isNew) refuseRenamedField(this.#definition, inForce.version, declared);
+    if (this.#isNew) refuseChangedField(this.#definition, inForce.version, stored);
     // A state without its definition can still be migrated.
     const running = findVersion(this.#definition, inForce.version);
-    this.#replaceState(running === undefined ? { declared, state } : adopt(running, { declared, state }));
+    this.#replaceState(running === undefined ? stored : adopt(running, stored));
     this.#inForce = inForce;
     this.#isNew = false;
-    const dropped = findDroppedField(state, declared, this.#declared);
+    const dropped = findDroppedField(state, declared, this.#declaration.declared);
     if (dropped === null) return;
     this.#warnings.warn(
       'a dropped field',
@@ -167,13 +174,19 @@ export class DefinedReplica implements Replica<object> {
 
   /** Without a moment of the engine, the result is valid only until the next command. */
   #captureAt(moment = new Moment()): CapturedState {
-    const snapshot = { inForce: this.#inForce, declared: this.#declared, state: this.#engine?.state ?? null };
+    const snapshot = { inForce: this.#inForce, ...this.#declaration, state: this.#engine?.state ?? null };
     return { serialize: () => encodeSnapshot(snapshot, moment) };
   }
 
-  #replaceState({ declared, state }: DeclaredState): void {
+  #replaceState({ declared, types, state }: DeclaredState): void {
     this.#engine = new Engine(state);
-    this.#declared = declared;
+    this.#declaration = { declared, types };
+  }
+
+  /** Call it before the state is used. Until then, a snapshot or the first entry may replace that of version 1. */
+  #checkInitialState(): void {
+    const first = this.#isNew ? findVersion(this.#definition, FIRST_IN_FORCE.version) : undefined;
+    if (first !== undefined) refuseUnstableFields(first);
   }
 
   #requireEngine(): Engine {
@@ -205,6 +218,7 @@ export class DefinedReplica implements Replica<object> {
     if (format > this.#inForce.format) this.#inForce = { ...this.#inForce, format };
     if (name === BuiltInCommand.upgrade && FORMAT_RULES[format].hasUpgrades)
       return this.#upgrade(args[0] as Upgrade, { now, index });
+    this.#checkInitialState();
     this.#isNew = false;
     this.#lastWriteIndex = index;
     const { version, commands: recorded } = this.#inForce;
@@ -216,11 +230,12 @@ export class DefinedReplica implements Replica<object> {
     const handler = findHandler(running.commands, name);
     if (handler !== undefined) {
       this.#onCall?.(String(name));
-      const context: CommandContext = { now, index };
+      const seed = { now, index };
+      const context = withRandom({ now, index }, seed);
       const warn = this.#warnings.about(`the command ${String(name)}()`, index);
       const rules = this.#rules;
       const command = { handler, context, args, decodeArgs: () => argsIn(entry), warn };
-      return runWithInputs(inputsFor(running, rules, context, warn), () =>
+      return runWithInputs(inputsFor(running, { code: 'command', rules, seed, warn }), () =>
         this.#requireEngine().command(command, rules),
       );
     }
@@ -235,7 +250,10 @@ export class DefinedReplica implements Replica<object> {
     this.#trialWarnings.clear();
     // In a log of its own, the first command puts the newest format in force.
     const inForce = isShared ? this.#inForce : ({ ...this.#inForce, format: NEWEST_FORMAT } as const);
-    if (this.#isNew && !isShared && definition.version !== undefined) return encodeFirstEntry(definition);
+    if (this.#isNew && !isShared) {
+      refuseUnstableFields(definition);
+      if (definition.version !== undefined) return encodeFirstEntry(definition);
+    }
     const upgrade = planUpgrade(definition, inForce);
     if (upgrade === null) return null;
     // The entry puts the newest format in force, and carries the time of its trials.
@@ -245,15 +263,18 @@ export class DefinedReplica implements Replica<object> {
   }
 
   /** Returns the version in force afterwards. An upgrade that another one has overtaken has no effect. */
-  #upgrade(upgrade: Upgrade, context: CommandContext): Outcome {
+  #upgrade(upgrade: Upgrade, context: Seed): Outcome {
     this.#onUpgrade?.();
     const { from, to, commands } = upgrade;
     const { format, version, commands: recorded } = this.#inForce;
     if (from === null) {
       if (this.#lastWriteIndex > 0) throw new Error('An entry starts a new log, but earlier entries have commands');
-      this.#replaceState(initialState(requireVersion(this.#definition, to)));
+      const first = requireVersion(this.#definition, to);
+      refuseUnstableFields(first);
+      this.#replaceState(initialState(first));
       this.#inForce = { format, version: to, commands };
     } else if (from === version) {
+      this.#checkInitialState();
       if (to > version) this.#migrate(upgrade, context);
       this.#inForce = { format, version: to, commands: to > version ? commands : (recorded ?? commands) };
       this.#lastWriteIndex = context.index;
@@ -263,15 +284,11 @@ export class DefinedReplica implements Replica<object> {
   }
 
   #migrationOptions(rules: FormatRules, now: number): MigrationOptions {
-    const copyState = (): DeclaredState => ({ declared: this.#declared, state: this.state() });
-    const warn = this.#warnings.about('migrate()');
-    // The trials do not know the log index, so the version takes its place in the seed.
-    const inputsOf: MigrationOptions['inputsOf'] = (step) =>
-      inputsFor(step, rules, { now, index: -versionOf(step) }, warn);
-    return { definition: this.#definition, copyState, warn, inputsOf };
+    const copyState = (): DeclaredState => ({ ...this.#declaration, state: this.state() });
+    return { definition: this.#definition, copyState, warn: this.#warnings.about('migrate()'), rules, now };
   }
 
-  #migrate(upgrade: Upgrade, { now, index }: CommandContext): void {
+  #migrate(upgrade: Upgrade, { now, index }: Seed): void {
     const { hash, ...migrated } = migrate(upgrade, this.#migrationOptions(this.#rules, now));
     this.#replaceState(migrated);
     this.#lastMigration = hash === null ? null : { index, hash };

@@ -24,6 +24,7 @@ export type {
   CheckOptions,
   CommandContext,
   DefinitionOptions,
+  MigrationContext,
   QueryContext,
   Replica as StateMachineReplica,
   SchemaIssue,

@@ -102,11 +102,12 @@ async function checkFields({ file, version }: SnapshotInspection, definition: St
     throw invalid(`${file} is no snapshot of a definition that this release can read.`, details);
   // A static import would load the serializer of definitions with the public API.
   const { decodeSnapshot } = await import('../definitions/snapshots/snapshot.js');
-  const { refuseRenamedField } = await import('../definitions/versions/versions.js');
+  const { refuseChangedField } = await import('../definitions/versions/versions.js');
   const snapshot = openSnapshotFile(createNodeDisk(), file);
   try {
     const { offset, length } = findMachinePart(snapshot);
-    refuseRenamedField(definition, version, decodeSnapshot(snapshot.read(offset, length)).declared);
+    const { state, ...stored } = decodeSnapshot(snapshot.read(offset, length));
+    if (state !== null) refuseChangedField(definition, version, { ...stored, state });
   } catch (error) {
     throw invalid(`Cannot restore ${file}: ${messageOf(error)}`, details);
   } finally {

@@ -8,7 +8,7 @@ import { ClusterError, invalid } from '../base/errors/errors.js';
 import { warn } from '../base/errors/warn.js';
 import { refuseUnknown } from '../base/input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
-import { wrapGlobals } from '../definitions/entry-globals.js';
+import { wrapFunctions, wrapGlobals } from '../definitions/entry-globals.js';
 import { isDefinition } from '../definitions/calls/methods.js';
 import type { SimulationFailure } from './checks/violation.js';
 import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
@@ -108,6 +108,9 @@ const HINTS: Readonly<Record<string, string>> = {
     'This check compares the bytes of snapshot(). If equal states can have different bytes, as with v8.serialize() or ' +
     'SQLite, pass compareSnapshots: false, and queries that read the whole state.',
 };
+
+// A library that is loaded after this module may keep a reference, as in `const { random } = Math`.
+wrapFunctions();
 
 export function simulate<State, Commands, Queries>(
   options: SimulateDefinitionOptions<State, Commands, Queries>,

@@ -17,7 +17,7 @@ function stateOf(length: number) {
 }
 
 function snapshotOf(state: object, commands: string[] = []): Uint8Array {
-  const snapshot = { inForce: { format: 2, version: 1, commands }, declared: null, state } as const;
+  const snapshot = { inForce: { format: 2, version: 1, commands }, declared: null, types: null, state } as const;
   return Buffer.concat([...encodeSnapshot(snapshot, new Moment())]);
 }
 

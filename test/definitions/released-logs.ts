@@ -8,7 +8,7 @@ import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.js';
 import { encodeCall, encodeValue, type FormatVersion } from '../../src/definitions/format.js';
 import { change, initial, type MoreSteps } from './random-commands.js';
 
-/** For each format, the digest of each log as that format's first release applies it: f8f6ac33, e3119a39 and 2.0.0. */
+/** For each format, the digest of each log as the first build with that format applies it. */
 export const RECORDED = new URL('../../../test/definitions/released-logs.json', import.meta.url);
 const ENTRIES_A_LOG = 40;
 

@@ -65,11 +65,31 @@ test('commands get the clock and the random numbers of their entry, and the test
   assert.ok(globals().every((each, position) => each === before[position]));
 });
 
-test('a reference to Math.random() that was taken earlier is found, and named as a limit of simulate()', () => {
+test('references to Math.random() and Date.now() that were taken after the import pass, in commands and queries', () => {
   const { random } = Math;
-  const stateMachine = defineStateMachine({ name: 'dice', state: () => ({}), commands: { roll: () => random() } });
+  const { now } = Date;
+  const roll = () => [random(), now(), Date.now()];
+  const stateMachine = defineStateMachine({
+    name: 'dice',
+    state: () => ({}),
+    commands: { roll },
+    queries: { peek: roll },
+  });
+  const { failure } = simulate({
+    ...short,
+    stateMachine,
+    operations: (_, calls) => calls.roll(),
+    queries: (_, calls) => calls.peek(),
+  });
+  assert.is(failure?.message, undefined);
+  assert.is.not(random(), random());
+});
+
+test('a random source that simulate() cannot replace is found, with advice on kept references', () => {
+  const roll = () => String(crypto.getRandomValues(new Uint32Array(1)));
+  const stateMachine = defineStateMachine({ name: 'dice', state: () => ({}), commands: { roll } });
   const { failure } = simulate({ ...short, stateMachine, operations: (_, calls) => calls.roll() });
-  assert.match(failure?.message ?? '', 'simulate() cannot make a reference deterministic that was taken earlier');
+  assert.match(failure?.message ?? '', 'import conclave/testing before that module');
   assert.match(failure?.message ?? '', /roll\(\) returns \S+ on one replica, and returns \S+ on another/);
 });
 

@@ -76,14 +76,14 @@ test("on a node, commands get their entry's clock and random numbers, also throu
   const warnings = await warningsOf(() =>
     withCluster('impure', { stateMachine }, async (cluster) => {
       const client = cluster.client(impure, { now: 5_000 });
-      const before = Date.now();
       assert.equal(await client.pure(), [true, true, true, 0]);
       assert.equal([await client.now(), await client.date(), await client.values()], [5_000, 5_000, 2]);
       assert.is(await client.text(), String(new Date(5_000)));
       assert.is.not(await client.random(), await client.random());
       for (const name of ['uuid', 'bytes', 'integer'] as const)
         await rejects(client[name](), { message: /would give each replica another value/, stack: /impure-machine/ });
-      assert.ok((await client.clock()) >= before, 'a query has the real clock');
+      const inQuery = await client.clock();
+      assert.ok(inQuery >= 5_000 && inQuery < 65_000, "a query's clock begins at the caller's time");
       await equalState(cluster);
     }),
   );
@@ -93,6 +93,7 @@ test("on a node, commands get their entry's clock and random numbers, also throu
     const client = cluster.client(impure, { now: 5_000 });
     const before = Date.now();
     assert.ok((await client.now()) >= before);
+    assert.ok((await client.clock()) >= before);
     assert.equal([await client.uuid(), await client.pure()], [36, [true, true, true, 0]]);
   });
 });

@@ -211,8 +211,8 @@ test('format 1 stays in force until an upgrade, which needs no new version', () 
   replica.apply(encodeCall('pay', [5], 0, 1), AT);
   assert.is(decodeSnapshot(replica.snapshot()).inForce.format, 1);
   const same = restoredFrom(replica.snapshot(), v1);
-  assert.is(headerOf(upgrade(same)), 'conclave/3');
-  assert.equal([headerOf(same.snapshot()), definedOf(same).version(), query(same, 'euros')], ['conclave/3', 1, 5]);
+  assert.is(headerOf(upgrade(same)), 'conclave/4');
+  assert.equal([headerOf(same.snapshot()), definedOf(same).version(), query(same, 'euros')], ['conclave/4', 1, 5]);
 });
 
 test('wrong options of versions are refused with the reason', () => {

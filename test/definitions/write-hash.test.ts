@@ -29,7 +29,7 @@ type Run = (state: State) => unknown;
 
 const lastHashOf = (replica: Replica<object>) => (Reflect.get(replica, DEFINED) as DefinedMachine).writeHashAt(7);
 
-function hashOf(run: Run, format: 2 | 3 = 3): number | null {
+function hashOf(run: Run, format: 2 | 3 | 4 = 4): number | null {
   const commands = { run: (state: State) => void run(state) };
   const replica = defineStateMachine({ name: 'writes', state: createState, commands })();
   replica.apply(encodeCall('run', [], 0, format), { index: 7, term: 1 });
@@ -120,11 +120,48 @@ test('neither the order of writes counts, nor a write to a part that has left th
   );
 });
 
+const SWAPPED_SPLICES: Run[] = [
+  ({ queue }) => (queue.unshift({ id: 9, done: false }), queue.splice(1, 1)),
+  ({ queue }) => (queue.splice(1, 1), queue.unshift({ id: 9, done: false })),
+];
+
+test('the order of two splices counts from format 4 on', () => {
+  const hashesIn = (format: 3 | 4) => new Set(SWAPPED_SPLICES.map((run) => hashOf(run, format))).size;
+  assert.equal([hashesIn(3), hashesIn(4)], [1, 2]);
+});
+
+test('all sequences of three changes that leave different arrays have different hashes', () => {
+  const steps: ((list: unknown[]) => unknown)[] = [
+    (list) => list.unshift('x'),
+    (list) => list.push('x'),
+    (list) => list.shift(),
+    (list) => list.pop(),
+    (list) => list.reverse(),
+    (list) => list.push(list.shift()),
+    (list) => (list.length = Math.min(list.length, 2)),
+    (list) => (list[0] = 'y'),
+    (list) => list.splice(1, 1),
+    (list) => list.splice(2, 1),
+    (list) => list.splice(1, 0, 'x'),
+    (list) => list.splice(1, 1, undefined),
+    (list) => list.splice(1, 2, 'y'),
+    (list) => list.splice(2, 0, ...list.splice(0, 1)),
+  ];
+  const lists = new Map<number | null, string>();
+  for (const sequence of steps.flatMap((one) => steps.flatMap((two) => steps.map((three) => [one, two, three])))) {
+    const run: Run = ({ queue }) => sequence.forEach((step) => step(queue));
+    const state = createState();
+    run(state);
+    const hash = hashOf(run);
+    assert.is(lists.get(hash) ?? show(state.queue), show(state.queue), sequence.join('; '));
+    lists.set(hash, show(state.queue));
+  }
+});
+
 test('the hashes keep their values, and format 2 has none', () => {
-  assert.is(
-    Object.values(CHANGES).reduce((sum, run) => sum + (hashOf(run) ?? NaN), 0),
-    -10_483_264_784,
-  );
+  const sumOf = (runs: Run[], format: 3 | 4) => runs.reduce((sum, run) => sum + (hashOf(run, format) ?? NaN), 0);
+  assert.is(sumOf(Object.values(CHANGES), 3), -10_483_264_784);
+  assert.is(sumOf([...Object.values(CHANGES), ...SWAPPED_SPLICES], 4), -2_948_422_955);
   assert.is(
     hashOf((state) => (state.count = 2), 2),
     null,

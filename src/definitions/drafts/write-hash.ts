@@ -1,6 +1,7 @@
 /**
  * The hash of what a command has changed. It is a sum over the changes, each hashed with its place, so it depends
- * neither on their order nor on what the command has only read. It is stored, so it must never change.
+ * neither on the order of independent changes nor on what the command has only read. It is stored, so it must
+ * never change.
  */
 import { hashResult, mix } from '../../consensus/state-machine/result-hash.js';
 import { findDifference } from '../values/difference.js';
@@ -27,8 +28,13 @@ export function noteRemovedKey(container: Container, key: unknown, stored: unkno
     addChange(container, Seed.removal, hashKey(container, key));
 }
 
-export function noteSplice(container: ArrayContainer, start: number, removed: number, added: number): void {
-  if (removed !== added) addChange(container, mix(Seed.splice, start), mix(removed, added));
+/** The indexes of a splice depend on the splices before it. Writes count by their final indexes, at the commit. */
+export function noteSplice(container: ArrayContainer, start: number, removed: number, added: readonly unknown[]): void {
+  const { hashesSpliceOrder } = container.transaction.rules;
+  // The writes that follow fill gaps, so a written `undefined` would not count as a change.
+  if (removed === added.length && !(hashesSpliceOrder && added.includes(undefined))) return;
+  const place = mix(Seed.splice, start);
+  addChange(container, hashesSpliceOrder ? mix(place, container.changeHash) : place, mix(removed, added.length));
 }
 
 /** Call it once the writes are checked, and before they are stored. 0 if nothing has changed. */

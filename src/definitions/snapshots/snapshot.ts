@@ -1,19 +1,19 @@
 /**
  * The snapshot of a definition: the line `conclave/<format> snapshot`, and then `[in force, declared fields, state]` as
- * the lines of `chunks.ts`. One from the time of format 1 may instead be a record with `[declared fields, state]`.
+ * the lines of `chunks.ts`. From format 4 on, the declared types follow. One from the time of format 1 may instead be
+ * a record with `[declared fields, state]`.
  */
-import type { DeclaredFields } from '../versions/added-fields.js';
 import { decodeLines, encodeLines, linesIn } from './chunks.js';
 import { findDifference } from '../values/difference.js';
+import { FORMAT_RULES } from '../format-rules.js';
 import { decodeRecord, decodeValue } from '../format.js';
 import type { Moment } from './history.js';
 import { rootPath } from '../values/values.js';
-import { FIRST_IN_FORCE, type InForce } from '../versions/versions.js';
+import { FIRST_IN_FORCE, type DeclaredState, type InForce } from '../versions/versions.js';
 import { findLineDifference } from './line-difference.js';
 
-export interface Snapshot {
+export interface Snapshot extends Omit<DeclaredState, 'state'> {
   readonly inForce: InForce;
-  readonly declared: DeclaredFields;
   /** Null if the log has no command yet, and the definition lacks version 1. */
   readonly state: object | null;
 }
@@ -21,23 +21,27 @@ export interface Snapshot {
 const PREFIX = Buffer.from('conclave/');
 const RECORD_HEADER = Buffer.from('conclave/1 0\n');
 /** A release that lacks the format in force refuses the snapshot for this line. */
-const CHUNKED_HEADERS = { 2: Buffer.from('conclave/2 snapshot\n'), 3: Buffer.from('conclave/3 snapshot\n') };
+const CHUNKED_HEADERS = {
+  2: Buffer.from('conclave/2 snapshot\n'),
+  3: Buffer.from('conclave/3 snapshot\n'),
+  4: Buffer.from('conclave/4 snapshot\n'),
+};
 
 /** Makes each slice on demand. All of them show the state at `moment`. */
 export function* encodeSnapshot(snapshot: Snapshot, moment: Moment): Generator<Uint8Array, void, void> {
-  const { inForce, declared, state } = snapshot;
+  const { inForce, declared, types, state } = snapshot;
   const { format, version, commands } = inForce;
   yield CHUNKED_HEADERS[format === 1 ? 2 : format];
-  for (const line of encodeLines([{ format, version, commands }, declared, state], moment))
-    yield Buffer.from(`${line}\n`);
+  const parts = [{ format, version, commands }, declared, state, ...(FORMAT_RULES[format].recordsTypes ? [types] : [])];
+  for (const line of encodeLines(parts, moment)) yield Buffer.from(`${line}\n`);
 }
 
 export function decodeSnapshot(bytes: Uint8Array): Snapshot {
   const lines = afterChunkedHeader(bytes);
-  const [inForce, declared, state] =
+  const [inForce, declared, state, types = null] =
     lines === null ? [FIRST_IN_FORCE, ...decodeRecord(bytes).values] : decodeLines(lines);
   if (state === undefined) throw new Error('The snapshot has no state.');
-  return { inForce, declared, state } as Snapshot;
+  return { inForce, declared, types, state } as Snapshot;
 }
 
 /** Decodes only the first line. Undefined if no definition has written the bytes. */

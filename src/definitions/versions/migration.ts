@@ -9,7 +9,10 @@ import { findDroppedField } from './added-fields.js';
 import type { AnyDefinition } from '../definition.js';
 import { findDifference } from '../values/difference.js';
 import { runWithInputs } from '../entry-globals.js';
-import type { EntryInputs } from '../entry-inputs.js';
+import { inputsFor, withRandom } from '../entry-inputs.js';
+import type { FormatRules } from '../format-rules.js';
+import { checkForEmptiedFields } from './emptied-fields.js';
+import { refuseUnstableFields } from './unstable-fields.js';
 import { hashValue } from '../values/hash-value.js';
 import { hasItems } from '../values/items.js';
 import { copyToStore, warnOfLostFields } from '../values/lost-fields.js';
@@ -43,8 +46,9 @@ export interface MigrationOptions {
   /** Returns a new copy of the present state at each call. */
   readonly copyState: () => DeclaredState;
   readonly warn: Warn;
-  /** The clock and the random numbers of a version's `migrate`. They are the same in the trials and in the log. */
-  readonly inputsOf: (step: AnyDefinition) => EntryInputs | null;
+  /** The rules and the time of the upgrade's entry. They are the same in the trials and in the log. */
+  readonly rules: FormatRules;
+  readonly now: number;
 }
 
 /** Throws if a migration does, or if the upgrade would do harm. A logged upgrade is never refused for the latter. */
@@ -140,7 +144,7 @@ function migrateTo(
   definition: AnyDefinition,
   before: MigratedState,
   run: Run,
-  { warn, inputsOf }: MigrationOptions,
+  { warn, rules, now }: MigrationOptions,
 ): MigratedState {
   const isTrial = run !== 'logged';
   const { migrate: convert } = definition;
@@ -150,30 +154,20 @@ function migrateTo(
     if (dropped === null) return { ...adopted, hash: before.hash };
     throw new TypeError(`Its state() lacks the stored field state.${dropped}. Add migrate, to convert or drop it`);
   }
-  const oldFields = Object.keys(before.state);
-  const migrated = runWithInputs(inputsOf(definition), () => convert(before.state));
+  const { state: initial, ...declaration } = initialState(definition);
+  // A logged upgrade must replay, although state() can gain fields later.
+  const refuseEmptiedField = isTrial ? checkForEmptiedFields(before, initial) : null;
+  // The trials do not know the log index, so the version takes its place.
+  const seed = { now, index: -versionOf(definition) };
+  const inputs = inputsFor(definition, { code: 'migrate', rules, seed, warn });
+  const migrated = runWithInputs(inputs, () => convert.call(withRandom({ now }, seed), before.state));
   if (!isPlainObject(migrated)) throw new TypeError('It must return the new state, as a plain object');
-  const { declared, state: initial } = initialState(definition);
-  // Only a trial may refuse this, since state() can gain fields after the upgrade is logged.
-  const lost = oldFields.find((name) => isTrial && Object.hasOwn(initial, name) && !Object.hasOwn(migrated, name));
-  if (lost !== undefined)
-    throw new TypeError(`Its result lacks state.${lost}, which both versions have. Return that field too`);
-  if (isTrial) refuseMisspeltField(migrated, initial, oldFields);
+  refuseEmptiedField?.(migrated);
+  refuseUnstableFields(definition, (name) => !Object.hasOwn(migrated, name));
   const merged = { ...initial, ...migrated };
   if (run === 'first trial') warnOfLostFields(migrated, STATE, warn);
   const state = (run === 'first trial' ? copyToStore(merged, STATE, warn) : copyValue(merged, STATE)) as typeof merged;
-  if (isTrial) return { declared, state, hash: null };
+  if (isTrial) return { ...declaration, state, hash: null };
   const returned = Object.keys(migrated).map((name) => [name, hashValue(state[name])]);
-  return { declared, state, hash: hashResult([before.hash, Object.fromEntries(returned)]) };
-}
-
-/** A field was renamed to one that `state()` lacks, while one of its fields would start empty. */
-function refuseMisspeltField(migrated: object, initial: object, oldFields: readonly string[]): void {
-  const unknown = Object.keys(migrated).find((name) => !Object.hasOwn(initial, name) && !oldFields.includes(name));
-  const missing = Object.keys(initial).find((name) => !Object.hasOwn(migrated, name));
-  const hasDropped = oldFields.some((name) => !Object.hasOwn(migrated, name));
-  if (!hasDropped || unknown === undefined || missing === undefined) return;
-  throw new TypeError(
-    `Its result has state.${unknown}, which state() lacks, but not state.${missing}, which would start empty. Correct the name, or declare that field in state()`,
-  );
+  return { ...declaration, state, hash: hashResult([before.hash, Object.fromEntries(returned)]) };
 }

@@ -1,6 +1,8 @@
 /** The versions of a definition: which one runs an entry, and how an upgrade leads from one to another. */
 import { UnsupportedVersion, type Warn } from '../../consensus/state-machine/state-machine.js';
 import { declaredFields, withAddedFields, type DeclaredFields } from './added-fields.js';
+import { declaredTypes, findChangedType, type DeclaredTypes } from './declared-types.js';
+import { refuseUnstableFields } from './unstable-fields.js';
 import type { AnyDefinition } from '../definition.js';
 import { NEWEST_FORMAT, type FormatVersion } from '../format-rules.js';
 import { copyToStore } from '../values/lost-fields.js';
@@ -27,6 +29,8 @@ export interface Upgrade {
 /** A state as plain values, with the fields that its definition declares. */
 export interface DeclaredState {
   readonly declared: DeclaredFields;
+  /** Null if it comes from a snapshot whose format lacks them. */
+  readonly types: DeclaredTypes | null;
   readonly state: object;
 }
 
@@ -64,24 +68,34 @@ export function initialState(definition: AnyDefinition, warn?: Warn): DeclaredSt
   const initial: unknown = definition.state();
   if (isPrimitive(initial) || kindOf(initial, STATE) !== 'Object')
     throw new TypeError('state() must return a plain object, as in: state: () => ({ items: new Map() })');
-  const state = warn === undefined ? copyValue(initial, STATE) : copyToStore(initial, STATE, warn);
-  return { declared: declaredFields(initial), state: state as object };
+  const state = (warn === undefined ? copyValue(initial, STATE) : copyToStore(initial, STATE, warn)) as object;
+  return { declared: declaredFields(initial), types: declaredTypes(state), state };
 }
 
 /** Gives a stored state the top-level fields that its definition has gained. */
 export function adopt(definition: AnyDefinition, stored: DeclaredState): DeclaredState {
-  const { declared, state } = initialState(definition);
-  return { declared, state: withAddedFields(stored.state, stored.declared, state) as object };
+  const initial = initialState(definition);
+  const state = withAddedFields(stored.state, stored.declared, initial.state) as object;
+  refuseUnstableFields(definition, (name) => Object.hasOwn(state, name) && !Object.hasOwn(stored.state, name));
+  return { ...initial, state };
 }
 
 /**
- * Throws if the snapshot and its version each declare a top-level field that the other lacks. One of these alone is an
- * added or a dropped field, which a rollback needs.
+ * Throws if a top-level field has another type than in the snapshot, or if the snapshot and its version each declare
+ * one that the other lacks. One of these alone is an added or a dropped field, which a rollback needs.
  */
-export function refuseRenamedField(definition: AnyDefinition, version: number, stored: DeclaredFields): void {
+export function refuseChangedField(definition: AnyDefinition, version: number, snapshot: DeclaredState): void {
   const running = findVersion(definition, version);
+  const { declared: stored } = snapshot;
   if (running === undefined || stored === null) return;
-  const present = Object.keys(initialState(running).state);
+  const { state } = initialState(running);
+  const changed = findChangedType(snapshot, declaredTypes(state));
+  if (changed !== null)
+    throw new Error(
+      `The snapshot has state.${changed.name} with the type ${changed.from}, but state() of version ${version} of "${definition.name}" declares ${changed.to}. ` +
+        'Keep the former code as previous, and convert the field in the migrate() of a new version.',
+    );
+  const present = Object.keys(state);
   const dropped = [...stored.keys()].find((name) => !present.includes(name));
   const added = present.find((name) => !stored.has(name));
   if (dropped === undefined || added === undefined) return;

@@ -18,8 +18,8 @@ export interface ExplainedFailure {
 }
 
 const DIVERGENCE_HINT =
-  'Check that state() and the commands use no variables of the module, and that only commands read the time or random numbers, from Date and Math.random(). ' +
-  'Unlike a cluster, simulate() cannot make a reference deterministic that was taken earlier, as in const { now } = Date. Call Date.now() and Math.random() in the command itself.';
+  'Check that state() and the commands use no variables of the module, and that only commands read the time or random numbers, from Date and this.random(). ' +
+  'If a module keeps a reference, as in const { random } = Math, import conclave/testing before that module. A kept reference to the class Date stays real in simulate(), unlike in a cluster.';
 /** The messages of these checks end with the states that they have seen. */
 const USER_CHECK = /^(invariant|postcondition): /;
 

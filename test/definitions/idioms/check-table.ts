@@ -1,5 +1,5 @@
 /**
- * Runs the table of idioms in `rows.js` with small and large values, in both formats, as an ES module and as CommonJS,
+ * Runs the table of idioms in `rows.js` with small and large values, in each format, as an ES module and as CommonJS,
  * and in development and production.
  */
 import { createHash } from 'node:crypto';
@@ -28,6 +28,10 @@ const LIBRARIES = [
   ['cbor2', 'cbor2', '2.4.1', 'latest'],
   ['zod', 'zod', '4.6.7', 'latest'],
   ['decimal.js', 'decimal.js', '10.6.0', 'latest'],
+  ['cron-parser', 'cron-parser', '5.12.2', 'latest'],
+  ['luxon', 'luxon', '3.7.2', 'latest'],
+  ['nanoid', 'nanoid', '5.1.6', '5'],
+  ['uuid', 'uuid', '14.0.3', 'latest'],
   ['xstate', 'xstate', '5.33.4', 'latest'],
 ] as const;
 

@@ -7,6 +7,8 @@
  * - `error`: the command fails with this message, and changes nothing;
  * - `warning`: the command gets this one warning;
  * - `like`: the command acts as this function does on a plain state.
+ *
+ * A row with `fromFormat` is left out in the earlier formats.
  */
 
 const ARE_NOT_STORED =
@@ -481,8 +483,60 @@ const LIBRARIES = {
   },
 };
 
+/** Each cache is cold, and `like` is what a replica with a warm one computes. */
+const CLOCK_AND_CHANCE = {
+  'cron-parser behind a cache, and this.random()': {
+    fromFormat: 3,
+    run(state, { cronParser, lodash }) {
+      const parse = lodash.memoize((text) => cronParser.CronExpressionParser.parse(text, { tz: 'UTC' }));
+      return [parse('0 9 * * *').next().toISOString(), this.random()];
+    },
+    expects: () => ({
+      like() {
+        return ['2030-01-01T09:00:00.000Z', this.random()];
+      },
+    }),
+  },
+  'luxon: a cached calendar, and the present time': {
+    fromFormat: 4,
+    run(state, { luxon: { DateTime }, lodash }) {
+      const calendar = lodash.once(() => lodash.times(1_096, (day) => DateTime.utc(2030, 1, 1 + (day % 28))));
+      return [calendar()[30].toISODate(), DateTime.now().toMillis() - this.now];
+    },
+    expects: () => ({ like: () => ['2030-01-03', 0] }),
+  },
+  'lodash: shuffle(), sample(), random() and now()': {
+    fromFormat: 3,
+    run(state, { lodash }) {
+      state.list = lodash.shuffle(state.list);
+      return [lodash.sample(state.list), lodash.random(1e9), lodash.now()];
+    },
+  },
+  'nanoid: from this.random(), and the non-secure one': {
+    fromFormat: 3,
+    run(state, { nanoid: { customRandom, urlAlphabet }, insecureNanoid }) {
+      const bytes = (length) => Uint8Array.from({ length }, () => this.random() * 256);
+      state.user.ids = [customRandom(urlAlphabet, 21, bytes)(), insecureNanoid.nanoid()];
+    },
+  },
+  'nanoid: a secure id that is not stored': { run: (state, { nanoid }) => nanoid.nanoid().length },
+  'uuid: v4()': {
+    fromFormat: 3,
+    run: ({ user }, { uuid }) => (user.id = uuid.v4()),
+    expects: () => ({ error: /^crypto\.randomUUID\(\) would give each replica another value/ }),
+  },
+  'uuid: v4() and v7() from this.random(), and v5()': {
+    fromFormat: 3,
+    run({ user }, { uuid }) {
+      const bytes = () => Uint8Array.from({ length: 16 }, () => this.random() * 256);
+      user.ids = [uuid.v4({ random: bytes() }), uuid.v7({ random: bytes() }), uuid.v5(user.name, uuid.v5.URL)];
+    },
+  },
+};
+
 export const ROWS = {
   ...LANGUAGE,
   ...Object.fromEntries(['immer', 'immer-pinned', 'immer-10'].flatMap(forEachRelease)),
   ...LIBRARIES,
+  ...CLOCK_AND_CHANCE,
 };

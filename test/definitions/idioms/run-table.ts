@@ -8,17 +8,19 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import util from 'node:util';
 import { runInThisContext } from 'node:vm';
 import { DEFINED, type DefinedMachine } from '../../../src/consensus/state-machine/state-machine.js';
-import { decodeValue, encodeCall, type Outcome } from '../../../src/definitions/format.js';
-import { wrapGlobals } from '../../../src/definitions/entry-globals.js';
+import { decodeValue, encodeCall, type FormatVersion, type Outcome } from '../../../src/definitions/format.js';
+import { runWithInputs, wrapGlobals } from '../../../src/definitions/entry-globals.js';
+import { inputsFor, withRandom } from '../../../src/definitions/entry-inputs.js';
+import { FORMAT_RULES } from '../../../src/definitions/format-rules.js';
 import type * as Conclave from '../../../src/definitions/state-machine.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { show } from '../random-commands.js';
 
 type Module = Record<string, unknown>;
-type Run = (state: object, libraries: Module, names: string[]) => unknown;
+type Run = (this: Conclave.CommandContext, state: object, libraries: Module, names: string[]) => unknown;
 
 interface Conditions {
-  readonly format: 1 | 2 | 3;
+  readonly format: FormatVersion;
   readonly size: number;
   readonly node: number;
   readonly isSloppy: boolean;
@@ -38,6 +40,7 @@ interface Row {
   readonly run: Run;
   readonly expects?: (conditions: Conditions) => Expectation;
   readonly immer?: Conditions['immer'];
+  readonly fromFormat?: FormatVersion;
 }
 
 export interface TableReport {
@@ -46,6 +49,7 @@ export interface TableReport {
 }
 
 const [folder = '', system = '', sizes = '', build = fileURLToPath(repositoryRoot)] = process.argv.slice(2);
+const ENTRY = { now: Date.UTC(2030, 0, 1), index: 7 };
 const isSloppy = system === 'commonjs';
 const node = Number.parseInt(process.versions.node, 10);
 const { ROWS, initialState } = (await import(new URL('test/definitions/idioms/rows.js', repositoryRoot).href)) as {
@@ -91,6 +95,11 @@ const libraries = {
   zod: await load('zod'),
   Decimal: await loadDefault('decimal.js'),
   xstate: await load('xstate'),
+  cronParser: await load('cron-parser'),
+  luxon: await load('luxon'),
+  nanoid: await load('nanoid'),
+  insecureNanoid: await load('nanoid/non-secure'),
+  uuid: await load('uuid'),
 };
 
 /** The result or the error's message, and the state afterwards. */
@@ -106,10 +115,19 @@ function compile(run: Run): Run {
   return runInThisContext(/^\w+\(/.test(source) ? `(function ${source})` : source) as Run;
 }
 
-function plainEffect(run: Run, used: Module, size: number): Effect {
+/** It has the clock and the random numbers of the entry too. */
+function plainEffect(run: Run, used: Module, { format, size }: Conditions): Effect {
   const state = initialState(size);
   try {
-    const result = run(state, { ...used, copy: structuredClone }, ['ann', 'bob']);
+    const inputs = inputsFor({} as never, {
+      code: 'command',
+      rules: FORMAT_RULES[format],
+      seed: ENTRY,
+      warn: () => undefined,
+    });
+    const result = runWithInputs(inputs, () =>
+      run.call(withRandom({ ...ENTRY }, ENTRY), state, { ...used, copy: structuredClone }, ['ann', 'bob']),
+    );
     return { result, error: null, state };
   } catch (error) {
     // A row that fails by mistake would test nothing.
@@ -119,11 +137,18 @@ function plainEffect(run: Run, used: Module, size: number): Effect {
 }
 
 function replicatedEffect(run: Run, used: Module, { format, size }: Conditions, warnings: string[]): Effect {
-  const commands = { run: (state: object, names: string[]) => run(state, used, names) };
+  const commands = {
+    run(this: Conclave.CommandContext, state: object, names: string[]) {
+      return run.call(this, state, used, names);
+    },
+  };
   const replica = defineStateMachine({ name: 'idioms', state: () => initialState(size), commands })();
   const definition = Reflect.get(replica, DEFINED) as DefinedMachine | undefined;
   definition?.warnWith((_, message) => warnings.push(message));
-  const outcome = replica.apply(encodeCall('run', [['ann', 'bob']], 0, format), { index: 7, term: 1 }) as Outcome;
+  const outcome = replica.apply(encodeCall('run', [['ann', 'bob']], ENTRY.now, format), {
+    index: ENTRY.index,
+    term: 1,
+  }) as Outcome;
   if (typeof outcome === 'string') return { result: decodeValue(outcome), error: null, state: replica.state() };
   return { result: undefined, error: outcome.message, state: replica.state() };
 }
@@ -134,7 +159,7 @@ function findProblem(row: Row, conditions: Conditions): string | null {
   const { error, warning, like = run } = row.expects?.(conditions) ?? {};
   const { size } = conditions;
   const expected =
-    error === undefined ? plainEffect(like, used, size) : { result: undefined, error, state: initialState(size) };
+    error === undefined ? plainEffect(like, used, conditions) : { result: undefined, error, state: initialState(size) };
   const warnings: string[] = [];
   const actual = replicatedEffect(run, used, conditions, warnings);
   const isMatch = expected.error instanceof RegExp && expected.error.test(String(actual.error));
@@ -160,8 +185,9 @@ const isMinified = isSloppy && process.env['NODE_ENV'] === 'production';
 const problems: string[] = [];
 let cells = 0;
 for (const size of sizes.split(',').map(Number))
-  for (const format of [1, 2, 3] as const)
+  for (const format of [1, 2, 3, 4] as const)
     for (const [name, row] of Object.entries(ROWS)) {
+      if (format < (row.fromFormat ?? 1)) continue;
       cells += 1;
       let problem: string | null;
       try {
