@@ -61,7 +61,7 @@ export async function connectStateMachine(options: ConnectStateMachineOptions): 
   const resolved = resolveMachineOptions(options);
   const host = await startEtcdHost(resolved, createMachineRouter);
   const proposer = createProposer(host.router);
-  // An entry of format 3 would end the processes of release 1.4.0, so only `upgrade()` puts that format in force.
+  // An entry of a newer format would end the processes of earlier releases, so only `upgrade()` puts one in force.
   const clients = new MachineClients(proposer, 2);
   const replica: ConnectedStateMachine = {
     ...createEtcdHandle(host),

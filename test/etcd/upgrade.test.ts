@@ -3,6 +3,7 @@
  * @long It starts etcd.
  */
 import { rejects } from 'node:assert/strict';
+import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../src/index.js';
@@ -16,6 +17,7 @@ import { eventually } from '../support/deadline.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
 import { ask, withService } from '../support/service/service.js';
 import { runInProcess } from '../support/cli/in-process.js';
+import { withUp } from '../support/cli/up.js';
 import { warningsOf } from '../support/warnings.js';
 
 const test = suite('upgrades of a definition on etcd');
@@ -65,7 +67,33 @@ onCluster('a prefix gets entries of format 2, which release 1.4.0 reads, until u
   };
   assert.equal([...(await formats())].sort(), ['conclave/1', 'conclave/2']);
   await replica.upgrade();
-  assert.ok((await formats()).has('conclave/3'));
+  assert.ok((await formats()).has('conclave/4'));
+});
+
+onCluster('up and status name the step for a prefix with an older format, until it is upgraded', async (etcd) => {
+  const { endpoint } = await etcd.leader();
+  for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/shown/${key}`, value);
+  const module = fileURLToPath(new URL('../support/machines/bank-machine.js', import.meta.url));
+  const up = (prefix: string) => [
+    '--state-machine',
+    module,
+    '--engine',
+    'etcd',
+    '--endpoints',
+    endpoint,
+    '--prefix',
+    prefix,
+  ];
+  await withUp(up('/shown'), async (service) => {
+    const step = `still has the format of an earlier release. Once every process runs this release, run: conclave upgrade --url ${service.url}`;
+    const status = async () => (await runInProcess(['status', '--url', service.url])).stdout;
+    assert.match(await status(), step);
+    await service.waitForOutput('the step', (_, stderr) => stderr.includes(step));
+    await runInProcess(['upgrade', '--url', service.url]);
+    assert.not.match(await status(), 'earlier release');
+  });
+  await using fresh = await connect(etcd, '/newest', 'v1');
+  assert.is((await fresh.status()).hasOlderFormat, undefined);
 });
 
 onCluster('a request id gets its time only after upgrade(), since release 1.4.0 would misread it', async (etcd) => {

@@ -18,6 +18,18 @@ export function engineFacts(status: EtcdStatus): (readonly [name: string, value:
   ];
 }
 
+/** Null if the prefix has the newest format. `url`: of the service. `stateMachine`: absent for the metadata. */
+export function describeOlderFormat(status: EtcdStatus, url: string, stateMachine?: string): string | null {
+  if (status.hasOlderFormat !== true) return null;
+  const { endpoints, prefix, version } = status;
+  const start = `The prefix ${prefix} still has the format of an earlier release. Once every process runs this release,`;
+  if (stateMachine === undefined)
+    return `${start} run: conclave upgrade --endpoints ${endpoints.join(',')} --prefix ${prefix}`;
+  return version === undefined
+    ? `${start} call upgrade() of connectStateMachine().`
+    : `${start} run: conclave upgrade --url ${url}`;
+}
+
 /** For example "process 1b2c3d4e (here), term 3". */
 function leaderText({ controller, writer, head }: Pick<EtcdStatus, 'controller' | 'writer' | 'head'>): string {
   return controller === null ? 'none' : `${processText(controller, writer)}, term ${head.term}`;

@@ -17,7 +17,7 @@ import {
 import { printableJson } from '../../base/text/printable.js';
 import { counted } from '../../base/text/words.js';
 import { countsOf, elapsedMs } from './check.js';
-import { engineFacts } from '../output/engine-text.js';
+import { describeOlderFormat, engineFacts } from '../output/engine-text.js';
 import { remark, usageError } from '../errors.js';
 import { withAdvice } from '../etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
@@ -150,6 +150,8 @@ async function printState(
   const [brokers, topics] = await Promise.all([store.listBrokers(wait), store.listTopics(wait)]);
   progress.stop();
   noteNewPrefix(stderr, status);
+  const olderFormat = describeOlderFormat(status, url);
+  if (olderFormat !== null) remark(stderr, olderFormat);
   if (options.output === 'json') {
     stdout.write(`${printableJson({ url, status, brokers, topics })}\n`);
     return;

@@ -253,6 +253,8 @@ export interface StateStoreControl {
   version(): number | null;
   /** See `DefinedMachine.lacksVersion`. */
   lacksVersion(): boolean;
+  /** Whether the log has a format or rules that an upgrade would replace. */
+  hasOlderFormat(): boolean;
   /** See `DefinedMachine.prepareUpgrade`. Other state machines need no entry. */
   prepareUpgrade(isShared: boolean): PreparedUpgrade;
   metrics(): MetadataStoreMetrics;
