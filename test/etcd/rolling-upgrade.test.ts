@@ -4,6 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -93,6 +94,8 @@ onCluster('loses nothing, and refuses no call', (etcd) =>
     const write = async (caller: number): Promise<void> => {
       const anyService = (turn: number): Service => must(services[turn % services.length], 'a service');
       for (let count = 0; !end.signal.aborted; count += 1) {
+        // The services of 2.0.0 keep every result, so their number must not grow with the speed of the machine.
+        await delay(100);
         const note = `${caller}/${count}`;
         const first = await call(anyService(count), 'add', note);
         const retry = count % 5 === 0 ? await call(anyService(count + 1), 'add', note) : first;

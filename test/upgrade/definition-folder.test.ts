@@ -5,6 +5,7 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { defineStateMachine } from '../../src/definitions/state-machine.js';
 import { restoreSnapshot, type Cluster } from '../../src/index.js';
 import { equalState, startTestCluster, withCluster } from '../support/clusters.js';
 import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
@@ -17,6 +18,7 @@ const test = suite('a data folder of a definition');
 /** Version 1.1.0, the first with `result-hashes`. */
 const WITH_HASHES = 'dbfd8459';
 const FORMAT_3 = '5c3ecf09';
+const FORMAT_4 = 'a1529bbd';
 
 /** Resolves with the warnings. */
 function open(commit: string, parameters: string, body: (cluster: Cluster) => Promise<unknown>): Promise<string[]> {
@@ -27,7 +29,7 @@ function open(commit: string, parameters: string, body: (cluster: Cluster) => Pr
   });
 }
 
-for (const commit of ['e3119a39', '8f973b3e', WITH_HASHES, 'b917b637', FORMAT_3]) {
+for (const commit of ['e3119a39', '8f973b3e', WITH_HASHES, 'b917b637', FORMAT_3, FORMAT_4]) {
   test(`that of ${commit} opens with its state and its request ids`, async () => {
     const warnings = await open(commit, 'version=2', async (cluster) => {
       assert.equal(await cluster.client(ledger).amounts(), [1, 2]);
@@ -39,13 +41,27 @@ for (const commit of ['e3119a39', '8f973b3e', WITH_HASHES, 'b917b637', FORMAT_3]
   });
 }
 
-for (const commit of [WITH_HASHES, FORMAT_3]) {
+for (const commit of [WITH_HASHES, FORMAT_3, FORMAT_4]) {
   test(`the hashes of ${commit} still expose a changed command, and a changed migration`, async () => {
     const replay = (change: string) => open(commit, `version=2&${change}`, (cluster) => cluster.waitForHealthy());
     await rejects(replay('refused=2'), /"add" at log index \d+ has another result/);
     await rejects(replay('skewed'), /"migrate"/);
   });
 }
+
+test('a snapshot of format 4 has the declared types', () => {
+  const files = readFixture(`definition-${FORMAT_4}`) as KeptFile[];
+  return withDataDir((dataDir) => {
+    restoreFiles(files, dataDir);
+    const file = `${dataDir}/${files.find(({ path }) => path.includes('snapshot-'))?.path ?? ''}`;
+    const state = () => ({ ...ledger.state(), amounts: new Set<number>() });
+    const stateMachine = defineStateMachine({ name: 'ledger', state, commands: {} });
+    return rejects(
+      restoreSnapshot(file, `${dataDir}/new`, { stateMachine }),
+      /state\.amounts with the type Array.* Set/,
+    );
+  });
+});
 
 test('a folder in which 1.4.0 has marked a former state opens, and a restore refuses that state', () =>
   withDataDir(async (folder) => {

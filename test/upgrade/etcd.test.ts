@@ -5,6 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { describeOlderFormat } from '../../src/cli/output/engine-text.js';
 import { must } from '../../src/base/errors/assert.js';
 import { resolveAccess } from '../../src/etcd/connect-options.js';
 import { get, put, unconditional } from '../../src/etcd/log/kv.js';
@@ -84,6 +85,9 @@ withEtcd('an existing log keeps its rules until it is upgraded, which can happen
     const next = { ...BROKER, incarnationId: 'next' };
     for (const store of stores) assert.is(await codeOf(store.registerBroker(next)), 'BrokerExists');
     assert.is(await rulesAt(place), 0);
+    const status = await must(stores[0], 'a store').status();
+    assert.match(describeOlderFormat(status, 'URL') ?? '', /run: conclave upgrade --endpoints http\S+ --prefix \//);
+    assert.match(describeOlderFormat(status, 'URL', 'a machine with bytes') ?? '', 'call upgrade()');
 
     const report = await upgradeRules(place);
     assert.equal([report.from, report.to, report.changes.length], [0, NEWEST_RULES, NEWEST_RULES]);
@@ -91,6 +95,7 @@ withEtcd('an existing log keeps its rules until it is upgraded, which can happen
 
     const [, second] = stores;
     assert.is((await must(second, 'a store').registerBroker(next)).status, 'alive');
+    assert.is((await must(second, 'a store').status()).hasOlderFormat, undefined);
     assert.is(new Set(await hashes(stores)).size, 1);
     await withStores(place, 1, async (late) => {
       assert.is(new Set(await hashes([...stores, must(late, 'a store')])).size, 1);
