@@ -4,7 +4,6 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -20,13 +19,14 @@ const test = suite('a rolling upgrade from 2.0.0');
 const onCluster = onEtcd(test, 'a rolling upgrade from 2.0.0', { size: 1 });
 const CALLERS = 8;
 const DEADLINE_MS = 600_000;
-/** Its clock, its random numbers and its splices have other rules in format 4. Each result has 50 kB. */
+/** Its clock and its splices have other rules in format 4. The first results have 50 kB, and then every tenth. */
 const DEFINITION = `{ name: 'notes', state: () => ({ notes: [], recent: [0, 0, 0] }), queries: { notes: ({ notes }) => notes },
   commands: { add({ notes, recent }, note) {
     for (let read = 0; read < 1_500; read += 1) Date.now();
     recent.unshift(Date.now() + Math.random());
     recent.splice(2, 1);
-    return { position: notes.push(note) - 1, page: note.padEnd(50_000, '.') };
+    const isLarge = notes.length < 1_000 || notes.length % 10 === 0;
+    return { position: notes.push(note) - 1, page: note.padEnd(isLarge ? 50_000 : 0, '.') };
   } } }`;
 
 interface Service extends RunningCommand {
@@ -94,8 +94,6 @@ onCluster('loses nothing, and refuses no call', (etcd) =>
     const write = async (caller: number): Promise<void> => {
       const anyService = (turn: number): Service => must(services[turn % services.length], 'a service');
       for (let count = 0; !end.signal.aborted; count += 1) {
-        // The services of 2.0.0 keep every result, so their number must not grow with the speed of the machine.
-        await delay(100);
         const note = `${caller}/${count}`;
         const first = await call(anyService(count), 'add', note);
         const retry = count % 5 === 0 ? await call(anyService(count + 1), 'add', note) : first;

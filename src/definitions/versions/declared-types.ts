@@ -1,7 +1,7 @@
 /** The types of the top-level fields of `state()`, by which a start notices a collection that needs a conversion. */
 import { hasItems } from '../values/items.js';
 import { kindOf, rootPath } from '../values/values.js';
-import type { DeclaredState } from './versions.js';
+import type { DeclaredFields } from './added-fields.js';
 
 /** Snapshots store these names. A field that begins as null or undefined has no type. */
 export type DeclaredTypes = Map<string, string>;
@@ -17,7 +17,7 @@ export function declaredTypes(initial: object): DeclaredTypes {
 
 /** The first field that still has the type that was declared for it, while `state()` now declares another one. */
 export function findChangedType(
-  { declared, types, state }: DeclaredState,
+  { declared, types, state }: { declared: DeclaredFields; types: DeclaredTypes | null; state: object },
   present: DeclaredTypes,
 ): { name: string; from: string; to: string } | null {
   for (const [name, from] of declaredTypes(state)) {
