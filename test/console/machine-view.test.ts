@@ -140,7 +140,7 @@ inBrowser('an empty optional field is left out, also before a filled one', () =>
   ),
 );
 
-inBrowser('a warning about the state is shown', () =>
+inBrowser('a diverged node is shown with the step', () =>
   withCluster(
     'warned',
     { nodes: 2, stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 },
