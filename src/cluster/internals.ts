@@ -5,7 +5,10 @@ import type { Chaos } from './faults/disturbed-calls.js';
 import type { TestFaults } from './faults/test-faults.js';
 
 export interface ClusterInternals extends Pick<Router, 'advice'> {
-  readonly testFaults: Pick<TestFaults, 'endChaos' | 'endAll' | 'forgetEnded' | 'report'>;
+  readonly testFaults: Pick<
+    TestFaults,
+    'endChaos' | 'endAll' | 'settleCalls' | 'beginTest' | 'takeUnusedFaults' | 'report'
+  >;
   readonly preferredLeaders: readonly number[];
   /** Makes `ids` the members again. A removed node returns like a wiped one: with its id, as a new member. */
   restoreMembers(ids: readonly number[]): Promise<void>;
@@ -20,6 +23,9 @@ export const clusterInternals = new WeakMap<RaftCluster, ClusterInternals>();
  */
 export const DESCRIBE_MACHINE = Symbol.for('conclave.describeMachine');
 
+/** The key of a method of a test's cluster, which throws if a service that starts now would reach no test. */
+export const CHECK_SERVICE_START = Symbol.for('conclave.checkServiceStart');
+
 /** The key of a cluster's method that returns its last chaos, for the same reasons. */
 export const LAST_CHAOS = Symbol.for('conclave.lastChaos');
 
@@ -27,6 +33,10 @@ export interface NumberedChaos extends Chaos {
   /** Counts the calls of `chaos()` on one cluster. */
   readonly id: number;
   readonly hasEnded: boolean;
+  /** The error that has ended it early, if any. */
+  readonly failure: { readonly error: unknown } | null;
+  /** Undoes the faults, without waiting for a healthy cluster. Never rejects. */
+  end(): Promise<void>;
 }
 
 export function lastChaosOf(cluster: RaftCluster): NumberedChaos | null {

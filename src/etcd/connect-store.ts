@@ -15,6 +15,7 @@ import type { EtcdStatus } from './etcd-status.js';
 import type { EngineHandle } from '../cluster/engine-handle.js';
 import { createEtcdHandle, type EtcdHandle } from './etcd-handle.js';
 import { refuseMalformed } from '../metadata/apply.js';
+import { logIdOf } from './etcd-access.js';
 import { createMetadataRouter, type MetadataRouter } from '../metadata/store/metadata-router.js';
 import { createRandom } from '../base/random/random.js';
 
@@ -47,8 +48,9 @@ export interface ConnectedStore extends MetadataStore, EngineHandle<EtcdStatus> 
  */
 export async function connectStore(options: ConnectOptions): Promise<ConnectedStore> {
   const random = createRandom(Math.floor(Math.random() * 2 ** 32));
-  const host = await startEtcdHost(resolveConnectOptions(options), (router) =>
-    createMetadataRouter({ ...router, random, refuseMalformed }),
+  const resolved = resolveConnectOptions(options);
+  const host = await startEtcdHost(resolved, (router) =>
+    createMetadataRouter({ ...router, logId: logIdOf(resolved.access), random, refuseMalformed }),
   );
   return new StoreInEtcd(host);
 }

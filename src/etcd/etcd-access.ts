@@ -98,3 +98,8 @@ async function readPem(path: string | null): Promise<string | undefined> {
     throw invalid(`Cannot read ${path}: ${causeOf(error)}.`);
   }
 }
+
+/** The same for each connection of this process to one log. */
+export function logIdOf({ endpoints, prefix }: EtcdAccess): string {
+  return `${endpoints.toSorted().join()}${prefix}`;
+}

@@ -1,102 +1,221 @@
-/** Decides which of a user's calls fail, and with which error. */
-import { randomUUID } from 'node:crypto';
+/** Gives the calls that a fault has hit their delay, their effect and their error. It stands in front of the router. */
 import { ADVICE } from '../../base/errors/advice.js';
-import { must } from '../../base/errors/assert.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../base/random/random.js';
-import type { DisturbableCall, ErrorInjector, InjectedError } from '../../consensus/client/injected-errors.js';
-import { ERRORS_OF, type CallKind } from './call-faults.js';
-import type { CallError, CallFault, DisturbedCalls } from './disturbed-calls.js';
+import { ClusterError, toClusterError, type ErrorValue } from '../../base/errors/errors.js';
+import { randomUuid } from '../../base/random/random-uuid.js';
+import { clearTimeout, performance, setImmediate, setTimeout } from '../../base/time/real-time.js';
+import type { CallInterceptor, InterceptedCall } from '../../consensus/client/call-interceptor.js';
+import { Caller } from '../../consensus/client/call-sites.js';
+import { AbortWatch, type CallLimits, type Interruption } from '../../consensus/client/call.js';
+import type { CallArguments } from '../../consensus/client/options.js';
+import type { Router } from '../../consensus/client/router.js';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
+import type { Writer } from '../../consensus/client/write.js';
+import { CallSelector, type Hit } from './call-selector.js';
+import { WriteQueue, type QueuedWrite } from './write-queue.js';
 
-interface ActiveFault {
-  readonly id: number;
-  readonly fault: CallFault;
-  /** Null: all calls. */
-  readonly names: ReadonlySet<string> | null;
-  readonly random: Random;
-  left: number;
-  hits: number;
+const UNLIMITED: CallLimits = { deadline: Number.POSITIVE_INFINITY, signal: undefined };
+const WATCH_ITEM = { name: 'watch', args: [], requestId: undefined };
+
+interface Pause {
+  /** Resolves with null once the time has passed. */
+  readonly ended: Promise<Interruption | null>;
+  readonly interrupt: (cause: Interruption | null) => void;
 }
 
-export class CallInjector implements ErrorInjector {
-  #faults: ActiveFault[] = [];
-  #lastId = 0;
+export class CallInjector implements CallInterceptor {
+  readonly selector = new CallSelector();
+  readonly #router: Router;
+  readonly #electionTimeoutMs: number;
+  readonly #aborts = new AbortWatch();
+  readonly #pauses = new Set<Pause>();
+  readonly #queues = new WeakMap<Writer, WriteQueue>();
+  /** The slow calls and late writes that have not ended, with the id of their fault. */
+  readonly #pending = new Map<Promise<unknown>, number>();
+  /** The late writes that wait for their time, with the function that sends each now. */
+  readonly #lateWrites = new Map<() => void, number>();
+  /** The last `Compacted` of each store. A watch that only resumes gets it again, as it really would. */
+  readonly #compactions = new WeakMap<object, { readonly lastIndex: number; readonly error: ErrorValue }>();
 
-  /** Includes those that have ended since `forgetEnded()`. */
-  list(): DisturbedCalls[] {
-    return this.#faults.map(handleOf);
+  constructor(router: Router, electionTimeoutMs: number) {
+    this.#router = router;
+    this.#electionTimeoutMs = electionTimeoutMs;
   }
 
-  /** `fault` has passed `checkCallFault`. */
-  add(fault: CallFault, seedOf: (id: number) => number): DisturbedCalls {
-    const { calls, rate, count = rate === undefined ? 1 : Number.POSITIVE_INFINITY } = fault;
-    const names = calls === undefined ? null : new Set([calls].flat());
-    const id = (this.#lastId += 1);
-    const active = { id, fault, names, random: createRandom(seedOf(id)), left: count, hits: 0 };
-    this.#faults.push(active);
-    return handleOf(active);
+  intercept(call: InterceptedCall): Promise<unknown> {
+    const { options, args, kind, writer } = call;
+    const isWrite = kind === 'write';
+    if (this.#router.findRefusal(options, !isWrite && options.local) !== null) return call.send(options);
+    const selectable = { name: nameOf(options), args, requestId: options.requestId };
+    const hit = this.selector.hit(selectable, kind, isWrite ? writer.nodeId === null : !options.local);
+    const queue = isWrite ? this.#queues.get(writer) : undefined;
+    queue?.releaseLate();
+    if (hit === null && queue?.isEmpty !== false) return call.send(options);
+    const site = options.isWrapped === true ? null : this.#router.options.callSites?.capture(options.calledAtMs);
+    const caller = new Caller(site, undefined, options.isWrapped);
+    if (hit === null) caller.settle(this.#sendAfter(0, call, options));
+    else caller.settle(this.#track(hit, this.#disturb(call, hit)));
+    return caller.promise;
   }
 
-  forgetEnded(): void {
-    this.#faults = this.#faults.filter(({ left }) => left > 0);
-  }
-
-  hitCall({ method, kind, needsLeader, requestId }: DisturbableCall): InjectedError | null {
-    const name = method.replace(/\(.*/s, '');
-    const hit = this.#hit(name, kind, needsLeader);
-    if (hit === null) return null;
-    const { code, active } = hit;
-    const injected = describeInjection(code, name);
-    if (code !== 'OutcomeUnknown')
-      return { error: { code, message: `${injected} The call has had no effect.`, details: { injected: true } } };
-    const id = requestId ?? randomUUID();
-    const message = `${injected} ${ADVICE.requestId}`;
-    const error = { code, message, details: { requestId: id, cause: 'Timeout', injected: true } };
-    return (active.fault.afterEffect ?? drawChance(active.random, 0.5)) ? { error, sendWithId: id } : { error };
-  }
-
-  hitWatch(lastIndex: number): ClusterError | null {
-    const hit = this.#hit('watch', 'watch', false);
-    if (hit === null) return null;
-    const message = `${describeInjection(hit.code, 'watch')} Watch again from details.resumeFrom.`;
-    return new ClusterError('SlowConsumer', message, { resumeFrom: lastIndex, injected: true });
-  }
-
-  /** The oldest fault that selects the call hits it. */
-  #hit(name: string, kind: CallKind, needsLeader: boolean): { code: CallError; active: ActiveFault } | null {
-    for (const active of this.#faults) {
-      const { fault, names, random } = active;
-      if (active.left === 0 || names?.has(name) === false) continue;
-      const codes = ERRORS_OF[kind].filter((code) => allows(fault, code) && (needsLeader || code !== 'NoLeader'));
-      if (codes.length === 0 || !drawChance(random, fault.rate ?? 1)) continue;
-      active.left -= 1;
-      active.hits += 1;
-      return { code: must(codes[drawInteger(random, 0, codes.length)], 'it is drawn from them'), active };
-    }
+  checkWatchStart(store: object, fromIndex: number | undefined): ClusterError | null {
+    const compaction = this.#compactions.get(store);
+    if (compaction !== undefined && compaction.lastIndex === fromIndex) return toClusterError(compaction.error);
+    this.#compactions.delete(store);
     return null;
   }
+
+  checkWatchItem(store: object, lastIndex: number, index: number): ClusterError | null {
+    let code: Hit['error'] | undefined;
+    try {
+      code = this.selector.hit(WATCH_ITEM, 'watch', false)?.error;
+    } catch (error) {
+      return error as ClusterError;
+    }
+    if (code === undefined || code === null) return null;
+    const injected = describeInjection(code, 'watch');
+    if (code === 'SlowConsumer')
+      return new ClusterError(code, `${injected} Watch again from details.resumeFrom.`, {
+        resumeFrom: lastIndex,
+        injected: true,
+      });
+    const message = `${injected} Changes were missed. Read the metadata again, and watch from its index.`;
+    const error = { code, message, details: { oldestIndex: index, injected: true } };
+    this.#compactions.set(store, { lastIndex, error });
+    return toClusterError(error);
+  }
+
+  /** Sends the late writes now, and waits for them and the slow calls: of one fault, or of all. Never rejects. */
+  async settle(faultId?: number): Promise<void> {
+    const ofFault = <Key>(map: Map<Key, number>): Key[] =>
+      [...map].filter(([, id]) => id === (faultId ?? id)).map(([key]) => key);
+    for (let pending = ofFault(this.#pending); pending.length > 0; pending = ofFault(this.#pending)) {
+      for (const sendNow of ofFault(this.#lateWrites)) sendNow();
+      await Promise.race(pending);
+    }
+  }
+
+  /** Ends every wait at once. What was not sent yet never will be. */
+  interruptAll(cause: 'Timeout' | 'Stopped'): void {
+    for (const pause of [...this.#pauses].reverse()) pause.interrupt(cause);
+  }
+
+  #track<Result>({ faultId }: Hit, work: Promise<Result>): Promise<Result> {
+    const forget = (): void => void this.#pending.delete(ended);
+    const ended: Promise<void> = work.then(forget, forget);
+    this.#pending.set(ended, faultId);
+    return work;
+  }
+
+  async #disturb(call: InterceptedCall, hit: Hit): Promise<unknown> {
+    const { options } = call;
+    const { error: code, afterEffect, delayMs } = hit;
+    if (code === null) return this.#sendAfter(delayMs, call, options);
+    const requestId = options.requestId ?? randomUuid();
+    const unattended = { ...options, requestId, isResultLost: true };
+    if (afterEffect === true) await this.#sendAfter(0, call, unattended).catch(() => undefined);
+    if (afterEffect === 'late') this.#sendLate(call, { ...unattended, ...UNLIMITED, isCounted: false }, hit);
+    const cause = await this.#pause(delayMs, options).ended;
+    const injected = describeInjection(code, nameOf(options));
+    if (code === 'OutcomeUnknown') {
+      const details = { requestId, cause: cause ?? 'Timeout', injected: true };
+      throw this.#failure(call, { code, message: `${injected} ${ADVICE.requestId}`, details });
+    }
+    const error = { code, message: `${injected} This attempt has had no effect.`, details: { injected: true } };
+    throw this.#failure(call, cause === null ? error : interrupted(cause, options));
+  }
+
+  /** A write also waits for the earlier writes of its session. */
+  #sendAfter(delayMs: number, call: InterceptedCall, options: CallArguments): Promise<unknown> {
+    const queue = call.kind === 'write' ? this.#queueOf(call.writer) : new WriteQueue();
+    return new Promise((resolve, reject) => {
+      const turn = this.#pause(Number.POSITIVE_INFINITY, options, (cause) => {
+        if (cause !== null && queue.remove(write)) reject(this.#failure(call, interrupted(cause, options)));
+      });
+      const timer = delayMs === 0 ? undefined : setTimeout(() => queue.release(write), delayMs);
+      void turn.ended.then(() => clearTimeout(timer));
+      const send = (): void => {
+        turn.interrupt(null);
+        resolve(call.send(options));
+      };
+      const write: QueuedWrite = { isLate: false, isReady: delayMs === 0, send };
+      queue.add(write);
+    });
+  }
+
+  #sendLate(call: InterceptedCall, options: CallArguments, hit: Hit): void {
+    const queue = this.#queueOf(call.writer);
+    const landed = new Promise((resolve) => {
+      const sendNow = (): void => queue.release(write);
+      const turn = this.#pause(Number.POSITIVE_INFINITY, options, (cause) => {
+        clearTimeout(timer);
+        this.#lateWrites.delete(sendNow);
+        if (cause !== null && queue.remove(write)) resolve(undefined);
+      });
+      const slowMs = Math.min(hit.delayMs, call.options.deadline - performance.now());
+      const timer = setTimeout(sendNow, Math.min(slowMs + this.#electionTimeoutMs, MAX_DELAY_MS));
+      const send = (): void => {
+        turn.interrupt(null);
+        resolve(call.send(options).catch(() => undefined));
+      };
+      const write: QueuedWrite = { isLate: true, isReady: false, send };
+      this.#lateWrites.set(sendNow, hit.faultId);
+      queue.add(write);
+    });
+    void this.#track(hit, landed);
+  }
+
+  #queueOf(writer: Writer): WriteQueue {
+    const queue = this.#queues.get(writer) ?? new WriteQueue();
+    this.#queues.set(writer, queue);
+    return queue;
+  }
+
+  /**
+   * Waits, but at most until the call's timeout or signal. Even a pause of 0 ms ends in a later turn, so that a loop of
+   * retries cannot starve the timer that would end the fault. `onEnd` is called without any delay.
+   */
+  #pause(delayMs: number, { deadline, signal }: CallLimits, onEnd?: (cause: Interruption | null) => void): Pause {
+    let resolve: (cause: Interruption | null) => void;
+    const pause: Pause = {
+      ended: new Promise((settle) => (resolve = settle)),
+      interrupt: (cause) => {
+        if (!this.#pauses.delete(pause)) return;
+        clearTimeout(timer);
+        if (signal !== undefined) this.#aborts.remove(signal, pause);
+        onEnd?.(cause);
+        resolve(cause);
+      },
+    };
+    const leftMs = deadline - performance.now();
+    const waitMs = signal?.aborted === true ? 0 : Math.min(delayMs, leftMs);
+    const cutShortBy = signal?.aborted === true ? 'Aborted' : 'Timeout';
+    const end = (): void => pause.interrupt(delayMs === 0 || waitMs === delayMs ? null : cutShortBy);
+    const timer = waitMs > 0 && waitMs <= MAX_DELAY_MS ? setTimeout(end, Math.ceil(waitMs)) : undefined;
+    if (waitMs <= 0) setImmediate(end);
+    this.#pauses.add(pause);
+    if (signal !== undefined) this.#aborts.add(signal, pause);
+    return pause;
+  }
+
+  #failure({ kind, options }: InterceptedCall, error: ErrorValue): ClusterError {
+    if (kind === 'read') return toClusterError(error);
+    const reported = this.#router.unknownOutcomes.report(options.requestId, error);
+    this.#router.countFailedWrite(reported);
+    return toClusterError(reported);
+  }
 }
 
-function describeInjection(code: CallError, method: string): string {
-  return `${code} was injected into ${method}() by disturbCalls() or chaos().`;
+/** The arguments may follow a method's name, as in "getTopic(name)". */
+function nameOf({ method = '' }: CallArguments): string {
+  return method.replace(/\(.*/s, '');
 }
 
-function allows({ error, afterEffect }: CallFault, code: CallError): boolean {
-  return afterEffect === true ? code === 'OutcomeUnknown' : code === (error ?? code);
+function describeInjection(code: string, name: string): string {
+  return `${code} was injected into ${name}() by disturbCalls() or chaos().`;
 }
 
-function handleOf(active: ActiveFault): DisturbedCalls {
-  return {
-    id: active.id,
-    fault: active.fault,
-    get left() {
-      return active.left;
-    },
-    get hits() {
-      return active.hits;
-    },
-    end() {
-      active.left = 0;
-    },
-  };
+function interrupted(cause: Interruption, options: CallArguments): ErrorValue {
+  const end = { Timeout: 'it has timed out', Aborted: 'its signal has aborted it', Stopped: 'the cluster has stopped' };
+  const message = `${nameOf(options)}() was delayed by disturbCalls() or chaos() until ${end[cause]}. This attempt has had no effect.`;
+  return { code: cause, message, details: { injected: true } };
 }

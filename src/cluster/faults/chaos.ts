@@ -5,6 +5,7 @@ import { createRandom } from '../../base/random/random.js';
 import { clearTimeout, Date, setTimeout } from '../../base/time/real-time.js';
 import type { Wait } from '../../consensus/client/options.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
+import { callerDeadline, deadlineIn, endsBy, remainingMs, stepTimeoutMs } from '../../consensus/client/waiting.js';
 import type { NodeHandle, RaftCluster } from '../cluster.js';
 import type { NumberedChaos } from '../internals.js';
 import { mayBeTransient } from '../status.js';
@@ -18,31 +19,36 @@ interface Surroundings {
   readonly hasStopped: () => boolean;
   /** The fault of calls, which ends with the chaos. */
   readonly calls: DisturbedCalls | null;
+  /** Resolves once the slow calls of that fault have ended, and its late writes have landed. */
+  readonly settleCalls: () => Promise<void>;
 }
+
+const UNDONE = "the chaos's restarts, slow calls and late writes";
 
 export class RunningChaos implements NumberedChaos {
   readonly id: number;
   readonly seed: number;
   readonly faults: readonly ChaosFault[];
   readonly history: ChaosStep[] = [];
+  failure: NumberedChaos['failure'] = null;
   readonly #surroundings: Surroundings;
   readonly #ending = new AbortController();
   #onStruck = (): void => undefined;
   /** Resolves once the first fault of nodes or links is in force. */
   readonly #struck = new Promise<void>((resolve) => (this.#onStruck = resolve));
-  /** Resolves once the last fault is undone, with the error that has ended the faults early, if any. */
-  readonly #finished: Promise<{ readonly error: unknown } | null>;
+  /** Resolves once the last fault of nodes or links is undone. Never rejects. */
+  readonly #finished: Promise<void>;
 
   constructor(id: number, { seed, faults }: Required<ChaosOptions>, surroundings: Surroundings) {
     this.id = id;
     this.seed = seed;
     this.faults = faults;
     this.#surroundings = surroundings;
-    this.#finished = this.#run().then(
-      () => null,
-      (error: unknown) => ({ error }),
-    );
-    void surroundings.cluster.ended.then(() => this.end());
+    this.#finished = this.#run().catch((error: unknown) => {
+      this.failure = { error };
+      void this.#undo();
+    });
+    void surroundings.cluster.ended.then(() => this.#undo());
   }
 
   get hasEnded(): boolean {
@@ -62,19 +68,27 @@ export class RunningChaos implements NumberedChaos {
     await Promise.race([this.#struck, this.#finished, waitForFault().catch(() => undefined)]);
   }
 
-  /** Undoes the faults, without waiting for a healthy cluster. Never rejects. */
+  /** A restart that takes longer than its default time continues by itself. */
   async end(): Promise<void> {
-    this.#ending.abort();
-    this.#surroundings.calls?.end();
-    await this.#finished;
+    await endsBy(this.#undo(), deadlineIn(stepTimeoutMs(0), null, UNDONE)).catch(() => undefined);
   }
 
+  /** Without a `timeoutMs`, the undoing gets the time of a `restart()`, and the wait for health its own default. */
   async stop(options?: Wait): Promise<void> {
-    await this.end();
-    const failure = await this.#finished;
-    if (this.#surroundings.hasStopped()) return;
+    const { cluster, hasStopped } = this.#surroundings;
+    const deadline = callerDeadline(options, stepTimeoutMs(0), UNDONE);
+    const failure = await endsBy(this.#undo(), deadline).catch((error: unknown) => ({ error }));
+    if (hasStopped()) return;
     if (failure !== null) throw failure.error;
-    await this.#surroundings.cluster.waitForHealthy(options).catch((error: unknown) => this.#explain(error));
+    const rest = options?.timeoutMs === undefined ? {} : { timeoutMs: Math.max(1, remainingMs(deadline)) };
+    await cluster.waitForHealthy({ ...options, ...rest }).catch((error: unknown) => this.#explain(error));
+  }
+
+  async #undo(): Promise<NumberedChaos['failure']> {
+    this.#ending.abort();
+    this.#surroundings.calls?.end();
+    await Promise.all([this.#finished, this.#surroundings.settleCalls()]);
+    return this.failure;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -127,7 +141,7 @@ export class RunningChaos implements NumberedChaos {
     await Promise.all(ids.map((id) => cluster.node(id)[fault]()));
     const revive = async (node: NodeHandle): Promise<void> => {
       const { stopReason, paused } = await node.status();
-      if (fault === 'kill' && stopReason === 'killed') await node.restart();
+      if (fault === 'kill' && stopReason === 'killed') await node.restart({ timeoutMs: MAX_DELAY_MS });
       if (fault === 'pause' && paused) await node.resume();
     };
     return () => Promise.all(ids.filter((id) => cluster.nodeIds.includes(id)).map((id) => revive(cluster.node(id))));

@@ -1,18 +1,39 @@
 /** The public types of `disturbCalls()` and `chaos()`. */
 import type { Wait } from '../../consensus/client/options.js';
 
-export type CallError = 'Timeout' | 'NoLeader' | 'Overloaded' | 'OutcomeUnknown' | 'SlowConsumer';
+export type CallError = 'Timeout' | 'NoLeader' | 'Overloaded' | 'OutcomeUnknown' | 'SlowConsumer' | 'Compacted';
+
+/** A call, or an item of the store's `watch`, as `when` sees it. */
+export interface SelectableCall {
+  readonly name: string;
+  /** Without the options. */
+  readonly args: readonly unknown[];
+  /** Undefined unless the caller has passed one. */
+  readonly requestId: string | undefined;
+}
 
 export interface CallFault {
   /** Names of methods, such as `createTopic`, `groups.join`, `watch` or a command of your definition. Default: all. */
   calls?: string | readonly string[];
   /**
    * Only calls that can really give this error are hit: writes by `OutcomeUnknown`, and the store's `watch` by
-   * `SlowConsumer`. Default: each hit draws one, from the cluster's `seed`.
+   * `SlowConsumer` and `Compacted`. Default: each hit draws one, from the cluster's `seed`; with `delayMs`, none.
    */
   error?: CallError;
-  /** True: the write is applied, and then rejects with `OutcomeUnknown`. False: nothing is sent. Default: drawn. */
-  afterEffect?: boolean;
+  /**
+   * True: the write is applied, and then rejects with `OutcomeUnknown`. False: nothing is sent. 'late': it rejects
+   * first, and is sent after an election timeout, or just before its session's next write. Default: drawn.
+   */
+  afterEffect?: boolean | 'late';
+  /**
+   * The call waits this long before its error, but at most until its timeout or signal. Without an error, it then runs,
+   * and later writes of its session wait behind it.
+   */
+  delayMs?: number;
+  /** Selects among the calls. It must be synchronous. */
+  when?: (call: SelectableCall) => boolean;
+  /** How many matching calls, or items of a watch, pass first. Default: 0. */
+  skip?: number;
   /** How many calls to hit. Default: 1, or `Infinity` with `rate`. */
   count?: number;
   /** The share of the calls to hit, above 0 and up to 1. Default: 1. */
@@ -52,6 +73,6 @@ export interface Chaos extends AsyncDisposable {
   readonly faults: readonly ChaosFault[];
   /** The faults of nodes and links so far, the oldest first. */
   readonly history: readonly ChaosStep[];
-  /** Ends the faults, and waits until the cluster is healthy. May be called more than once. */
+  /** Ends the faults, and waits for slow calls, late writes and a healthy cluster. May be called more than once. */
   stop(options?: Wait): Promise<void>;
 }

@@ -1,5 +1,6 @@
 /** A cluster's faults of calls, and its chaos. Their code is loaded by the first call. */
-import { invalid } from '../../base/errors/errors.js';
+import { invalid, type ClusterError } from '../../base/errors/errors.js';
+import { captureSite, userFramesOf, withFrames } from '../../base/errors/user-frames.js';
 import type { RaftCluster } from '../cluster.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import { describeMachine } from '../machine-name.js';
@@ -9,6 +10,7 @@ import type { RunningChaos } from './chaos.js';
 import type { CallFault, Chaos, DisturbedCalls } from './disturbed-calls.js';
 
 const CHAOS_CALLS = { rate: 0.1 };
+const CHAOS_SLOW_CALLS = { delayMs: 2_000, pauseMs: 5_000 };
 const REPORTED_STEPS = 20;
 
 /** @internal Its declaration would bring the types of all hosts into the package. */
@@ -18,6 +20,8 @@ export class TestFaults {
   #injector: CallInjector | null = null;
   #chaos: RunningChaos | null = null;
   #lastChaosId = 0;
+  /** The counted faults of the running test, each with the user's frames of the call that began it. */
+  readonly #counted = new Map<DisturbedCalls, readonly string[]>();
 
   constructor(cluster: RaftCluster, host: ClusterHost) {
     this.#cluster = cluster;
@@ -30,6 +34,7 @@ export class TestFaults {
 
   async disturbCalls(given: unknown): Promise<DisturbedCalls> {
     this.#host.checkRuns();
+    const site = captureSite();
     const { stateMachine, seed } = this.#host.options;
     const { callsOfMachine, callsOfStore, checkCallFault } = await import('./call-faults.js');
     const known =
@@ -37,11 +42,14 @@ export class TestFaults {
     const fault: CallFault = checkCallFault(given, known);
     const injector = await this.#loadInjector();
     // Faults with one seed would all draw the same errors.
-    return injector.add(fault, (id) => seed + id);
+    const begun = injector.selector.add(fault, (id) => seed + id);
+    for (const other of this.#counted.keys()) if (!isUnused(other)) this.#counted.delete(other);
+    if (fault.rate === undefined) this.#counted.set(begun, userFramesOf(site));
+    return begun;
   }
 
   listInForce(): DisturbedCalls[] {
-    return this.#injector?.list().filter(({ left }) => left > 0) ?? [];
+    return this.#injector?.selector.list().filter(({ left }) => left > 0) ?? [];
   }
 
   async startChaos(given: unknown): Promise<Chaos> {
@@ -51,11 +59,13 @@ export class TestFaults {
     const injector = options.faults.includes('calls') ? await this.#loadInjector() : null;
     host.checkRuns();
     if (this.#chaos?.hasEnded === false) throw invalid('A chaos is already running. Await its stop() first.');
+    const calls = injector?.selector.add(CHAOS_CALLS, () => options.seed, CHAOS_SLOW_CALLS) ?? null;
     const chaos = new RunningChaos((this.#lastChaosId += 1), options, {
       cluster: this.#cluster,
       electionTimeoutMs: host.options.electionTimeoutMs,
       hasStopped: () => host.stopped,
-      calls: injector?.add(CHAOS_CALLS, () => options.seed) ?? null,
+      calls,
+      settleCalls: async () => (calls === null ? undefined : injector?.settle(calls.id)),
     });
     this.#chaos = chaos;
     await chaos.begun();
@@ -67,21 +77,41 @@ export class TestFaults {
     await this.#chaos?.end();
   }
 
+  /** Sends the late writes now, and waits for them and for the slow calls. Never rejects. */
+  async settleCalls(): Promise<void> {
+    await this.#injector?.settle();
+  }
+
+  /** No delayed or late write is sent afterwards. */
   async endAll(): Promise<void> {
     for (const fault of this.listInForce()) fault.end();
+    this.#injector?.interruptAll('Timeout');
     await this.endChaos();
   }
 
-  /** Removes what has ended from later reports. */
-  forgetEnded(): void {
-    this.#injector?.forgetEnded();
+  /** Call it before each test. Removes what has ended from its report, and the faults of a set-up from its check. */
+  beginTest(): void {
+    this.#counted.clear();
+    this.#injector?.selector.forgetEnded();
     if (this.#chaos?.hasEnded === true) this.#chaos = null;
+  }
+
+  /** Ends the test's counted faults that have hit nothing, and returns the error that fails it for them. */
+  takeUnusedFaults(): ClusterError | undefined {
+    const unused = [...this.#counted].filter(([fault]) => isUnused(fault));
+    const texts = unused.map(([fault]) => describeCallFault(fault)).join('; ');
+    for (const [fault] of unused) fault.end();
+    if (unused.length === 0) return undefined;
+    const message =
+      `A fault of disturbCalls() has hit no call, so the test has not tried its error: ${texts}. ` +
+      "Check its options, and await the call. If no call is meant to be hit, call the fault's end() before the test ends.";
+    return withFrames(invalid(message), unused[0]?.[1]);
   }
 
   /** The lines for a failed test. Empty if there were no such faults. */
   report(): string[] {
     const { seed } = this.#host.options;
-    const lines = (this.#injector?.list() ?? []).map(
+    const lines = (this.#injector?.selector.list() ?? []).map(
       (fault) => `  Fault ${fault.id}  ${describeCallFault(fault)}; hits: ${fault.hits}`,
     );
     if (this.#chaos !== null) lines.unshift(...describeChaos(this.#chaos));
@@ -92,10 +122,18 @@ export class TestFaults {
 
   async #loadInjector(): Promise<CallInjector> {
     const { CallInjector } = await import('./call-injector.js');
-    this.#injector ??= new CallInjector();
-    this.#host.router.injector = this.#injector;
-    return this.#injector;
+    if (this.#injector !== null) return this.#injector;
+    const { router, options, ended } = this.#host;
+    const injector = new CallInjector(router, options.electionTimeoutMs);
+    void ended.then(() => injector.interruptAll('Stopped'));
+    router.interceptor = injector;
+    this.#injector = injector;
+    return injector;
   }
+}
+
+function isUnused({ hits, left }: DisturbedCalls): boolean {
+  return hits === 0 && left > 0;
 }
 
 function describeChaos({ seed, faults, history }: Chaos): string[] {

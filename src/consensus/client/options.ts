@@ -45,8 +45,8 @@ export interface CallArguments extends TimedCall {
   readonly local: boolean;
   /** See `Caller`. */
   readonly isWrapped?: boolean;
-  /** Whether `disturbCalls()` may hit it. Default: `isCounted`. */
-  readonly isDisturbable?: boolean;
+  /** See `PendingWriteOptions`. */
+  readonly isResultLost?: boolean;
 }
 
 /** Callers often share these options between calls, so every call accepts all of them, even without an effect. */

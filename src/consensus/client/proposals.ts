@@ -4,7 +4,8 @@
  * second arrival harmless (thesis 6.3).
  *
  * A write that was never sent ends with `Timeout`, `NoLeader`, `NotLeader`, `Aborted` or `Stopped`, all of which
- * promise that it had no effect. A write that was sent ends with its answer or with `OutcomeUnknown`.
+ * promise that it had no effect. A write that was sent ends with its answer or with `OutcomeUnknown`, and so does its
+ * retry.
  */
 import { assert, must } from '../../base/errors/assert.js';
 import type { ClusterError, ErrorValue } from '../../base/errors/errors.js';
@@ -33,6 +34,7 @@ import {
 import type { Target } from './attached-node.js';
 import { SendWindow } from './send-window.js';
 import { StoreSession } from './store-session.js';
+import { refuseWrite, type UnknownOutcomes } from './unknown-outcomes.js';
 import { WriteList } from './write-list.js';
 import {
   nobody,
@@ -52,6 +54,7 @@ export type Explain = (error: ErrorValue) => ErrorValue;
 export interface ProposalsHost extends LoadHost {
   readonly trace?: Trace | undefined;
   readonly aborts: AbortWatch;
+  readonly unknownOutcomes: UnknownOutcomes;
   /** Null: none known. */
   leaderId(): number | null;
   /** The time for an envelope with a request id. Undefined while the log takes none. */
@@ -107,11 +110,11 @@ export class Proposals {
     const { caller } = settlement;
     const bytes = this.#list.bytes + command.bytes.length;
     if (this.#list.operations >= clientLimits.maxPendingOperations || bytes > clientLimits.maxPendingBytes) {
-      this.#refuse(caller, overloaded('writes'));
+      this.#refuse(caller, options, overloaded('writes'));
     } else if (writer.nodeId !== null && writer.nodeId !== this.#target?.nodeId) {
-      caller.fail(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
+      refuseWrite(caller, this.#report(options, notLeader(writer.nodeId, this.#host.leaderId())));
     } else if (options.isCounted === true && this.backlog.isFull()) {
-      this.#refuse(caller, beyondPendingCalls('commands', this.backlog.size));
+      this.#refuse(caller, options, beyondPendingCalls('commands', this.backlog.size));
     } else {
       if (this.backlog.size === 0) this.#gate.endOverload();
       const write = this.#append(writer, command, options, settlement);
@@ -122,9 +125,14 @@ export class Proposals {
   }
 
   /** Names what would make the pending writes time out, such as a stalled disk. */
-  #refuse(caller: Settlement['caller'], refusal: ErrorValue): void {
+  #refuse(caller: Settlement['caller'], options: PendingWriteOptions, refusal: ErrorValue): void {
     const { message } = this.#host.explain?.(refusal, 'Timeout', undefined, null) ?? refusal;
-    caller.fail(this.failures.counted({ ...refusal, message }));
+    refuseWrite(caller, this.#report(options, { ...refusal, message }));
+  }
+
+  /** Counts a failure, and returns the error for its caller. */
+  #report({ requestId }: PendingWriteOptions, error: ErrorValue): ErrorValue {
+    return this.failures.counted(this.#host.unknownOutcomes.report(requestId, error));
   }
 
   /** Sends waiting writes, as far as the window, the gate and the pacer allow. */
@@ -334,6 +342,7 @@ export class Proposals {
     else if (refusal === 'forgotten') this.#fail(write, forgotten(write));
     else {
       this.#settle(write);
+      if (write.options.isResultLost !== true) this.#host.unknownOutcomes.answered(write.options.requestId);
       if (refusal === null) write.caller.settle(write.form(index, result, write));
       else write.caller.settle(refusal === 'alreadyProcessed' ? alreadyProcessed(write) : otherOperation(write));
     }
@@ -378,7 +387,7 @@ export class Proposals {
     if (this.#window.holds(write.batch)) this.#expired.add(write);
     else this.#forget(write);
     const error = outcomeUnknown(write, cause);
-    write.caller.fail(this.failures.counted(explain?.(error) ?? error));
+    write.caller.fail(this.#report(write.options, explain?.(error) ?? error));
   }
 
   #fail(write: Write, error: ErrorValue): void {
@@ -387,7 +396,7 @@ export class Proposals {
       'no error promises that a sent write had no effect',
     );
     this.#settle(write);
-    write.caller.fail(this.failures.counted(error));
+    write.caller.fail(this.#report(write.options, error));
   }
 
   #settle(write: Write): void {

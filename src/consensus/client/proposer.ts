@@ -22,21 +22,36 @@ export interface NodeOption {
   node?: number;
 }
 
+/** A call of a typed client, which gives its errors their stack. */
+export interface TypedCall {
+  readonly name: string;
+  readonly args: readonly unknown[];
+}
+
+interface Proposed {
+  index: number;
+  result: unknown;
+}
+
 export interface Proposer {
   readonly router: Router;
   /**
    * Resolves after commit and apply with the result of `StateMachine.apply`. `compared`: the part of the entry that
-   * must be equal when a request id is used again. Default: all of it. `method`: the name of a typed client's call,
-   * for its errors. That client gives them their stack.
+   * must be equal when a request id is used again. Default: all of it.
    */
   propose(
     entry: Uint8Array,
     options?: CallOptions & NodeOption,
     compared?: Uint8Array,
+    typed?: TypedCall,
+  ): Promise<Proposed>;
+  /** Resolves with the result of `StateMachine.query`. `method` and `args`: those of a `TypedCall`. */
+  query(
+    request: Uint8Array,
+    options?: ReadOptions & NodeOption,
     method?: string,
-  ): Promise<{ index: number; result: unknown }>;
-  /** Resolves with the result of `StateMachine.query`. */
-  query(request: Uint8Array, options?: ReadOptions & NodeOption, method?: string): Promise<unknown>;
+    args?: readonly unknown[],
+  ): Promise<unknown>;
 }
 
 const withIndex: ResultForm = (index, result) => ({ index, result });
@@ -72,24 +87,33 @@ export function createProposer(router: Router, checkNode?: (id: number) => unkno
 
   return {
     router,
-    propose(entry, options, compared, method) {
+    propose(entry, options, compared, typed) {
       try {
-        const call = readCall(options, method ?? 'propose', method !== undefined);
+        const call = readCall(options, typed?.name ?? 'propose', typed !== undefined);
         const writer = writerOf(nodeOf(options));
         const bytes = checkBytes(entry); // copied once, into its envelope
         const command = { bytes, fingerprint: crc32(compared ?? bytes) };
-        return router.propose(writer, command, call, withIndex) as Promise<{ index: number; result: unknown }>;
+        if (router.interceptor === null || call.isCounted !== true)
+          return router.propose(writer, command, call, withIndex) as Promise<Proposed>;
+        const copy = { ...command, bytes: new Uint8Array(bytes) };
+        const send = (sent: CallArguments): Promise<unknown> => router.propose(writer, copy, sent, withIndex);
+        const args = typed?.args ?? [entry];
+        return router.interceptor.intercept({ options: call, args, kind: 'write', writer, send }) as Promise<Proposed>;
       } catch (thrown) {
         if (thrown instanceof AssertionError) throw thrown;
         return Promise.reject(unreadable(thrown));
       }
     },
-    query(request, options, method) {
+    query(request, options, method, args = [request]) {
       try {
         const call = readCall(options, method ?? 'query', method !== undefined);
+        const nodeId = nodeOf(options);
         // Copied, since the caller may change its bytes as soon as the call returns, and posting a view would copy its
         // whole buffer.
-        return router.read(nodeOf(options), new Uint8Array(checkBytes(request)), call, resultAlone);
+        const copy = new Uint8Array(checkBytes(request));
+        const send = (sent: CallArguments): Promise<unknown> => router.read(nodeId, copy, sent, resultAlone);
+        if (router.interceptor === null || call.isCounted !== true) return send(call);
+        return router.interceptor.intercept({ options: call, args, kind: 'read', writer: writerOf(nodeId), send });
       } catch (thrown) {
         if (thrown instanceof AssertionError) throw thrown;
         return Promise.reject(unreadable(thrown));

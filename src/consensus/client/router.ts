@@ -22,6 +22,7 @@ import {
   type TimedCall,
   DeadlineWatch,
 } from './call.js';
+import type { CallInterceptor } from './call-interceptor.js';
 import { Caller, type CallSites, type OnSuccess } from './call-sites.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
 import {
@@ -35,7 +36,6 @@ import {
 } from './outcomes.js';
 import { AttachedNode, type NodeAttachment, type Target, NodeEvent } from './attached-node.js';
 import { HeldResults } from './held-results.js';
-import type { ErrorInjector, InjectedError } from './injected-errors.js';
 import { LoadGate, type LoadHost, type Overload } from './load-gate.js';
 import type { CallArguments } from './options.js';
 import { OverloadReport } from './overload-report.js';
@@ -43,7 +43,8 @@ import { Proposals, type Explain, type Trace } from './proposals.js';
 import { Reads } from './reads.js';
 import type { Read, ReadLane, ReadLink } from './reads.js';
 import type { ExtensionHost, RouterExtension } from './router-extension.js';
-import type { EncodedCommand, Settlement, Write, Writer } from './write.js';
+import { refuseWrite, UnknownOutcomes } from './unknown-outcomes.js';
+import type { EncodedCommand, Write, Writer } from './write.js';
 import { INDEX_REQUEST } from '../engine.js';
 
 export interface RouterOptions extends Pick<LoadHost, 'maxPendingCalls' | 'roundTripMs'> {
@@ -62,6 +63,8 @@ export interface RouterOptions extends Pick<LoadHost, 'maxPendingCalls' | 'round
   readonly onWritten?: OnSuccess;
   /** True: earlier releases may read the log, so envelopes get no time until the store has allowed it. */
   readonly isLogShared?: boolean;
+  /** Identifies the log across restarts. Absent in an attached client. */
+  readonly logId?: string;
   /** Absent unless the log level is `trace`. */
   readonly trace?: Trace | undefined;
 }
@@ -80,8 +83,9 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   problem: ErrorValue | null = null;
   /** Sentences that a test fixture adds to refusals, by their code. */
   readonly advice = new Map<ErrorCode, (error: ClusterError) => string | undefined>();
-  /** Null until a test disturbs the user's calls. */
-  injector: ErrorInjector | null = null;
+  /** Null until a test disturbs calls. Stores and proposers then pass the user's calls to it, and not to the router. */
+  interceptor: CallInterceptor | null = null;
+  readonly unknownOutcomes: UnknownOutcomes;
   /** The number of writes that were called so far. */
   writeCount = 0;
   /** Whether an envelope with a request id has the time of its call. */
@@ -108,8 +112,10 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   constructor(options: RouterOptions, extend: (host: ExtensionHost) => Extension, clock: Clock = REAL_CLOCK) {
     this.options = options;
     this.writesTimes = options.isLogShared !== true;
+    this.unknownOutcomes = new UnknownOutcomes(options.logId);
     const host = {
       clock,
+      unknownOutcomes: this.unknownOutcomes,
       aborts: this.#aborts,
       leaderId: () => this.#leaderLink?.id ?? null,
       unixSeconds: () => (this.writesTimes ? Math.floor(Date.now() / 1_000) : undefined),
@@ -235,28 +241,12 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
   propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: ResultForm<Write>): Promise<unknown> {
     const caller = new Caller(this.options.callSites?.capture(call.calledAtMs), this.options.onWritten, call.isWrapped);
     this.writeCount += 1;
-    const refusal = this.#refusal(call, false);
-    const injected = refusal === null ? this.#inject(call, 'write', writer.nodeId === null) : null;
-    if (refusal !== null) caller.reject(refusal);
-    else if (injected === null) this.#submit(writer, command, call, { form, caller });
-    else {
-      const { error, sendWithId: requestId } = injected;
-      this.#proposals.failures.counted(error);
-      if (requestId === undefined) failSoon(caller, error);
-      else this.#submit(writer, command, { ...call, requestId }, { form: () => toClusterError(error), caller });
-    }
+    const refusal = this.findRefusal(call, false);
+    if (refusal === null) {
+      this.#proposals.submit(writer, command, call, { form, caller });
+      this.#deadlines.add(call.deadline);
+    } else refuseWrite(caller, this.unknownOutcomes.reportRefusal(call.requestId, refusal));
     return caller.promise;
-  }
-
-  #submit(writer: Writer, command: EncodedCommand, call: CallArguments, settlement: Settlement): void {
-    this.#proposals.submit(writer, command, call, settlement);
-    this.#deadlines.add(call.deadline);
-  }
-
-  #inject(call: CallArguments, kind: 'write' | 'read', needsLeader: boolean): InjectedError | null {
-    if (this.injector === null) return null;
-    const { method = '', requestId, isCounted = false, isDisturbable = isCounted } = call;
-    return isDisturbable ? this.injector.hitCall({ method, kind, needsLeader, requestId }) : null;
   }
 
   /** `nodeId`: only this node is asked. */
@@ -267,16 +257,12 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
       undefined,
       isWrapped,
     );
-    const refusal = this.#refusal(call, local);
-    const mayWrite = this.extension.mayWrite(request);
-    const injected = refusal === null ? this.#inject(call, mayWrite ? 'write' : 'read', !local) : null;
-    if (injected !== null && injected.sendWithId === undefined) failSoon(caller, injected.error);
-    else if (refusal === null) {
+    const refusal = this.findRefusal(call, local);
+    if (refusal === null) {
       const toController = this.extension.isControllerRequest(request);
       const lane = this.#reads.laneOf({ nodeId, local, toController, isCounted });
-      const requestId = mayWrite ? (call.requestId ?? randomUuid()) : undefined;
-      const sentForm = injected === null ? form : failingWith(injected.error, form);
-      this.#reads.submit(lane, request, { calledAtMs, method, deadline, signal, form: sentForm, caller, requestId });
+      const requestId = this.extension.mayWrite(request) ? (call.requestId ?? randomUuid()) : undefined;
+      this.#reads.submit(lane, request, { calledAtMs, method, deadline, signal, form, caller, requestId });
       this.#deadlines.add(deadline);
     } else caller.reject(refusal);
     return caller.promise;
@@ -322,6 +308,11 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     return advice === undefined ? error : new ClusterError(error.code, `${error.message} ${advice}`, error.details);
   }
 
+  /** Adds a write that has failed on its way to the router to the metrics. */
+  countFailedWrite(error: ErrorValue): void {
+    this.#proposals.failures.counted(error);
+  }
+
   metrics(): ClientMetrics {
     return readClientMetrics(this.#proposals, this.#reads);
   }
@@ -344,7 +335,8 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     this.#target = null;
   }
 
-  #refusal(call: CallArguments, local: boolean): ClusterError | null {
+  /** The error of a call that cannot even wait. */
+  findRefusal(call: CallArguments, local: boolean): ClusterError | null {
     if (this.#ended === 'stopped') return this.withAdvice(this.#stopReason());
     if (call.signal?.aborted === true) return this.neverSent('Aborted');
     if (local) return null;
@@ -473,20 +465,4 @@ export class Router<Extension extends RouterExtension = RouterExtension> {
     this.#proposals.nodeEnded(link.id, this.options.crashOf?.(link.id) ?? null);
     this.#reads.linkEnded(link);
   }
-}
-
-/** In a later turn, so that a loop of retries cannot starve the timer that would end the fault. */
-function failSoon(caller: Caller, error: ErrorValue): void {
-  setImmediate(() => caller.fail(error));
-}
-
-/** Replaces the result of a read with `error`. After `NotLeader`, the read is repeated as usual. */
-function failingWith(error: ErrorValue, form: ResultForm<Read>): ResultForm<Read> {
-  const fail = (): Promise<never> => Promise.reject(toClusterError(error));
-  return (index, result, read) => {
-    const value = form(index, result, read);
-    return value instanceof ClusterError && value.code === 'NotLeader'
-      ? value
-      : Promise.resolve(value).then(fail, fail);
-  };
 }

@@ -16,6 +16,8 @@ export interface EncodedCommand {
 
 export interface PendingWriteOptions extends TimedCall {
   readonly requestId: string | undefined;
+  /** The result does not reach the user, for whom the outcome stays unknown. */
+  readonly isResultLost?: boolean;
 }
 
 /** The source of writes. Each store has one, and its writes take effect in call order. */

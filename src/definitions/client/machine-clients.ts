@@ -12,7 +12,7 @@ import { copyArguments } from '../calls/copy-arguments.js';
 import { Caller, CallSites } from '../../consensus/client/call-sites.js';
 import { readOptions, readSignal, type CallOptions, type ReadOptions } from '../../consensus/client/options.js';
 import { uncounted } from '../../consensus/client/uncounted.js';
-import type { NodeOption, Proposer } from '../../consensus/client/proposer.js';
+import type { NodeOption, Proposer, TypedCall } from '../../consensus/client/proposer.js';
 import { watchQuery } from './query-watch.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 
@@ -66,14 +66,12 @@ export class MachineClients {
       const isQuery = Object.hasOwn(definition.queries, name);
       // An upgrade may have added the command.
       if (!isQuery && this.#running?.commands.includes(name) === false) this.#running = null;
-      const running = this.#running ?? (await this.#describe(client, name));
+      const running = this.#running ?? (await this.#describe(client, name, isQuery ? undefined : options.requestId));
       checkName(running, definition);
       throwIfRefused(refusals, running.version, options.requestId);
-      if (isQuery) return await this.#query(client, name, bytes);
-      // A retry gets its stored result even after an upgrade has removed its command. Without one, the log refuses it.
-      const mayBeRetry = options.requestId !== undefined && (definition.version ?? 1) < running.version;
-      const isHarmless = mayBeRetry && running.recorded?.includes(name) === false;
-      if (running.commands.includes(name) || isHarmless) return await this.#command(client, name, bytes);
+      if (isQuery) return await this.#query(client, { name, args }, bytes);
+      if (maySend(running, definition, name, options.requestId))
+        return await this.#command(client, { name, args }, bytes);
       throw invalid(describeUnknownCommand(running, name), { reason: 'notInVersion' });
     };
     const methods = createMethods(handlers, (name, args) => {
@@ -127,11 +125,11 @@ export class MachineClients {
     return refusals;
   }
 
-  async #query({ format, options }: Client, query: string, request: Uint8Array): Promise<unknown> {
-    return toResult(format, query, await this.#proposer.query(request, options, query));
+  async #query({ format, options }: Client, { name, args }: TypedCall, request: Uint8Array): Promise<unknown> {
+    return toResult(format, name, await this.#proposer.query(request, options, name, args));
   }
 
-  async #command({ format, options }: Client, command: string, entry: Uint8Array): Promise<unknown> {
+  async #command({ format, options }: Client, command: TypedCall, entry: Uint8Array): Promise<unknown> {
     const { index, result } = await this.#proposer.propose(entry, options, format.withoutTime(entry), command);
     if (typeof result === 'string') return format.decodeValue(result);
     const request = format.encodeCall(format.BuiltInQuery.framesAt, [index]);
@@ -142,21 +140,26 @@ export class MachineClients {
     throw toError(
       format,
       { ...(result as Failure), ...(typeof frames === 'string' && { frames }) },
-      { command, index },
+      { command: command.name, index },
     );
   }
 
   /**
    * Each call asks with its own options, and the first response serves them all. A local read would not move on from a
-   * paused leader, so it is only used for a named node, which may be in a minority.
+   * paused leader, so it is only used for a named node, which may be in a minority. `requestId`: that of a command.
    */
-  #describe({ format, options }: Client, method: string): Promise<Description> {
+  #describe({ format, options }: Client, name: string, requestId?: string): Promise<Description> {
+    const { unknownOutcomes } = this.#proposer.router;
+    const asked = uncounted(options.node === undefined ? options : { ...options, consistency: 'local' as const });
     const request = format.encodeCall(format.BuiltInQuery.describe, []);
     return new Promise((resolve, reject) => {
       this.#waiting.add(resolve);
       this.#proposer
-        .query(request, uncounted(options.node === undefined ? options : { ...options, consistency: 'local' }), method)
+        .query(request, asked, name)
         .then((response) => this.#onDescription(response))
+        .catch((error: unknown) => {
+          throw error instanceof ClusterError ? unknownOutcomes.reportRefusal(requestId, error) : error;
+        })
         .catch(reject)
         .finally(() => this.#waiting.delete(resolve));
     });
@@ -178,6 +181,17 @@ function copyIfValid(args: unknown[]): unknown[] {
     // The first `next()` rejects with the reason.
     return args;
   }
+}
+
+function maySend(
+  running: Description,
+  { version = 1 }: StateMachineDefinition,
+  command: string,
+  requestId?: string,
+): boolean {
+  // A retry gets its stored result even after an upgrade has removed its command. Without one, the log refuses it.
+  const mayBeRetry = requestId !== undefined && version < running.version;
+  return running.commands.includes(command) || (mayBeRetry && running.recorded?.includes(command) === false);
 }
 
 function checkName(running: Description, { name }: StateMachineDefinition): void {

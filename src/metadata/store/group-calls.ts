@@ -100,7 +100,7 @@ export class GroupCalls implements GroupApi {
       const failed = (error: ClusterError): ClusterError => unfinished(error, memberId, rest);
       return { query: { type: 'await_join', groupId, memberId }, failed };
     };
-    const joined: Promise<JoinedGroup> = this.#calls.writeThenRead('join_group', () => request, sequel, o);
+    const joined: Promise<JoinedGroup> = this.#calls.of(request).writeThenRead('join_group', () => request, sequel, o);
     return joined.then((group) => ({ ...group, ...replaced }));
   }
 
@@ -109,53 +109,60 @@ export class GroupCalls implements GroupApi {
       query: { type: 'await_sync', groupId, memberId, generation },
       failed: (error) => unfinished(error, memberId),
     });
-    return this.#calls.writeThenRead('sync_group', () => request, sequel, o);
+    return this.#calls.of(request).writeThenRead('sync_group', () => request, sequel, o);
   }
 
   heartbeat(request: GroupHeartbeat, o?: CallOptions): Promise<void> {
-    return this.#calls.read('group_heartbeat', () => request, o).then(() => undefined);
+    return this.#calls
+      .of(request)
+      .read('group_heartbeat', () => request, o)
+      .then(() => undefined);
   }
 
   async consumerHeartbeat(request: ConsumerHeartbeat, o?: CallOptions): Promise<ConsumerHeartbeatAnswer> {
-    const known = await this.#calls.read<ConsumerHeartbeatAnswer | null>('consumer_heartbeat', () => request, o);
-    return known ?? this.#calls.write('consumer_group_heartbeat', () => request, o);
+    const known = await this.#calls
+      .of(request)
+      .read<ConsumerHeartbeatAnswer | null>('consumer_heartbeat', () => request, o);
+    return known ?? this.#calls.of(request).write('consumer_group_heartbeat', () => request, o);
   }
 
   async streamsHeartbeat(request: StreamsHeartbeat, o?: CallOptions): Promise<StreamsHeartbeatAnswer> {
-    const known = await this.#calls.read<StreamsHeartbeatAnswer | null>('streams_heartbeat', () => request, o);
-    return known ?? this.#calls.write('streams_group_heartbeat', () => request, o);
+    const known = await this.#calls
+      .of(request)
+      .read<StreamsHeartbeatAnswer | null>('streams_heartbeat', () => request, o);
+    return known ?? this.#calls.of(request).write('streams_group_heartbeat', () => request, o);
   }
 
   leave(request: LeaveGroup, o?: CallOptions): Promise<void> {
-    return this.#calls.write('leave_group', () => request, o, 'noValue');
+    return this.#calls.of(request).write('leave_group', () => request, o, 'noValue');
   }
 
   commitOffsets(request: CommitOffsets, o?: CallOptions): Promise<RefusedOffset[]> {
-    return this.#calls.write('commit_offsets', () => request, o, 'listOrEmpty');
+    return this.#calls.of(request).write('commit_offsets', () => request, o, 'listOrEmpty');
   }
 
   deleteOffsets(request: DeleteOffsets, o?: CallOptions): Promise<void> {
-    return this.#calls.write('delete_offsets', () => request, o, 'noValue');
+    return this.#calls.of(request).write('delete_offsets', () => request, o, 'noValue');
   }
 
   fetchOffsets(groupId: string, o?: ReadOptions): Promise<GroupQueryValue['fetch_offsets']> {
-    return this.#calls.read('fetch_offsets', () => ({ groupId }), o);
+    return this.#calls.of(groupId).read('fetch_offsets', () => ({ groupId }), o);
   }
 
   listTopics(groupId: string, o?: ReadOptions): Promise<GroupTopic[]> {
-    return this.#calls.read('list_group_topics', () => ({ groupId }), o);
+    return this.#calls.of(groupId).read('list_group_topics', () => ({ groupId }), o);
   }
 
   list(o?: ReadOptions): Promise<GroupListing[]> {
-    return this.#calls.read('list_groups', () => ({}), o);
+    return this.#calls.of().read('list_groups', () => ({}), o);
   }
 
   describe(groupId: string, o?: ReadOptions): Promise<GroupDescription | undefined> {
-    return this.#calls.read('describe_group', () => ({ groupId }), o);
+    return this.#calls.of(groupId).read('describe_group', () => ({ groupId }), o);
   }
 
   delete(groupId: string, o?: CallOptions): Promise<void> {
-    return this.#calls.write('delete_group', () => ({ groupId }), o, 'noValue');
+    return this.#calls.of(groupId).write('delete_group', () => ({ groupId }), o, 'noValue');
   }
 }
 

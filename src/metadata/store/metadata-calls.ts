@@ -13,9 +13,12 @@ import type { PlainOperation } from '../operation-codec.js';
 import type { ConditionalType, ExpectedField, OperationType } from '../operations.js';
 import type { ControllerRequestType, QueryType } from '../queries/queries.js';
 import { Date } from '../../base/time/real-time.js';
+import { sleep } from '../../base/time/sleep.js';
+import type { CallInterceptor } from '../../consensus/client/call-interceptor.js';
 import type { ResultForm, Call } from '../../consensus/client/call.js';
 import { listExpected, withCondition } from './conditions.js';
 import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';
+import { asStoredRefusal, withStoredRefusals } from './stored-refusals.js';
 import { METHOD_FORMS } from './method-forms.js';
 import type { MetadataView } from './metadata-view.js';
 import {
@@ -32,9 +35,9 @@ import { findUnknownOutcome, type Read } from '../../consensus/client/reads.js';
 import type { MetadataRouter } from './metadata-router.js';
 import { StoreViews } from './store-views.js';
 import type { Holding } from './store-views.js';
-import type { Watch } from './watch.js';
+import type { WatchedChange } from '../watching/posted-changes.js';
 import { blameFixedField, conditionOfRecord } from './whole-records.js';
-import type { Write, Writer } from '../../consensus/client/write.js';
+import type { EncodedCommand, Write, Writer } from '../../consensus/client/write.js';
 import { isMisplaced } from '../../consensus/client/misplaced-argument.js';
 
 /** The result for one topic of several. */
@@ -80,7 +83,8 @@ function holdWrites(router: MetadataRouter): Holding<Write> {
   return {
     held: ({ session, sequence }) => session.addUnknown(sequence),
     released: ({ session, sequence }) => session.dropUnknown(sequence),
-    errorOf: (write, cause) => router.explain(outcomeUnknown(write, cause), cause, write.options),
+    errorOf: (write, cause) =>
+      router.unknownOutcomes.report(undefined, router.explain(outcomeUnknown(write, cause), cause, write.options)),
   };
 }
 
@@ -117,6 +121,8 @@ export class MetadataCalls {
   readonly #writeForms: Forms<Write>;
   readonly #readForms: Forms<Read>;
   readonly #isDisturbable: boolean;
+  /** See `of()`. */
+  #args: readonly unknown[] = [];
   #closed = false;
 
   constructor(router: MetadataRouter, nodeId: number | null, options: CallsOptions = {}) {
@@ -135,6 +141,16 @@ export class MetadataCalls {
         return unknown === null ? router.neverSent(cause, read) : router.explain(unknown, cause, read);
       },
     });
+  }
+
+  /** Takes the user's arguments of the call that follows, by which a fault of calls may select it. */
+  of(...args: unknown[]): this {
+    if (this.#interceptor !== null) this.#args = args;
+    return this;
+  }
+
+  get #interceptor(): CallInterceptor | null {
+    return this.#isDisturbable ? this.#router.interceptor : null;
   }
 
   /**
@@ -197,17 +213,18 @@ export class MetadataCalls {
       const call = readCallArguments(options, this.#router.options.proposalTimeoutMs, [], METHOD_FORMS[type]);
       const plainData = plainCopy(data(), OPERATIONS[type]);
       const command = encodeOperation({ type, data: plainData }, this.#encoding);
-      if (this.#closed) throw stopped();
-      return this.#router
-        .propose(this.#writer, command, this.#marked(call), this.#writeForms.valueAlone)
-        .then((written) => {
-          const { query, failed } = sequel(plainData as never, written as never);
-          return this.#router
-            .read(this.#writer.nodeId, query, { ...call, local: false }, this.#readForms.valueAlone)
-            .catch((error: unknown) => {
-              throw error instanceof ClusterError ? failed(error) : error;
-            });
-        }) as Promise<Value>;
+      return this.#propose(command, call, this.#writeForms.valueAlone).then((written) => {
+        const { query, failed } = sequel(plainData as never, written as never);
+        // No fault hits this read, since its error would deny the write's effect.
+        return this.#router
+          .read(this.#writer.nodeId, query, { ...call, local: false }, this.#readForms.valueAlone)
+          .catch((error: unknown) => {
+            if (!(error instanceof ClusterError)) throw error;
+            // The stored result of the write belongs to a rebalance that is over.
+            const isOutdated = call.requestId !== undefined && error.code === 'RebalanceInProgress';
+            throw failed(isOutdated ? toClusterError(asStoredRefusal(error)) : error);
+          });
+      }) as Promise<Value>;
     } catch (thrown) {
       return refuse(thrown, METHOD_FORMS[type]);
     }
@@ -224,11 +241,13 @@ export class MetadataCalls {
     return this.#ask(query, options, { usage: 'query({ type })', form: 'valueWithIndex' });
   }
 
-  watch(options: unknown): Watch {
+  watch(options: unknown): AsyncIterable<WatchedChange> {
     const { fromIndex, signal } = readWatchOptions(options);
     if (this.#closed) throw stopped();
-    const injectError = (lastIndex: number): ClusterError | null =>
-      this.#isDisturbable ? (this.#router.injector?.hitWatch(lastIndex) ?? null) : null;
+    const injected = this.#interceptor?.checkWatchStart(this, fromIndex) ?? null;
+    if (injected !== null) return failingWatch(injected, signal);
+    const injectError = (lastIndex: number, index: number): ClusterError | null =>
+      this.#interceptor?.checkWatchItem(this, lastIndex, index) ?? null;
     return this.#router.extension.watches.open({
       store: this,
       nodeId: this.#writer.nodeId,
@@ -273,9 +292,29 @@ export class MetadataCalls {
     return this.#ask(validate, options, method);
   }
 
-  /** The read that follows a write stays unmarked, since its error would deny the write's effect. */
-  #marked(call: CallArguments): CallArguments {
-    return this.#isDisturbable && this.#router.injector !== null ? { ...call, isDisturbable: true } : call;
+  #propose(command: EncodedCommand, options: CallArguments, usualForm: ResultForm<Write>): Promise<unknown> {
+    const { requestId } = options;
+    if (this.#closed) throw this.#router.unknownOutcomes.reportRefusal(requestId, stopped());
+    const form: ResultForm<Write> =
+      requestId === undefined
+        ? usualForm
+        : (index, result, write) => usualForm(index, withStoredRefusals(result as OperationResult), write);
+    const writer = this.#writer;
+    const interceptor = this.#interceptor;
+    if (interceptor === null) return this.#router.propose(writer, command, options, form);
+    const copy = { ...command, bytes: new Uint8Array(command.bytes) };
+    const send = (sent: CallArguments): Promise<unknown> => this.#router.propose(writer, copy, sent, form);
+    return interceptor.intercept({ options, args: this.#args, kind: 'write', writer, send });
+  }
+
+  #read(request: unknown, options: CallArguments, form: ResultForm<Read>): Promise<unknown> {
+    if (this.#closed) throw stopped();
+    const writer = this.#writer;
+    const interceptor = this.#interceptor;
+    if (interceptor === null) return this.#router.read(writer.nodeId, request, options, form);
+    const kind = this.#router.extension.mayWrite(request) ? 'write' : 'read';
+    const send = (sent: CallArguments): Promise<unknown> => this.#router.read(writer.nodeId, request, sent, form);
+    return interceptor.intercept({ options, args: this.#args, kind, writer, send });
   }
 
   #forms<Asked extends Call>(holding: Holding<Asked>): Forms<Asked> {
@@ -300,13 +339,12 @@ export class MetadataCalls {
       const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
       const { plain, fixed } = read();
       const command = encodeOperation(plain, this.#encoding);
-      if (this.#closed) throw stopped();
       const usualForm = this.#writeForms[form];
       const checkedForm: ResultForm<Write> =
         fixed === undefined
           ? usualForm
           : (index, result, write) => usualForm(index, blameFixedField(result as OperationResult, fixed), write);
-      return this.#router.propose(this.#writer, command, this.#marked(call), checkedForm) as Promise<Value>;
+      return this.#propose(command, call, checkedForm) as Promise<Value>;
     } catch (thrown) {
       return refuse(thrown, usage);
     }
@@ -315,18 +353,18 @@ export class MetadataCalls {
   #ask<Value>(query: () => unknown, o: unknown, { usage, form, more }: Method): Promise<Value> {
     try {
       const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more, usage);
-      const request = plainQuery(query());
-      if (this.#closed) throw stopped();
-      return this.#router.read(
-        this.#writer.nodeId,
-        request,
-        this.#marked(call),
-        this.#readForms[form],
-      ) as Promise<Value>;
+      return this.#read(plainQuery(query()), call, this.#readForms[form]) as Promise<Value>;
     } catch (thrown) {
       return refuse(thrown, usage);
     }
   }
+}
+
+/** It fails after a pause, as a real watch does, so that a loop of watches cannot block the thread. */
+async function* failingWatch(error: ClusterError, signal: AbortSignal | undefined): AsyncGenerator<never> {
+  await sleep(1);
+  if (signal?.aborted !== true) throw error;
+  yield* [];
 }
 
 /** An unknown type is passed on, and the state machine refuses it. */

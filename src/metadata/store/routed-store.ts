@@ -63,31 +63,31 @@ export class RoutedStore implements MetadataStore {
   }
 
   registerBroker(broker: NewBroker, o?: CallOptions): Promise<BrokerInfo> {
-    return this.#calls.write('register_broker', () => broker, o);
+    return this.#calls.of(broker).write('register_broker', () => broker, o);
   }
 
   unregisterBroker(id: number, o?: ConditionalOptions<BrokerInfo>): Promise<void> {
-    return this.#calls.writeIfExpected('unregister_broker', () => ({ id }), o, { form: 'noValue' });
+    return this.#calls.of(id).writeIfExpected('unregister_broker', () => ({ id }), o, { form: 'noValue' });
   }
 
   updateBroker(id: number, change: BrokerChange, o?: ConditionalOptions<BrokerInfo>): Promise<BrokerInfo> {
-    return this.#calls.writeIfExpected('update_broker', () => ({ id, change }), o, { change });
+    return this.#calls.of(id, change).writeIfExpected('update_broker', () => ({ id, change }), o, { change });
   }
 
   heartbeat(beat: BrokerHeartbeat, o?: CallOptions): Promise<HeartbeatAnswer> {
-    return this.#calls.read('broker_heartbeat', () => beat, o);
+    return this.#calls.of(beat).read('broker_heartbeat', () => beat, o);
   }
 
   createTopic(name: string, spec: NewTopic, o?: CallOptions): Promise<TopicInfo> {
-    return this.#calls.write('create_topic', () => pickForTopic(name, spec, OPERATIONS.create_topic), o);
+    return this.#calls.of(name, spec).write('create_topic', () => pickForTopic(name, spec, OPERATIONS.create_topic), o);
   }
 
   createTopics(topics: readonly ({ name: string } & NewTopic)[], o?: ValidateOptions): Promise<TopicResult[]> {
-    return this.#calls.createTopics(() => ({ topics }), o);
+    return this.#calls.of(topics).createTopics(() => ({ topics }), o);
   }
 
   deleteTopic(name: string, o?: ConditionalOptions<TopicInfo>): Promise<void> {
-    return this.#calls.writeIfExpected('delete_topic', () => ({ name }), o, { form: 'noValue' });
+    return this.#calls.of(name).writeIfExpected('delete_topic', () => ({ name }), o, { form: 'noValue' });
   }
 
   updateTopic(
@@ -96,11 +96,11 @@ export class RoutedStore implements MetadataStore {
     o?: ConditionalOptions<TopicInfo>,
   ): Promise<TopicInfo> {
     const data = (): object => pickForTopic(name, change, OPERATIONS.update_topic);
-    return this.#calls.writeIfExpected('update_topic', data, o, { change });
+    return this.#calls.of(name, change).writeIfExpected('update_topic', data, o, { change });
   }
 
   alterTopicConfigs(name: string, changes: readonly ConfigChange[], o?: ValidateOptions): Promise<TopicInfo> {
-    return this.#calls.alterTopicConfigs(() => ({ name, changes }), o);
+    return this.#calls.of(name, changes).alterTopicConfigs(() => ({ name, changes }), o);
   }
 
   allocatePartitions(
@@ -109,7 +109,7 @@ export class RoutedStore implements MetadataStore {
     replicationFactor: number,
     o?: ReadOptions & { strategy?: Strategy; placementSeed?: number },
   ): Promise<PartitionInfo[]> {
-    return this.#calls.read(
+    return this.#calls.of(topic, partitions, replicationFactor).read(
       'allocate_partitions',
       () => {
         const placementSeed = o?.placementSeed ?? this.#calls.drawPlacementSeed();
@@ -121,11 +121,11 @@ export class RoutedStore implements MetadataStore {
   }
 
   createPartition(partition: NewPartition, o?: CallOptions): Promise<PartitionInfo> {
-    return this.#calls.write('create_partition', () => partition, o);
+    return this.#calls.of(partition).write('create_partition', () => partition, o);
   }
 
   createPartitions(partitions: readonly NewPartition[], o?: CallOptions): Promise<PartitionInfo[]> {
-    return this.#calls.write('batch_create_partitions', () => ({ partitions }), o);
+    return this.#calls.of(partitions).write('batch_create_partitions', () => ({ partitions }), o);
   }
 
   updatePartition(
@@ -134,12 +134,16 @@ export class RoutedStore implements MetadataStore {
     change: PartitionChange,
     o?: ConditionalOptions<PartitionInfo>,
   ): Promise<PartitionInfo> {
-    return this.#calls.writeIfExpected('update_partition', () => ({ topic, partition, change }), o, { change });
+    return this.#calls
+      .of(topic, partition, change)
+      .writeIfExpected('update_partition', () => ({ topic, partition, change }), o, { change });
   }
 
   updateLeader(...call: Parameters<MetadataStore['updateLeader']>): Promise<PartitionInfo> {
     const [topic, partition, leader, leaderEpoch, o] = call;
-    return this.#calls.writeIfExpected('update_leader', () => ({ topic, partition, leader, leaderEpoch }), o);
+    return this.#calls
+      .of(topic, partition, leader, leaderEpoch)
+      .writeIfExpected('update_leader', () => ({ topic, partition, leader, leaderEpoch }), o);
   }
 
   updateIsr(
@@ -148,7 +152,7 @@ export class RoutedStore implements MetadataStore {
     isr: readonly number[],
     o?: ConditionalOptions<PartitionInfo>,
   ): Promise<PartitionInfo> {
-    return this.#calls.writeIfExpected('update_isr', () => ({ topic, partition, isr }), o);
+    return this.#calls.of(topic, partition, isr).writeIfExpected('update_isr', () => ({ topic, partition, isr }), o);
   }
 
   updateReplicas(
@@ -157,69 +161,71 @@ export class RoutedStore implements MetadataStore {
     replicas: readonly number[],
     o?: ConditionalOptions<PartitionInfo>,
   ): Promise<PartitionInfo> {
-    return this.#calls.writeIfExpected('update_replica_list', () => ({ topic, partition, replicas }), o);
+    return this.#calls
+      .of(topic, partition, replicas)
+      .writeIfExpected('update_replica_list', () => ({ topic, partition, replicas }), o);
   }
 
   addPartitions(topic: string, total: number, o?: CallOptions): Promise<PartitionInfo[]> {
-    return this.#calls.write('add_partitions', () => ({ topic, total }), o);
+    return this.#calls.of(topic, total).write('add_partitions', () => ({ topic, total }), o);
   }
 
   alterIsr(change: AlterIsr, o?: CallOptions): Promise<PartitionInfo> {
-    return this.#calls.write('alter_isr', () => change, o);
+    return this.#calls.of(change).write('alter_isr', () => change, o);
   }
 
   electLeaders(...call: Parameters<MetadataStore['electLeaders']>): Promise<PartitionInfo[]> {
     const [kind, partitions, o] = call;
-    return this.#calls.write('elect_leaders', () => ({ kind, partitions }), o);
+    return this.#calls.of(kind, partitions).write('elect_leaders', () => ({ kind, partitions }), o);
   }
 
   alterReassignments(...call: Parameters<MetadataStore['alterReassignments']>): Promise<PartitionInfo[]> {
     const [changes, o] = call;
-    return this.#calls.write('alter_reassignments', () => ({ changes }), o);
+    return this.#calls.of(changes).write('alter_reassignments', () => ({ changes }), o);
   }
 
   listReassignments(o?: ReadOptions): Promise<PartitionInfo[]> {
-    return this.#calls.read('list_reassignments', () => ({}), o);
+    return this.#calls.of().read('list_reassignments', () => ({}), o);
   }
 
   getBroker(id: number, o?: ReadOptions): Promise<BrokerInfo | undefined> {
-    return this.#calls.read('get_broker', () => ({ id }), o);
+    return this.#calls.of(id).read('get_broker', () => ({ id }), o);
   }
 
   listBrokers(o?: ReadOptions): Promise<BrokerInfo[]> {
-    return this.#calls.read('list_brokers', () => ({}), o);
+    return this.#calls.of().read('list_brokers', () => ({}), o);
   }
 
   getTopic(name: string, o?: ReadOptions): Promise<TopicInfo | undefined> {
-    return this.#calls.read('get_topic', () => ({ name }), o);
+    return this.#calls.of(name).read('get_topic', () => ({ name }), o);
   }
 
   listTopics(o?: ReadOptions): Promise<TopicInfo[]> {
-    return this.#calls.read('list_topics', () => ({}), o);
+    return this.#calls.of().read('list_topics', () => ({}), o);
   }
 
   getPartition(topic: string, partition: number, o?: ReadOptions): Promise<PartitionInfo | undefined> {
-    return this.#calls.read('get_partition', () => ({ topic, partition }), o);
+    return this.#calls.of(topic, partition).read('get_partition', () => ({ topic, partition }), o);
   }
 
   listPartitions(topic: string, o?: ReadOptions): Promise<PartitionInfo[]> {
-    return this.#calls.read('list_partitions', () => ({ topic }), o);
+    return this.#calls.of(topic).read('list_partitions', () => ({ topic }), o);
   }
 
   metadata(o?: ReadOptions): Promise<ClusterMetadata> {
-    return this.#calls.read('metadata', () => ({}), o);
+    return this.#calls.of().read('metadata', () => ({}), o);
   }
 
   health(o?: ReadOptions): Promise<MetadataHealth> {
-    return this.#calls.read('health', () => ({}), o);
+    return this.#calls.of().read('health', () => ({}), o);
   }
 
   propose(operation: Operation, o?: CallOptions): Promise<{ index: number; value: unknown }> {
-    return this.#calls.propose(() => operation, o);
+    return this.#calls.of(operation).propose(() => operation, o);
   }
 
   query(query: Query, o?: ReadOptions): Promise<{ index: number; value: unknown }> {
-    return this.#calls.query(() => query, o);
+    return this.#calls.of(query).query(() => query, o);
   }
 
   watch(options?: WatchOptions): AsyncIterable<WatchedChange> {

@@ -26,7 +26,7 @@ export class Watch implements AsyncIterableIterator<WatchedChange, undefined>, F
   readonly nodeId: number | null;
   readonly signal: AbortSignal | undefined;
   /** Returns the error that a test has put in place of the next change, if any. */
-  readonly injectError: (lastIndex: number) => ClusterError | null;
+  readonly injectError: (lastIndex: number, index: number) => ClusterError | null;
   /** The next change to read in its feed. */
   sequence = 0;
   /** Everything up to this index was delivered, or not requested. */
@@ -134,7 +134,7 @@ export class Watch implements AsyncIterableIterator<WatchedChange, undefined>, F
     for (let change = feed.ring.get(this.sequence); change !== undefined; change = feed.ring.get(this.sequence)) {
       this.sequence += 1;
       if (change.index <= this.lastIndex) continue;
-      const injected = this.#ended ? null : this.injectError(this.lastIndex);
+      const injected = this.#ended ? null : this.injectError(this.lastIndex, change.index);
       if (injected !== null) {
         this.end(injected);
         return null;

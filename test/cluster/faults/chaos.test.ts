@@ -3,6 +3,9 @@
  * @long Each fault lasts for a few election timeouts.
  */
 import { rejects } from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from '../../support/clusters.js';
@@ -88,5 +91,40 @@ test("it ends with its test, also in a kept cluster, and only that test's report
       assert.not.match((await fixture.explain('a test')).join(), 'injected');
     });
   }));
+
+test('a call is slow after five seconds, and stop() waits for it and for the late writes', () =>
+  withCluster('slow', { ...QUICK, nodes: 1, electionTimeoutMs: 60_000 }, async (cluster) => {
+    const chaos = await cluster.chaos({ seed: 1, faults: ['calls'] });
+    const began = performance.now();
+    const [calls] = cluster.callDisturbances();
+    const register = (id: number) => cluster.store().registerBroker({ id, addr: `broker-${id}:9092` });
+    await Promise.allSettled(Array.from({ length: 300 }, (_, id) => register(id + 1)));
+    const { length: landed } = (await cluster.store().view()).listBrokers();
+    await eventually(() => performance.now() - began > 5_500, 'the time for a slow call');
+    const hits = calls?.hits;
+    const reads: Promise<unknown>[] = [];
+    while (calls?.hits === hits) reads.push(cluster.store().listTopics());
+    const order: string[] = [];
+    void Promise.allSettled(reads).then(() => order.push('settled'));
+    const stopping = performance.now();
+    await chaos.stop();
+    assert.equal([order, performance.now() - stopping > 1_500], [['settled'], true]);
+    assert.ok((await cluster.store().listBrokers()).length > landed);
+  }));
+
+test('the timeoutMs of stop() covers a slow restart, also beyond the default time of a restart', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-chaos-'));
+  const gate = join(folder, 'gate');
+  const stateMachine = new URL('../../support/machines/late-machine.js', import.meta.url);
+  stateMachine.searchParams.set('gate', gate);
+  await withCluster('slow restart', { ...QUICK, stateMachine, reuseThreads: false }, async (cluster) => {
+    writeFileSync(gate, '');
+    const chaos = await cluster.chaos({ faults: ['kill'] });
+    await rejects(chaos.stop({ timeoutMs: 100 }), { code: 'Timeout', message: /after 100 ms.*restarts/ });
+    const began = performance.now();
+    const late = eventually(() => performance.now() - began > 10_500, 'the default time of a restart');
+    await Promise.all([chaos.stop({ timeoutMs: 60_000 }), late.then(() => rmSync(gate))]);
+  }).finally(() => rmSync(folder, { recursive: true }));
+});
 
 test.run();

@@ -8,6 +8,7 @@ import { AbortWatch } from '../../../src/consensus/client/call.js';
 import { LoadGate } from '../../../src/consensus/client/load-gate.js';
 import { neverSent } from '../../../src/consensus/client/outcomes.js';
 import { OverloadReport } from '../../../src/consensus/client/overload-report.js';
+import { UnknownOutcomes } from '../../../src/consensus/client/unknown-outcomes.js';
 import { Proposals } from '../../../src/consensus/client/proposals.js';
 import { Reads, type ReadLink, type ReadsHost } from '../../../src/consensus/client/reads.js';
 import type { Writer } from '../../../src/consensus/client/write.js';
@@ -143,7 +144,7 @@ export class SimulatedClient {
       route: () => this.#link,
       scheduleFlush: () => this.#scheduleFlush(),
     };
-    this.proposals = new Proposals(this.#host);
+    this.proposals = new Proposals({ ...this.#host, unknownOutcomes: new UnknownOutcomes() });
     this.reads = new Reads(this.#host);
     this.changeLeader();
   }

@@ -6,6 +6,7 @@ import { clientLimits } from '../../../src/consensus/client/limits.js';
 import { AbortWatch } from '../../../src/consensus/client/call.js';
 import { Caller } from '../../../src/consensus/client/call-sites.js';
 import { neverSent } from '../../../src/consensus/client/outcomes.js';
+import { UnknownOutcomes } from '../../../src/consensus/client/unknown-outcomes.js';
 import { Proposals } from '../../../src/consensus/client/proposals.js';
 import type { Writer } from '../../../src/consensus/client/write.js';
 import { ClusterError } from '../../../src/base/errors/errors.js';
@@ -66,6 +67,7 @@ class ClientRun {
   readonly #proposals = new Proposals({
     clock: this.#clock,
     aborts: new AbortWatch(),
+    unknownOutcomes: new UnknownOutcomes(),
     leaderId: () => (this.#queue === null ? null : this.#terms),
     neverSent: (cause) => neverSent(cause, null, null),
     scheduleFlush: () => {

@@ -1,0 +1,24 @@
+/** What stands between a user's calls and the router, once a test has disturbed calls. Types only. */
+import type { ClusterError } from '../../base/errors/errors.js';
+import type { CallArguments } from './options.js';
+import type { Writer } from './write.js';
+
+/** A user's call whose arguments were checked and copied, so that it can be sent at any later time. */
+export interface InterceptedCall {
+  readonly options: CallArguments;
+  /** As the user has passed them, without the options. */
+  readonly args: readonly unknown[];
+  readonly kind: 'write' | 'read';
+  /** Its writes take effect in the order of their calls. */
+  readonly writer: Writer;
+  readonly send: (options: CallArguments) => Promise<unknown>;
+}
+
+export interface CallInterceptor {
+  /** Takes the place of `call.send(call.options)`. */
+  intercept(call: InterceptedCall): Promise<unknown>;
+  /** Called before a watch begins. Returns the error that ends it, if any. */
+  checkWatchStart(store: object, fromIndex: number | undefined): ClusterError | null;
+  /** Called before a watch delivers the item at `index`. Returns the error that takes its place, if any. */
+  checkWatchItem(store: object, lastIndex: number, index: number): ClusterError | null;
+}
