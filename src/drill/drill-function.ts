@@ -1,5 +1,4 @@
 /** Drills a test that is a function in this process. */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { inspect } from 'node:util';
 import type { Cluster } from '../cluster/cluster.js';
 import type { ClusterOptions } from '../cluster/options/options.js';
@@ -7,6 +6,7 @@ import { startCluster } from '../cluster/start-cluster.js';
 import { ClusterError, invalid } from '../base/errors/errors.js';
 import { refuseUnknown } from '../base/input/known-names.js';
 import { Date } from '../base/time/real-time.js';
+import { Crashes } from './crashes.js';
 import { excerptOf } from './output/excerpt.js';
 import { OPTION_NAMES } from './options.js';
 import type { TestEnd } from './runs/test-executor.js';
@@ -73,37 +73,4 @@ function runOnce(test: DrilledTest, cluster: Cluster, signal: AbortSignal, crash
     signal.addEventListener('abort', () => end(false));
     crashes.during(fail, async () => await test(cluster, { signal })).then(() => end(true), fail);
   });
-}
-
-/**
- * Turns a service's uncaught error, which would end its process, into a failure of the run that started the service.
- */
-class Crashes {
-  readonly #run = new AsyncLocalStorage<(error: unknown) => void>();
-
-  constructor() {
-    process.on('uncaughtException', this.#onException).on('unhandledRejection', this.#onRejection);
-  }
-
-  during<Result>(fail: (error: unknown) => void, work: () => Result): Result {
-    return this.#run.run(fail, work);
-  }
-
-  close(): void {
-    process.off('uncaughtException', this.#onException).off('unhandledRejection', this.#onRejection);
-    this.#run.disable();
-  }
-
-  readonly #onException = (error: unknown): void => this.#take(error, 'uncaughtException');
-  readonly #onRejection = (error: unknown): void => this.#take(error, 'unhandledRejection');
-
-  /**
-   * Handles an uncaught error. One from outside a run is left to other listeners; if there are none, it ends the
-   * process as usual.
-   */
-  #take(error: unknown, event: string): void {
-    const fail = this.#run.getStore();
-    if (fail !== undefined) fail(error);
-    else if (process.listenerCount(event) === 1) throw error;
-  }
 }

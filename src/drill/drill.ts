@@ -1,4 +1,5 @@
-/** The library's `drill()`. Its code is loaded on the first call, so programs that do not use it pay nothing. */
+/** The library's drills. Their code is loaded on the first call, so programs that do not use them pay nothing. */
+import type { CallDrillOptions, CallDrillReport } from './calls/options.js';
 import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
 
 /**
@@ -8,4 +9,14 @@ import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
  */
 export async function drill(test: DrilledTest, options?: DrillOptions): Promise<DrillReport & { text: string }> {
   return (await import('./drill-function.js')).drillFunction(test, options);
+}
+
+/**
+ * Runs `setUp`, `run` and `check` without a fault, and then on a fresh cluster for each error of each call that `run`
+ * makes. Rejects with `InvalidArgument` if a run fails, and names the `disturbCalls()` line that repeats it.
+ */
+export async function drillCalls<Prepared = undefined, Result = undefined>(
+  options: CallDrillOptions<Prepared, Result>,
+): Promise<CallDrillReport> {
+  return (await import('./calls/drill-calls.js')).runCallDrill(options);
 }

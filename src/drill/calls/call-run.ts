@@ -1,0 +1,64 @@
+/** One run of `drillCalls()`: a fresh cluster, the user's three functions, and faults while `run` runs. */
+import { clearTimeout, setImmediate, setTimeout } from '../../base/time/real-time.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import type { DisturbedCalls } from '../../cluster/faults/disturbed-calls.js';
+import { clusterInternals } from '../../cluster/internals.js';
+import type { Crashes } from '../crashes.js';
+import type { CallDrillOptions } from './options.js';
+import { createRunHandle } from './run-handle.js';
+
+export interface Steps extends Pick<CallDrillOptions, 'run'> {
+  readonly setUp: CallDrillOptions['setUp'] | undefined;
+  readonly check: CallDrillOptions['check'] | undefined;
+  readonly runTimeoutMs: number;
+}
+
+export interface RunFailure {
+  /** A sentence without its period, such as "check() has thrown". */
+  readonly what: string;
+  readonly error?: unknown;
+}
+
+/** Resolves with null if the run has passed. The caller stops the cluster. */
+export async function runSteps(
+  cluster: Cluster,
+  { setUp, run, check, runTimeoutMs }: Steps,
+  beginFaults: () => Promise<readonly DisturbedCalls[]>,
+  crashes: Crashes,
+): Promise<RunFailure | null> {
+  const ending = new AbortController();
+  const { signal } = ending;
+  const handle = createRunHandle(cluster, () => signal.aborted);
+  let step = 'setUp()';
+  const perform = async (): Promise<void> => {
+    const prepared = await setUp?.(handle, { signal, prepared: undefined, result: undefined });
+    signal.throwIfAborted();
+    step = 'run()';
+    const faults = await beginFaults();
+    const result = await run(handle, { signal, prepared, result: undefined });
+    for (const fault of faults) fault.end();
+    await clusterInternals.get(cluster)?.testFaults.settleCalls();
+    signal.throwIfAborted();
+    step = 'check()';
+    await check?.(handle, { signal, prepared, result });
+    // Node reports an unhandled rejection only after the present turn.
+    await new Promise((resolve) => setImmediate(resolve));
+  };
+  let timer: NodeJS.Timeout | undefined;
+  const failure = await new Promise<RunFailure | null>((resolve) => {
+    const what = (): string => `${step} had not ended after ${runTimeoutMs} ms, which is the runTimeoutMs`;
+    timer = setTimeout(() => resolve({ what: what() }), runTimeoutMs);
+    const crash = (error: unknown): void => resolve({ what: `An error was not caught during ${step}`, error });
+    crashes.during(crash, perform).then(
+      () => resolve(null),
+      (error: unknown) => resolve({ what: `${step} has thrown`, error }),
+    );
+  });
+  clearTimeout(timer);
+  // The signal's listeners belong to the run, whose result is final.
+  crashes.during(
+    () => undefined,
+    () => ending.abort(),
+  );
+  return failure;
+}

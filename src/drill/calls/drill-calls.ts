@@ -1,0 +1,151 @@
+/** `drillCalls()`: finds the calls of a run, and then repeats that run with one fault at a time. */
+import { inspect } from 'node:util';
+import { ClusterError, invalid, isError } from '../../base/errors/errors.js';
+import { userFramesOf } from '../../base/errors/user-frames.js';
+import { refuseUnknown } from '../../base/input/known-names.js';
+import { isObject } from '../../base/input/objects.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import { CALL_ERRORS, ERRORS_OF } from '../../cluster/faults/call-faults.js';
+import type { CallFault, DisturbedCalls, SelectableCall } from '../../cluster/faults/disturbed-calls.js';
+import { CLUSTER_OPTION_NAMES, type ClusterOptions } from '../../cluster/options/options.js';
+import { startCluster } from '../../cluster/start-cluster.js';
+import { integer, MAX_DELAY_MS } from '../../consensus/client/start-options.js';
+import { Crashes } from '../crashes.js';
+import { planFaults, type CallCounts } from './call-plan.js';
+import { runSteps, type RunFailure, type Steps } from './call-run.js';
+import type { CallDrillOptions, CallDrillReport } from './options.js';
+
+const OWN_NAMES = ['setUp', 'run', 'check', 'calls', 'runTimeoutMs', 'betweenTests'];
+const DEFAULT_RUN_TIMEOUT_MS = 30_000;
+const SHOWN_FRAMES = 4;
+
+interface Drill {
+  readonly steps: Steps;
+  readonly calls: CallDrillOptions['calls'] | undefined;
+  readonly cluster: ClusterOptions;
+  readonly crashes: Crashes;
+}
+
+interface FailedTrial extends RunFailure {
+  readonly fault: CallFault;
+  readonly hasHit: boolean;
+}
+
+export async function runCallDrill(given: unknown): Promise<CallDrillReport> {
+  const drill = { ...readOptions(given), crashes: new Crashes() };
+  try {
+    return await tryFaults(drill, await countCalls(drill));
+  } finally {
+    drill.crashes.close();
+  }
+}
+
+function readOptions(given: unknown): Omit<Drill, 'crashes'> {
+  if (!isObject(given) || typeof given['run'] !== 'function')
+    throw invalid('drillCalls() takes an object with the function run, such as { async run(cluster) { … } }.');
+  refuseUnknown(given, [...OWN_NAMES, ...CLUSTER_OPTION_NAMES], 'option');
+  for (const name of ['setUp', 'check'])
+    if (given[name] !== undefined && typeof given[name] !== 'function') throw invalid(`${name} must be a function.`);
+  if (given['dataDir'] !== undefined) throw invalid('drillCalls() takes no dataDir, since each run starts empty.');
+  const { setUp, run, check, calls, runTimeoutMs, betweenTests: _, ...cluster } = given as unknown as CallDrillOptions;
+  const limitMs = integer(runTimeoutMs, 'runTimeoutMs', DEFAULT_RUN_TIMEOUT_MS, [1, MAX_DELAY_MS]);
+  const hasOwnSize = cluster.nodes !== undefined || cluster.regions !== undefined;
+  return {
+    steps: { setUp, run, check, runTimeoutMs: limitMs },
+    calls,
+    cluster: { reuseThreads: true, ...cluster, ...(!hasOwnSize && { nodes: 1 }) },
+  };
+}
+
+async function onFreshCluster<Result>(drill: Drill, work: (cluster: Cluster) => Promise<Result>): Promise<Result> {
+  const cluster = await startCluster(drill.cluster);
+  try {
+    return await work(cluster);
+  } finally {
+    await cluster.stop();
+  }
+}
+
+/** The run without a fault. For each error, a fault that selects nothing sees the calls that could give it. */
+async function countCalls(drill: Drill): Promise<Map<string, CallCounts>> {
+  const { steps, calls, crashes } = drill;
+  const names = calls === undefined ? null : [calls].flat();
+  const methods = new Map<string, CallCounts>(names?.map((name) => [name, new Map()]));
+  const errors = drill.cluster.stateMachine === undefined ? CALL_ERRORS : ERRORS_OF.write;
+  const failure = await onFreshCluster(drill, async (cluster) => {
+    // This refuses a name that the cluster does not have.
+    if (calls !== undefined) (await cluster.disturbCalls({ calls })).end();
+    const observe = async (): Promise<DisturbedCalls[]> => {
+      const observers: DisturbedCalls[] = [];
+      for (const error of errors) {
+        const when = ({ name }: SelectableCall): boolean => {
+          const counts: CallCounts = methods.get(name) ?? new Map<never, never>();
+          if (names?.includes(name) !== false) methods.set(name, counts.set(error, (counts.get(error) ?? 0) + 1));
+          return false;
+        };
+        observers.push(await cluster.disturbCalls({ error, when }));
+      }
+      return observers;
+    };
+    return runSteps(cluster, steps, observe, crashes);
+  });
+  if (failure !== null)
+    throw failed(`The drill's first run has failed, without any fault.\n${describe(failure)}`, failure);
+  return methods;
+}
+
+async function tryFaults(drill: Drill, methods: Map<string, CallCounts>): Promise<CallDrillReport> {
+  const report: CallDrillReport = { tried: [], notReached: [] };
+  const failures: FailedTrial[] = [];
+  for (const [name, counts] of methods) {
+    if (counts.size === 0) report.notReached.push({ calls: [name] });
+    for (const fault of planFaults(name, counts)) {
+      const { failure, hasHit } = await tryFault(drill, fault);
+      if (failure !== null) {
+        failures.push({ ...failure, fault, hasHit });
+        break;
+      }
+      (hasHit ? report.tried : report.notReached).push(fault);
+    }
+  }
+  const [first] = failures;
+  if (first !== undefined) {
+    const heading = 'The drill has failed. To repeat a failure, put its line before the code of run().';
+    throw failed([heading, ...failures.map(describeTrial)].join('\n\n'), first);
+  }
+  if (report.tried.length > 0) return report;
+  const which = drill.calls === undefined ? 'a store or a typed client' : [drill.calls].flat().join(', ');
+  throw invalid(
+    `The drill has hit no call of ${which}. Make the calls through the cluster that run() receives, and wait for them before it returns.`,
+  );
+}
+
+async function tryFault(drill: Drill, fault: CallFault): Promise<{ failure: RunFailure | null; hasHit: boolean }> {
+  const begun: DisturbedCalls[] = [];
+  const failure = await onFreshCluster(drill, (cluster) => {
+    const begin = async (): Promise<DisturbedCalls[]> => {
+      begun.push(await cluster.disturbCalls(fault));
+      return begun;
+    };
+    return runSteps(cluster, drill.steps, begin, drill.crashes);
+  });
+  return { failure, hasHit: begun.some(({ hits }) => hits > 0) };
+}
+
+function describeTrial(trial: FailedTrial): string {
+  const line = `await cluster.disturbCalls(${inspect(trial.fault, { breakLength: Infinity }).replace(/\[ (.*) \]/, '[$1]')});`;
+  const note = trial.hasHit ? '' : '\n  The fault had hit no call yet, so this run may also fail without it.';
+  return `${line}\n${describe(trial)}${note}`;
+}
+
+function describe(failure: RunFailure): string {
+  const { what, error } = failure;
+  if (!('error' in failure)) return `  ${what}.`;
+  const text = isError(error) ? `${error.name}: ${error.message}` : inspect(error);
+  const frames = userFramesOf(error).slice(0, SHOWN_FRAMES);
+  return [`${what}: ${text}`, ...frames].join('\n').replace(/^/gm, '  ');
+}
+
+function failed(message: string, { error }: RunFailure): ClusterError {
+  return new ClusterError('InvalidArgument', message, {}, error === undefined ? undefined : { cause: error });
+}

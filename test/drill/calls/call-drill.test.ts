@@ -1,0 +1,142 @@
+/**
+ * `drillCalls()`: what it tries, what fails a run, and what a run leaves behind.
+ * @long Each run starts a cluster.
+ */
+import { setImmediate } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { drillCalls, type Cluster, type ClusterError } from '../../../src/index.js';
+import { startProgram } from '../../support/cli/command.js';
+import bank from '../../support/machines/bank-machine.js';
+
+const test = suite('drillCalls()');
+
+const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
+const brokerOf = (id: number) => ({ id, addr: `broker-${id}:9092` });
+
+/** Its timeout shortens the slow calls. */
+async function retry<Result>(call: (options: object) => Promise<Result>): Promise<Result> {
+  for (let options = {}; ;) {
+    try {
+      return await call({ ...options, timeoutMs: 500 });
+    } catch (thrown) {
+      const { code, details, retryable } = thrown as ClusterError;
+      if (code === 'OutcomeUnknown') options = { requestId: details['requestId'] };
+      else if (!retryable) throw thrown;
+    }
+  }
+}
+
+const deposit = (cluster: Cluster) => retry((options) => cluster.client(bank, options).deposit('ann', 1));
+
+test("a correct program passes each error of a method's first three calls, and a slow first call", async () => {
+  const { tried, notReached } = await drillCalls({
+    stateMachine,
+    setUp: deposit,
+    async run(cluster) {
+      for (let count = 0; count < 4; count += 1) await deposit(cluster);
+      return retry((options) => cluster.client(bank, { ...options, consistency: 'local' }).balance('ann'));
+    },
+    check: (_, { prepared, result }) => assert.equal([prepared, result], [1, 5]),
+  });
+  const ofWrite = ['Timeout', 'NoLeader', 'Overloaded', ...[false, true, 'late'].map((end) => `OutcomeUnknown ${end}`)];
+  assert.equal(
+    tried.map((fault) => Object.values(fault).join(' ')),
+    [
+      ...['', ' 1', ' 2'].flatMap((skip) => ofWrite.map((error) => `deposit ${error}${skip}`)),
+      'deposit OutcomeUnknown true 5000',
+      ...['Timeout', 'Overloaded', 'Timeout 5000'].map((error) => `balance ${error}`),
+    ],
+  );
+  assert.equal(notReached, []);
+});
+
+test("it names each method's first failure with its line, and a late write lands before check", async () => {
+  const drill = drillCalls({
+    electionTimeoutMs: 60_000,
+    async run(cluster) {
+      const store = cluster.store();
+      await store.listTopics();
+      await store.registerBroker(brokerOf(1)).catch(() => undefined);
+      return store.getBroker(1);
+    },
+    check: async (cluster, { result }) => assert.equal(await cluster.store().getBroker(1), result, 'It has landed.'),
+    calls: ['listTopics', 'registerBroker'],
+  });
+  const lines = ((await drill.catch((error: unknown) => error)) as Error).message.split('\n');
+  assert.equal(
+    lines.filter((line) => /^await|has thrown/.test(line)).map((line) => line.slice(0, 110)),
+    [
+      "await cluster.disturbCalls({ calls: ['listTopics'], error: 'Timeout' });",
+      '  run() has thrown: ClusterError: Timeout was injected into listTopics() by disturbCalls() or chaos(). This at',
+      "await cluster.disturbCalls({ calls: ['registerBroker'], error: 'OutcomeUnknown', afterEffect: 'late' });",
+      '  check() has thrown: Assertion: It has landed.',
+    ],
+  );
+});
+
+test('it finds a watch that resumes after Compacted, by the limit of a run', () =>
+  rejects(
+    drillCalls({
+      calls: 'watch',
+      runTimeoutMs: 2_000,
+      setUp: (cluster) => cluster.store().registerBroker(brokerOf(1)),
+      async run(cluster) {
+        for (const store = cluster.store(); ;) {
+          const watch = store.watch({ fromIndex: 0 })[Symbol.asyncIterator]();
+          if (await watch.next().catch(() => null)) return;
+        }
+      },
+    }),
+    /error: 'Compacted' }\);\n {2}run\(\) had not ended after 2000 ms/,
+  ));
+
+test('after a run, its signal is aborted, and its calls and watches never settle', async () => {
+  const signals: AbortSignal[] = [];
+  const lateLoops: (() => unknown)[] = [];
+  let afterEnd = 0;
+  const { notReached } = await drillCalls({
+    calls: ['getTopic', 'deleteTopic'],
+    setUp(cluster, { signal }) {
+      signals.push(signal);
+      const store = cluster.store();
+      const watch = () => store.watch()[Symbol.asyncIterator]().next();
+      const loop = async (call: () => Promise<unknown>) => {
+        for (; afterEnd < 100; afterEnd += Number(signal.aborted)) await call().catch(() => undefined);
+      };
+      for (const call of [() => store.groups.list(), () => cluster.status(), watch]) {
+        void loop(call);
+        lateLoops.push(() => loop(call));
+      }
+    },
+    run: (cluster) => retry((options) => cluster.store().getTopic('a', options)),
+  });
+  for (const begin of lateLoops) void begin();
+  await setImmediate();
+  assert.equal([afterEnd, signals.filter(({ aborted }) => aborted).length], [0, 5]);
+  assert.equal(notReached, [{ calls: ['deleteTopic'] }]);
+});
+
+test('an uncaught error fails its run, and does not reach the test runner', async () => {
+  const { exitCode, stdout } = await startProgram(fileURLToPath(new URL('in-node-test.js', import.meta.url)), []).ended;
+  assert.is(exitCode, 1);
+  assert.match(stdout, /disturbCalls\({ calls: \['listTopics'\].*\s+An error was not caught during/);
+  assert.not.match(stdout, 'unhandledRejection');
+});
+
+test('it rejects if the first run fails, if it hits nothing, and for wrong options', async () => {
+  const run = (): void => undefined;
+  for (const [options, message] of [
+    [{ run, check: () => assert.unreachable('Wrong.') }, /without any fault.\n {2}check\(\) has thrown.*Wrong/],
+    [{ run }, /has hit no call/],
+    [{ run, calls: ['getTopik'] }, /Did you mean "getTopic"/],
+    [{ run, setup: run }, /Did you mean "setUp"/],
+    [{ run, dataDir: 'data' }, /no dataDir/],
+    [{}, /the function run/],
+  ] as const)
+    await rejects(drillCalls(options as { run: () => void }), { code: 'InvalidArgument', message });
+});
+
+test.run();
