@@ -6,6 +6,7 @@
 import { Command, CommanderError } from 'commander';
 import { brokerCommands } from './remote/broker-commands.js';
 import { callCommand } from './remote/call-command.js';
+import { callFaultCommands } from './remote/call-fault-commands.js';
 import { actorsCommand } from './remote/actors-command.js';
 import { clusterCommands } from './remote/cluster-commands.js';
 import { completionCommand, type CompletionRequest } from './completion.js';
@@ -98,9 +99,14 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
   const askRemote: AskRemote = (options, work) => ask(remoteRequest(options, work));
   const groups = {
     'Run and measure a cluster:': [detachableUpCommand(ask), downCommand(ask), ...programCommands(ask)],
-    'Use any running cluster:': [clusterCommands, actorsCommand, callCommand, nodeCommands, linkCommands].flatMap(
-      (create) => create(askRemote),
-    ),
+    'Use any running cluster:': [
+      clusterCommands,
+      actorsCommand,
+      callCommand,
+      nodeCommands,
+      linkCommands,
+      callFaultCommands,
+    ].flatMap((create) => create(askRemote)),
     'Back up, check and move its data:': [
       snapshotCommand(ask),
       verifyCommand(ask),

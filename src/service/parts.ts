@@ -42,6 +42,8 @@ export interface ServiceOptions extends Partial<Lending>, ApplicationOptions {
   /** Null: no token is needed. Allowed only for addresses that other machines cannot reach. */
   token: string | null;
   readOnly: boolean;
+  /** True for `serve()`: a program has started the cluster and makes its own calls, and there are no flags. */
+  isInProgram?: boolean;
   /** The version of the package. */
   version: string;
 }

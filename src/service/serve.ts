@@ -5,7 +5,7 @@ import { causeOf, codeOf } from '../base/errors/system-errors.js';
 import { refuseUnknown } from '../base/input/known-names.js';
 import { isObject } from '../base/input/objects.js';
 import { packageVersion } from '../base/versions/package-version.js';
-import { DESCRIBE_MACHINE } from '../cluster/internals.js';
+import { CHECK_SERVICE_START, DESCRIBE_MACHINE } from '../cluster/internals.js';
 import { isEtcd } from '../etcd/is-etcd.js';
 import type { Cluster, ConnectedStateMachine, ConnectedStore } from '../index.js';
 import { findAccessProblem, isToken, MAX_CALL_BYTES, parseAllowedHost, type OptionNames } from './access.js';
@@ -73,6 +73,7 @@ export async function serve(
     throw invalid('serve() takes the awaited result of startCluster(), connectStore() or connectStateMachine().');
   // A test's cluster starts with this call.
   const engine = isEtcd(await cluster.status()) ? 'etcd' : 'embedded';
+  (Reflect.get(cluster, CHECK_SERVICE_START) as (() => void) | undefined)?.();
   const describe = Reflect.get(cluster, DESCRIBE_MACHINE) as (() => Promise<LoadedMachine | undefined>) | undefined;
   const machine = await describe?.call(cluster);
   if (machine === undefined && options.maxCallBytes !== undefined)
@@ -117,5 +118,6 @@ function resolveOptions(given: ServeOptions): ServiceOptions {
     allowedHosts,
     maxCallBytes,
     version: packageVersion(),
+    isInProgram: true,
   };
 }

@@ -10,6 +10,7 @@ import type {
   ConnectedStateMachine,
   ConnectedStore,
   ConsumerGroup,
+  DisturbedCalls,
   DisturbedRegistry,
   DisturbedRequests,
   EngineHandle,
@@ -18,6 +19,7 @@ import type {
   MetadataStore,
   RequestRecord,
 } from '../index.js';
+import type { NumberedChaos } from '../cluster/internals.js';
 import type { StateMachineDefinition } from '../definitions/definition.js';
 
 /** A user's state machine. */
@@ -65,6 +67,8 @@ export interface TestTrace {
 interface Begun {
   record: RequestRecord | null;
   trace: TestTrace | null;
+  chaos: NumberedChaos | null;
+  callFaults: readonly DisturbedCalls[];
   /** This map and the next are keyed by id. */
   readonly disturbances: Map<number, BegunDisturbance>;
   readonly registryDisturbances: Map<number, BegunDisturbance>;
@@ -93,7 +97,14 @@ function contentOf(given: Servable): Pick<Served, 'store' | 'machine' | 'consume
 export function servedOf(given: Servable): Served {
   const content = contentOf(given);
   const cluster = given.engine === 'embedded' ? given.handle : null;
-  const begun: Begun = { record: null, trace: null, disturbances: new Map(), registryDisturbances: new Map() };
+  const begun: Begun = {
+    record: null,
+    trace: null,
+    chaos: null,
+    callFaults: [],
+    disturbances: new Map(),
+    registryDisturbances: new Map(),
+  };
   const handle = given.handle;
   let hasEnded = false;
   void handle.ended.then(() => (hasEnded = true));
@@ -107,6 +118,8 @@ export function servedOf(given: Servable): Served {
     async close() {
       for (const { requests } of [...begun.disturbances.values(), ...begun.registryDisturbances.values()])
         requests.end();
+      for (const fault of begun.callFaults) fault.end();
+      await begun.chaos?.end();
       await begun.record?.stop();
       await begun.trace?.stop();
       if (cluster !== null) await content.store?.close();

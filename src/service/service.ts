@@ -40,6 +40,7 @@ export async function startService(
     ...defaults,
     callBodyBytes: options.maxCallBytes ?? defaults.callBodyBytes,
     checkedCallBodyBytes: options.maxCallBytes ?? defaults.checkedCallBodyBytes,
+    ...(options.isInProgram === true && { callBodySetting: 'The option maxCallBytes of serve()' }),
     checkedCalls: new Set((definition ? versionsOf(definition) : []).flatMap(({ args = {} }) => Object.keys(args))),
   };
   const stopping = new AbortController();

@@ -105,6 +105,19 @@ test('it has the guards of conclave up', () =>
     await rejects(serve(Promise.resolve(cluster) as unknown as Cluster), /awaited result/);
   }));
 
+test('its refusals name its own options, and the header that is wrong', () =>
+  withCluster('words', BANK, async (cluster) => {
+    await using limited = await serve(cluster, { maxCallBytes: 4 });
+    assert.match(await (await deposit(limited.url)).text(), 'The option maxCallBytes of serve()');
+    await using service = await serve(cluster);
+    assert.match(
+      await (await deposit(service.url, { Origin: 'http://bank.example' })).text(),
+      'allowedHosts of serve()',
+    );
+    for (const key of ['', '""', 'k'.repeat(257)])
+      assert.match(await (await deposit(service.url, { 'Idempotency-Key': key })).text(), 'The header Idempotency-Key');
+  }));
+
 withEtcd('it serves a replica and a store on etcd', async ({ endpoints }) => {
   await using replica = await connectStateMachine({ engine: 'etcd', endpoints, prefix: '/bank', stateMachine });
   assert.equal(await (await deposit((await serve(replica)).url)).json(), { result: 5 });

@@ -163,6 +163,6 @@ function faultOf(options: DisturbOptions): object {
   };
 }
 
-function parseCount(text: string): Count {
+export function parseCount(text: string): Count {
   return text === 'all' ? text : parseWholeNumber(text);
 }

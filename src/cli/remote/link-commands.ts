@@ -185,7 +185,7 @@ function nameOf({ ends }: LinkStatus): string {
 }
 
 /** Accepts "0.1" and "10%". */
-function parseRate(text: string): number {
+export function parseRate(text: string): number {
   const [, digits, percent] = /^(\d{1,3}(?:\.\d{1,9})?)(%?)$/.exec(text) ?? [];
   const rate = Number(digits ?? NaN) / (percent === '%' ? 100 : 1);
   if (rate >= 0 && rate <= 1) return rate;

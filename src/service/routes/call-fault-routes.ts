@@ -1,22 +1,117 @@
-/** The route with which the console ends a fault of calls that the served cluster's program has begun. */
-import { lastChaosOf } from '../../cluster/internals.js';
+/** The routes of `disturbCalls()` and `chaos()`. What they have begun ends with the service. */
+import { messageOf } from '../../base/errors/errors.js';
+import { clearTimeout, setTimeout } from '../../base/time/real-time.js';
+import { lastChaosOf, type NumberedChaos } from '../../cluster/internals.js';
+import type { ChaosFault, ChaosStep, Cluster, DisturbedCalls } from '../../index.js';
 import type { CommonParts } from '../parts.js';
 import { readInteger } from '../requests/body.js';
-import type { RouteTable } from '../requests/route-table.js';
+import { invalid, Refusal } from '../requests/error-response.js';
+import type { Context, RouteTable } from '../requests/route-table.js';
 
-export function addCallFaultRoutes(app: RouteTable, { served: { cluster } }: CommonParts): void {
+export interface ChaosState {
+  readonly id: number;
+  readonly hasEnded: boolean;
+  readonly seed?: number;
+  readonly faults?: readonly ChaosFault[];
+  readonly history: readonly ChaosStep[];
+  /** The message of the error that has ended it early. */
+  readonly failure?: string;
+}
+
+const MAX_DURATION_MS = 2 ** 31 - 1;
+const FAULTS_OF_NODES: readonly ChaosFault[] = ['kill', 'pause', 'partition', 'delay'];
+
+export function addCallFaultRoutes(app: RouteTable, parts: CommonParts): void {
+  addDisturbanceRoutes(app, parts);
+  addChaosRoutes(app, parts);
+}
+
+function addDisturbanceRoutes(app: RouteTable, parts: CommonParts): void {
+  const { served, limits } = parts;
+  const inForce = (): DisturbedCalls[] => served.cluster?.callDisturbances() ?? [];
+  app.post('/v1/call-disturbances', async (context) => {
+    const cluster = clusterOf(parts);
+    checkHasCalls(parts);
+    if (inForce().length >= limits.disturbances)
+      throw invalid(`At most ${limits.disturbances} disturbances can be pending.`);
+    const { body } = context.var;
+    const fault = await cluster.disturbCalls(body['count'] === 'all' ? { ...body, count: Infinity } : body);
+    served.begun.callFaults = [...served.begun.callFaults.filter(({ left }) => left > 0), fault];
+    return context.json({ id: fault.id, ...body, left: Number.isFinite(fault.left) ? fault.left : 'all' }, 201);
+  });
+  app.delete('/v1/call-disturbances', (context) => {
+    for (const fault of inForce()) fault.end();
+    return context.noContent();
+  });
   app.delete('/v1/call-disturbances/:id', (context) => {
     const id = readInteger(context.req.param('id'), 'The disturbance id');
-    cluster
-      ?.callDisturbances()
-      .find((fault) => fault.id === id)
-      ?.end();
+    for (const fault of inForce()) if (fault.id === id) fault.end();
     return context.noContent();
+  });
+}
+
+function addChaosRoutes(app: RouteTable, parts: CommonParts): void {
+  const { served, stopping } = parts;
+  let timer: NodeJS.Timeout | undefined;
+  const idOf = (context: Context): number => readInteger(context.req.param('id'), 'The chaos id');
+  app.post('/v1/chaos', async (context) => {
+    const cluster = clusterOf(parts);
+    const { durationMs, ...options } = context.var.body;
+    if (
+      durationMs !== undefined &&
+      !(typeof durationMs === 'number' && durationMs >= 1 && durationMs <= MAX_DURATION_MS)
+    )
+      throw invalid(`durationMs must be a number from 1 to ${MAX_DURATION_MS}.`);
+    if ([options['faults']].flat().includes('calls')) checkHasCalls(parts);
+    const running = lastChaosOf(cluster);
+    if (running?.hasEnded === false)
+      throw invalid(`A chaos is already running. End it first, with DELETE /v1/chaos/${running.id}.`);
+    const chaos = (await cluster.chaos(
+      hasCalls(parts) ? options : { faults: FAULTS_OF_NODES, ...options },
+    )) as NumberedChaos;
+    served.begun.chaos = chaos;
+    clearTimeout(timer);
+    if (stopping.aborted) await chaos.end();
+    else if (durationMs !== undefined) timer = setTimeout(() => void chaos.end(), durationMs).unref();
+    return context.json(stateOf(chaos, 0), 201);
+  });
+  app.get('/v1/chaos/:id', (context) => {
+    const id = idOf(context);
+    const offset = readInteger(context.req.query('offset') ?? '0', 'offset');
+    const chaos = lastChaosOf(clusterOf(parts));
+    if (id < 1 || id > (chaos?.id ?? 0)) throw invalid(`Chaos ${id} does not exist.`);
+    // Only the last one is kept.
+    return context.json(chaos?.id === id ? stateOf(chaos, offset) : { id, hasEnded: true, history: [] });
   });
   app.delete('/v1/chaos/:id', async (context) => {
-    const id = readInteger(context.req.param('id'), 'The chaos id');
-    const chaos = cluster && lastChaosOf(cluster);
-    if (chaos?.id === id) await chaos.stop();
+    const chaos = lastChaosOf(clusterOf(parts));
+    if (idOf(context) === chaos?.id) await chaos.end();
     return context.noContent();
   });
+}
+
+function stateOf({ id, hasEnded, seed, faults, history, failure }: NumberedChaos, offset: number): ChaosState {
+  const failed = failure && { failure: messageOf(failure.error) };
+  return { id, hasEnded, seed, faults, history: history.slice(offset), ...failed };
+}
+
+function clusterOf({ served: { cluster } }: CommonParts): Cluster {
+  if (cluster !== null) return cluster;
+  throw new Refusal(
+    'OtherEngine',
+    'This process keeps its log in etcd, and only Raft nodes of Conclave have such faults.',
+  );
+}
+
+/** The routes of the metadata are never hit, so only a program's own stores could be. */
+function hasCalls({ served, options }: CommonParts): boolean {
+  return served.machine !== null || options.isInProgram === true;
+}
+
+function checkHasCalls(parts: CommonParts): void {
+  if (hasCalls(parts)) return;
+  throw new Refusal(
+    'OtherStateMachine',
+    'This cluster has no calls that a fault could hit. Start conclave up with --state-machine, or disturb Kafka clients with conclave request disturb.',
+  );
 }

@@ -5,7 +5,7 @@ import { optionTable, rowsOf } from './options.js';
 
 /** The routes that need neither brokers nor Kafka's metadata. */
 const OF_EVERY_CLUSTER =
-  / \/(livez|readyz|metrics|v1\/(openapi|health|status|actors|events|faults|calls|state|verify|snapshot|upgrade|nodes|log|links|partition|heal))\b/;
+  / \/(livez|readyz|metrics|v1\/(openapi|health|status|actors|events|faults|calls|call-disturbances|chaos|state|verify|snapshot|upgrade|nodes|log|links|partition|heal))\b/;
 
 /** Only launchers call these routes, so only the OpenAPI document describes them. */
 const OF_LAUNCHERS = / \/v1\/(tests|set-ups|scopes|loans)\b/;

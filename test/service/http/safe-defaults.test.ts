@@ -6,6 +6,7 @@ import * as assert from 'uvu/assert';
 import type { Service } from '../../../src/service/service.js';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
+import leaky from '../../support/machines/leaky-machine.js';
 import mail from '../../support/machines/mail-machine.js';
 import { ask, withService, type Asked } from '../../support/service/service.js';
 
@@ -69,11 +70,20 @@ test('only the probes respond without a Host header', () =>
 test('a change refuses a precondition, and Idempotency-Key if its repeat would take effect again', () =>
   withMetadata(async (service) => {
     const date = { 'If-Unmodified-Since': 'Mon, 04 Jan 2027 10:00:00 GMT' };
+    const none = { 'If-None-Match': '*' };
     const key = { 'Idempotency-Key': 'a' };
     const rows = [
       ['POST /v1/topics', key, 201, { name: 't' }],
       ['POST /v1/nodes', key, 400],
       ['POST /v1/nodes/1/restart', key, 400],
+      ...['clear', 'reset', 'baseline', 'topics/t/empty', 'requests'].map(
+        (path) => [`POST /v1/${path}`, key, 400] as const,
+      ),
+      ['POST /v1/topics', none, 201, { name: 'u' }],
+      ['POST /v1/topic-batches', none, 200, { topics: [{ name: 'v' }] }],
+      ['PATCH /v1/brokers/1', none, 412, { addr: 'other:9092' }],
+      ['PATCH /v1/brokers/1', { 'If-None-Match': '"1"' }, 200, { addr: 'other:9092' }],
+      ['DELETE /v1/topics/t', none, 412],
       ['DELETE /v1/topics/t', { 'If-Match': '"1"' }, 412],
       ['DELETE /v1/topics/t', date, 412],
       ['GET /v1/topics/t', { 'If-Match': '"1"' }, 200],
@@ -83,6 +93,21 @@ test('a change refuses a precondition, and Idempotency-Key if its repeat would t
     for (const [call, headers, status, body] of rows)
       assert.is((await ask(service, call, { headers, body })).status, status, call);
   }));
+
+test('the call token sees no values of a failed assertion, and no path of a system error', () =>
+  withCluster('leaky', { nodes: 1, stateMachine: new URL('leaky-machine.js', stateMachine) }, (runner) =>
+    withService({ name: 'leaky', definition: leaky, runner }, { token: 'all', callToken: 'calls' }, async (service) => {
+      for (const [name, shown] of [
+        ['compare', 'An assertion'],
+        ['explain', 'The PIN is wrong.'],
+        ['read', 'ENOENT'],
+      ] as const) {
+        assert.match((await ask(service, `POST /v1/calls/${name}`, as('all'))).text, 'secret');
+        const { status, text: body } = await ask(service, `POST /v1/calls/${name}`, as('calls'));
+        assert.equal([status, body.includes(shown), body.includes('secret')], [422, true, false], body);
+      }
+    }),
+  ));
 
 test('each topic of a batch has its own result', () =>
   withMetadata(async (service) => {

@@ -145,7 +145,7 @@ test('read-only allows queries, and nothing else', async () => {
 
 test("Kafka's routes say why they do not apply, and the others work", async () => {
   const working =
-    /^\w+ \/(livez|readyz|metrics|v1\/(openapi|health|status|actors|events|loans|faults|calls|call-disturbances|state|verify|upgrade|snapshot|nodes|log|links|partition\b|heal))/;
+    /^\w+ \/(livez|readyz|metrics|v1\/(openapi|health|status|actors|events|loans|faults|calls|call-disturbances|chaos|state|verify|upgrade|snapshot|nodes|log|links|partition\b|heal))/;
   for (const route of [...OPERATIONS.keys(), 'GET /v1/events?include=metadata'].filter(
     (each) => !working.test(each) || each.includes('?'),
   )) {

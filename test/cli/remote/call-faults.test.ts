@@ -1,0 +1,85 @@
+/**
+ * `conclave chaos` and `conclave disturb-calls`, and their routes.
+ * @long Each test starts a cluster.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Cluster } from '../../../src/index.js';
+import { serve } from '../../../src/service/serve.js';
+import { startCommand } from '../../support/cli/command.js';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
+import { withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
+import { ask, withService } from '../../support/service/service.js';
+
+const test = suite('chaos and disturb-calls');
+
+const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
+const BANK = { nodes: 3, electionTimeoutMs: 100, proposalTimeoutMs: 60_000, stateMachine };
+const faultsAt = async (url: string) => (await ask({ url }, 'GET /v1/faults')).text;
+const optionsIn = (cluster: Cluster) => cluster.callDisturbances().map(({ fault }) => fault);
+
+test('chaos prints each fault, is listed with its seed, and ends them all at Ctrl-C', () =>
+  withCluster('interrupted', BANK, async (cluster) => {
+    const { url } = await serve(cluster);
+    const chaos = startCommand(['chaos', '--seed', '47', '--faults', 'pause,calls', '--url', url]);
+    await chaos.waitForOutput('two faults', (stdout) => stdout.match(/pause +node \d/g)?.length === 2);
+    assert.match(await faultsAt(url), /"chaos with seed 47[^}]*"remedy":"end"/);
+    const second = await runInProcess(['chaos', '--url', url]);
+    assert.match(second.stderr, 'already running. End it first, with conclave chaos --end');
+    chaos.child.kill('SIGINT');
+    assert.match((await chaos.ended).stdout, /chaos +ended\n$/);
+    assert.is(await faultsAt(url), '[]');
+  }));
+
+test('the service keeps the time of a chaos, and ends its faults when it closes', () =>
+  withCluster('timed', BANK, async (cluster) => {
+    const service = await serve(cluster);
+    const { url } = service;
+    assert.match(await printedInProcess('chaos', '--for', '300ms', '--url', url), /--seed \d+[^]*chaos +ended/);
+    assert.is((await ask(service, 'POST /v1/chaos', { body: { faults: ['calls'], durationMs: 50 } })).status, 201);
+    await eventually(async () => (await faultsAt(url)) === '[]', 'the end of the chaos');
+    await cluster.chaos({ faults: ['calls'] });
+    assert.is(await printedInProcess('chaos', '--end', '--url', url), 'chaos ended\n');
+    for (const route of ['chaos', 'call-disturbances'])
+      assert.is((await ask(service, `POST /v1/${route}`)).status, 201);
+    await service.close();
+    assert.equal(optionsIn(cluster), []);
+  }));
+
+test('disturb-calls passes each flag on', () =>
+  withCluster('flags', { ...BANK, nodes: 1 }, async (cluster) => {
+    const { url } = await serve(cluster);
+    for (const flags of [
+      'deposit note --late --skip 2 --count all',
+      '--error OutcomeUnknown --no-after-effect --delay 2s --rate 10%',
+      '--after-effect',
+    ])
+      await printedInProcess('disturb-calls', ...flags.split(' '), '--url', url);
+    assert.equal(optionsIn(cluster), [
+      { calls: ['deposit', 'note'], afterEffect: 'late', skip: 2, count: Infinity },
+      { error: 'OutcomeUnknown', delayMs: 2_000, afterEffect: false, rate: 0.1 },
+      { afterEffect: true },
+    ]);
+    await printedInProcess('disturb-calls', '--end', '--url', url);
+    assert.equal(optionsIn(cluster), []);
+    assert.match((await runInProcess(['chaos', '--url', url])).stderr, 'or pass --faults calls');
+  }));
+
+test("both need the operators' token and a service that may change, and faults of calls need calls", async () => {
+  await withCluster('guarded', BANK, async (cluster) => {
+    const guarded = await serve(cluster, { token: 'all', callToken: 'calls' });
+    const readOnly = await serve(cluster, { readOnly: true });
+    for (const route of ['POST /v1/chaos', 'POST /v1/call-disturbances', 'DELETE /v1/chaos/1'])
+      for (const service of [guarded, readOnly])
+        assert.is((await ask(service, route, { headers: { Authorization: 'Bearer calls' } })).status, 403);
+  });
+  await withCluster('metadata', { nodes: 1 }, (cluster) =>
+    withService(cluster, {}, async ({ url }) => {
+      for (const words of [['disturb-calls'], ['chaos', '--faults', 'calls']])
+        assert.match((await runInProcess([...words, '--url', url])).stderr, 'with --state-machine');
+    }),
+  );
+});
+
+test.run();
