@@ -48,7 +48,7 @@ export async function runSteps(
   const failure = await new Promise<RunFailure | null>((resolve) => {
     const what = (): string => `${step} had not ended after ${runTimeoutMs} ms, which is the runTimeoutMs`;
     timer = setTimeout(() => resolve({ what: what() }), runTimeoutMs);
-    const crash = (error: unknown): void => resolve({ what: `An error was not caught during ${step}`, error });
+    const crash = (error: unknown): void => resolve({ what: 'An error was not caught', error });
     crashes.during(crash, perform).then(
       () => resolve(null),
       (error: unknown) => resolve({ what: `${step} has thrown`, error }),

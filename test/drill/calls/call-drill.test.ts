@@ -122,7 +122,7 @@ test('after a run, its signal is aborted, and its calls and watches never settle
 test('an uncaught error fails its run, and does not reach the test runner', async () => {
   const { exitCode, stdout } = await startProgram(fileURLToPath(new URL('in-node-test.js', import.meta.url)), []).ended;
   assert.is(exitCode, 1);
-  assert.match(stdout, /disturbCalls\({ calls: \['listTopics'\].*\s+An error was not caught during/);
+  assert.match(stdout, /disturbCalls\({ calls: \['listTopics'\].*\s+An error was not caught: /);
   assert.not.match(stdout, 'unhandledRejection');
 });
 
