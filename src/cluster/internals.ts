@@ -1,7 +1,7 @@
 /** What the service and test fixtures need of a running Raft cluster, and its public interface does not offer. */
 import type { Router } from '../consensus/client/router.js';
 import type { RaftCluster } from './cluster.js';
-import type { Chaos } from './faults/disturbed-calls.js';
+import type { NumberedChaos } from './faults/disturbed-calls.js';
 import type { TestFaults } from './faults/test-faults.js';
 
 export interface ClusterInternals extends Pick<Router, 'advice'> {
@@ -29,15 +29,7 @@ export const CHECK_SERVICE_START = Symbol.for('conclave.checkServiceStart');
 /** The key of a cluster's method that returns its last chaos, for the same reasons. */
 export const LAST_CHAOS = Symbol.for('conclave.lastChaos');
 
-export interface NumberedChaos extends Chaos {
-  /** Counts the calls of `chaos()` on one cluster. */
-  readonly id: number;
-  readonly hasEnded: boolean;
-  /** The error that has ended it early, if any. */
-  readonly failure: { readonly error: unknown } | null;
-  /** Undoes the faults, without waiting for a healthy cluster. Never rejects. */
-  end(): Promise<void>;
-}
+export type { NumberedChaos };
 
 export function lastChaosOf(cluster: RaftCluster): NumberedChaos | null {
   const find = Reflect.get(cluster, LAST_CHAOS) as (() => NumberedChaos | null) | undefined;

@@ -7,10 +7,9 @@ import type { Wait } from '../../consensus/client/options.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import { callerDeadline, deadlineIn, endsBy, remainingMs, stepTimeoutMs } from '../../consensus/client/waiting.js';
 import type { NodeHandle, RaftCluster } from '../cluster.js';
-import type { NumberedChaos } from '../internals.js';
 import { mayBeTransient } from '../status.js';
 import { drawStep, type PlannedStep } from './chaos-plan.js';
-import type { ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls } from './disturbed-calls.js';
+import type { ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls, NumberedChaos } from './disturbed-calls.js';
 import type { LinkFaults } from './link-faults.js';
 
 interface Surroundings {

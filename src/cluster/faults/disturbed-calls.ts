@@ -76,3 +76,14 @@ export interface Chaos extends AsyncDisposable {
   /** Ends the faults, and waits for slow calls, late writes and a healthy cluster. May be called more than once. */
   stop(options?: Wait): Promise<void>;
 }
+
+/** A chaos as the service sees it. */
+export interface NumberedChaos extends Chaos {
+  /** Counts the calls of `chaos()` on one cluster. */
+  readonly id: number;
+  readonly hasEnded: boolean;
+  /** The error that has ended it early, if any. */
+  readonly failure: { readonly error: unknown } | null;
+  /** Undoes the faults, without waiting for a healthy cluster. Never rejects. */
+  end(): Promise<void>;
+}

@@ -2,7 +2,6 @@
  * `drillCalls()`: what it tries, what fails a run, and what a run leaves behind.
  * @long Each run starts a cluster.
  */
-import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
@@ -114,7 +113,7 @@ test('after a run, its signal is aborted, and its calls and watches never settle
     run: (cluster) => retry((options) => cluster.store().getTopic('a', options)),
   });
   for (const begin of lateLoops) void begin();
-  await setImmediate();
+  await new Promise((resolve) => setImmediate(resolve));
   assert.equal([afterEnd, signals.filter(({ aborted }) => aborted).length], [0, 5]);
   assert.equal(notReached, [{ calls: ['deleteTopic'] }]);
 });
