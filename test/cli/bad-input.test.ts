@@ -32,6 +32,8 @@ const REMOTE: Readonly<Record<string, string>> = {
   watch: '',
   actors: '',
   call: 'deposit ann 5',
+  chaos: '',
+  'disturb-calls': 'deposit',
   'topic list': '',
   'topic describe': 'orders',
   'topic create': 'orders',
@@ -166,7 +168,7 @@ for (const { name, required, flags } of verbs.filter((verb) => !OTHER.includes(v
       const told = new RegExp(`Unknown option '${nearly}' \\(Did you mean (one of .*)?${flag}[,?]`);
       assertTold(nearly, await run(`${words} ${nearly}`), 2, told);
     }
-    if (!/\.\.\.>/.test(required.join(' ')) && !['partition elect', 'call'].includes(name)) {
+    if (!/\.\.\.>/.test(required.join(' ')) && !['partition elect', 'call', 'disturb-calls'].includes(name)) {
       assertTold('too many', await run(`${words} more and more and more`), 2, /Too many arguments/);
     }
     if (required.length > 0) assertTold('too few', await run(name), 2, /Missing required argument|Required option/);
