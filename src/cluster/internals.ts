@@ -1,10 +1,14 @@
 /** What the service and test fixtures need of a running Raft cluster, and its public interface does not offer. */
 import type { Router } from '../consensus/client/router.js';
 import type { RaftCluster } from './cluster.js';
+import type { NumberedChaos } from './faults/disturbed-calls.js';
 import type { TestFaults } from './faults/test-faults.js';
 
 export interface ClusterInternals extends Pick<Router, 'advice'> {
-  readonly testFaults: Pick<TestFaults, 'endChaos' | 'endAll' | 'forgetEnded' | 'report'>;
+  readonly testFaults: Pick<
+    TestFaults,
+    'endChaos' | 'endAll' | 'settleCalls' | 'beginTest' | 'takeUnusedFaults' | 'report'
+  >;
   readonly preferredLeaders: readonly number[];
   /** Makes `ids` the members again. A removed node returns like a wiped one: with its id, as a new member. */
   restoreMembers(ids: readonly number[]): Promise<void>;
@@ -18,3 +22,16 @@ export const clusterInternals = new WeakMap<RaftCluster, ClusterInternals>();
  * the map, it can be reached through the handle of a test's cluster, and by another copy of this package.
  */
 export const DESCRIBE_MACHINE = Symbol.for('conclave.describeMachine');
+
+/** The key of a method of a test's cluster, which throws if a service that starts now would reach no test. */
+export const CHECK_SERVICE_START = Symbol.for('conclave.checkServiceStart');
+
+/** The key of a cluster's method that returns its last chaos, for the same reasons. */
+export const LAST_CHAOS = Symbol.for('conclave.lastChaos');
+
+export type { NumberedChaos };
+
+export function lastChaosOf(cluster: RaftCluster): NumberedChaos | null {
+  const find = Reflect.get(cluster, LAST_CHAOS) as (() => NumberedChaos | null) | undefined;
+  return find?.call(cluster) ?? null;
+}
