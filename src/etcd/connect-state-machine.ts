@@ -18,6 +18,7 @@ import type { EtcdStatus } from './etcd-status.js';
 import type { EngineHandle } from '../cluster/engine-handle.js';
 import { createEtcdHandle } from './etcd-handle.js';
 import { setReplicaInternals } from './replica-internals.js';
+import { logIdOf } from './etcd-access.js';
 import { createMachineRouter } from '../consensus/client/machine-router.js';
 
 export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
@@ -59,7 +60,9 @@ export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
  */
 export async function connectStateMachine(options: ConnectStateMachineOptions): Promise<ConnectedStateMachine> {
   const resolved = resolveMachineOptions(options);
-  const host = await startEtcdHost(resolved, createMachineRouter);
+  const host = await startEtcdHost(resolved, (router) =>
+    createMachineRouter({ ...router, logId: logIdOf(resolved.access) }),
+  );
   const proposer = createProposer(host.router);
   // An entry of a newer format would end the processes of earlier releases, so only `upgrade()` puts one in force.
   const clients = new MachineClients(proposer, 2);

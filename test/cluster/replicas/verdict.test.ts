@@ -152,6 +152,19 @@ test('a learner whose replay differs is not promoted', () =>
     assert.equal([cluster.nodeIds, (await cluster.waitForHealthy()).divergence], [[1], undefined]);
   }).then(() => undefined));
 
+test('a node that is removed while it compares its replay is not added again', () =>
+  run({ stateMachine: scriptedMachine }, async (cluster) => {
+    await Promise.all(Array.from({ length: 400 }, () => cluster.propose(entryOf('slow'))));
+    const changes = () => cluster.recentEvents().filter(({ kind }) => kind === 'membership');
+    await cluster.node(3).kill();
+    const before = changes().length;
+    await cluster.node(3).restart({ wipe: true });
+    await eventually(() => changes().length > before, 'the learner');
+    await cluster.removeNode(3);
+    await cluster.propose(entryOf('count'));
+    assert.equal(changes().at(-1)?.['learners'], []);
+  }).then(() => undefined));
+
 test('every command that was acknowledged during a burst survives the kill of all nodes, also with bytes', () =>
   withDataDir(async (dataDir) => {
     for (const place of [{}, { dataDir }])

@@ -29,6 +29,13 @@ test('a counted fault that has hit nothing fails its test, at its line', () =>
     { message: /has hit no call.*calls of withdraw.*end\(\)/, stack: /own-faults\.test/ },
   ));
 
+test("so does one in Kafka's test cluster", async () => {
+  const fixture = new Fixture({ brokers: 0 }, () => undefined);
+  const body = () => fixture.cluster.inProcess.disturbCalls();
+  await fixture.beginTest(body, 'a test', null, Infinity);
+  await rejects(fixture.runChecked(body, body), /has hit no call/).finally(() => fixture.stop());
+});
+
 test('faults that have hit, have ended or have a rate are exempt, and so is chaos', () =>
   asOneTest(BANK, async (cluster) => {
     await cluster.disturbCalls({ count: 2 });

@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Acquired } from '../../../cli/launch/acquire.js';
-import { clusterInternals } from '../../../cluster/internals.js';
+import { clusterInternals, type ClusterInternals } from '../../../cluster/internals.js';
 import { must } from '../../../base/errors/assert.js';
 import { alreadyRegistered, invalid, messageOf } from '../../../base/errors/errors.js';
 import type { MetadataStore } from '../../../index.js';
@@ -67,6 +67,7 @@ export class KafkaCluster implements ManagedCluster {
   }
 
   async empty(): Promise<void> {
+    this.#testFaults()?.beginTest();
     await this.#mark(this.#isUntouched() ? 'keep' : (this.#options.betweenTests ?? 'clear'));
     // Without a clear, a fault may keep the store from responding.
     if (this.#wasUsed && this.#options.betweenTests !== 'keep')
@@ -106,6 +107,15 @@ export class KafkaCluster implements ManagedCluster {
     const name = this.#announced.get(test);
     this.#announced.delete(test);
     if (name !== undefined) await this.#announce({ name, hasEnded: true });
+  }
+
+  takeFailure(): Promise<Error | undefined> {
+    return Promise.resolve(this.#testFaults()?.takeUnusedFaults());
+  }
+
+  #testFaults(): ClusterInternals['testFaults'] | undefined {
+    const cluster = this.#acquired?.cluster ?? null;
+    return cluster === null ? undefined : clusterInternals.get(cluster)?.testFaults;
   }
 
   async explain(name: string): Promise<string[]> {
