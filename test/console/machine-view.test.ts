@@ -141,19 +141,18 @@ inBrowser('an empty optional field is left out, also before a filled one', () =>
 );
 
 inBrowser('a diverged node is shown with the step', () =>
-  withCluster(
-    'warned',
-    { nodes: 2, stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 },
-    (runner) =>
-      withService({ name: 'ledger', definition: ledger, runner }, {}, ({ url }) =>
-        withPage(browser(), { url }, async (page) => {
-          await runner.transferLeadership(1);
-          await runner.client(ledger).drift(2, 0);
-          const problems = page.getByRole('list', { name: 'Problems' });
-          await problems.getByText(/node 2 has diverged: the command "drift" at log index \d+.*node 1 is sound/).waitFor();
-          await problems.getByText('restart all replicas').waitFor();
-        }),
-      ),
+  withCluster('warned', { nodes: 2, stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 }, (runner) =>
+    withService({ name: 'ledger', definition: ledger, runner }, {}, ({ url }) =>
+      withPage(browser(), { url }, async (page) => {
+        await runner.transferLeadership(1);
+        await runner.client(ledger).drift(2, 0);
+        const problems = page.getByRole('list', { name: 'Problems' });
+        await problems
+          .getByText(/node 2 has diverged: the command "drift" at log index \d+.*node 1 is sound/)
+          .waitFor();
+        await problems.getByText('restart all replicas').waitFor();
+      }),
+    ),
   ),
 );
 
