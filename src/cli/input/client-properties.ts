@@ -5,7 +5,7 @@
  */
 import type { Credentials } from '../../kafka/client/authentication.js';
 import type { TlsOptions } from '../../kafka/client/connection.js';
-import { jaasOptions } from '../../kafka/client/jaas-config.js';
+import { optionsOf, readJaas } from '../../kafka/client/jaas-config.js';
 import type { Security } from '../../kafka/client/network.js';
 import { strictPem } from '../../kafka/client/pem-text.js';
 import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.js';
@@ -111,7 +111,12 @@ function credentialsIn(properties: Properties, path: string): Credentials {
     const found = given === '' ? 'but it is not set' : `but got "${given}"`;
     throw usageError(`${path}: sasl.mechanism must be one of ${MECHANISMS.join(', ')}, ${found}.`);
   }
-  const jaas = jaasOptions(properties.get('sasl.jaas.config') ?? '');
+  const modules = readJaas(properties.get('sasl.jaas.config') ?? '', (_, problem) => {
+    throw usageError(
+      `${path}: sasl.jaas.config cannot be read. ${problem} End each line but the last with a backslash.`,
+    );
+  });
+  const jaas = optionsOf(modules);
   const [username, password] = ['username', 'password'].map((name) => jaas.get(name) ?? properties.get(`sasl.${name}`));
   if (username !== undefined && password !== undefined) return { mechanism, username, password };
   const advice = 'with a backslash after each line but the last. Alternatively, set sasl.username and sasl.password.';

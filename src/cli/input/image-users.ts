@@ -1,23 +1,22 @@
 /** Finds the users of a Kafka container: in the JAAS file that `KAFKA_OPTS` names, and in Bitnami's variables. */
+import { BROKER_SECTION, readJaas, writeJaas } from '../../kafka/client/jaas-config.js';
 import { usageError } from '../errors.js';
 import { readTextFile } from './text-file.js';
-import { checkJaas } from './users-file.js';
 
 /** The name of a setting, and JAAS options to add to it. */
 export type Logins = readonly [setting: string, options: string];
-
-const QUOTED = /"(?:\\.|[^"\\])*"/.source;
-const JAAS_COMMENT = new RegExp(`(${QUOTED})|//.*|/\\*[^]*?\\*/`, 'g');
-const JAAS_SECTION = new RegExp(`(?<![\\w.-])(?:([\\w.-]+)\\.)?KafkaServer\\s*\\{((?:${QUOTED}|[^"}])*)\\}`, 'g');
 
 /** Resolves with null if these JVM options name no JAAS file. Rejects with a usage `CommandError`. */
 export async function loginsInJaasFile(javaOptions: string): Promise<Logins[] | null> {
   const path = [...javaOptions.matchAll(/-Djava\.security\.auth\.login\.config==?["']?([^\s"']+)/g)].at(-1)?.[1];
   if (path === undefined) return null;
-  const text = await readTextFile(path);
-  checkJaas(text, path);
-  const sections = text.replace(JAAS_COMMENT, '$1').matchAll(JAAS_SECTION);
-  return Array.from(sections, ([, listener, section = '']) => [settingFor(listener), section]);
+  const modules = readJaas(await readTextFile(path), (line, problem) => {
+    throw usageError(`${path}:${line}: ${problem}`);
+  });
+  return modules.flatMap(({ section, options }): Logins[] => {
+    const found = BROKER_SECTION.exec(section ?? 'KafkaServer');
+    return found === null ? [] : [[settingFor(found[1]), writeJaas(options)]];
+  });
 }
 
 /**
@@ -62,5 +61,5 @@ export function settingFor(listener?: string): string {
 }
 
 function optionOf(user: string, password: string): string {
-  return [`user_${user}`, password].map((text) => JSON.stringify(text)).join('=');
+  return writeJaas([[`user_${user}`, password]]);
 }

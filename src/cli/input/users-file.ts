@@ -1,7 +1,7 @@
 /** Reads the users of Kafka clients from a file, whose name decides its format. No error or warning has a password. */
 import { extname } from 'node:path';
 import { parseJson } from '../../base/input/json.js';
-import { jaasOptions, unreadUserLine } from '../../kafka/client/jaas-config.js';
+import { BROKER_SECTION, optionsOf, readJaas } from '../../kafka/client/jaas-config.js';
 import { usageError } from '../errors.js';
 import { readTextFile } from './text-file.js';
 
@@ -15,6 +15,13 @@ type Entry = readonly [name: string, password: string, line: number];
 const OTHER_FORMATS =
   'For any other name or password, use a file named .json or .yaml. A JAAS file must be named .conf or .config.';
 
+const JSON_STRING = /"(?:[^"\\\0-\x1f]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"/.source;
+const JSON_VALUE = String.raw`(?:${JSON_STRING}|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)`;
+/** The longest start of a text that a JSON map of users may have. The errors of `JSON.parse` often lack a position. */
+const VALID_JSON_START = new RegExp(
+  String.raw`^\s*(?:\{\s*(?:${JSON_STRING}\s*:\s*${JSON_VALUE}\s*,\s*)*(?:${JSON_STRING}\s*(?::\s*(?:${JSON_VALUE}\s*(?:\}\s*)?)?)?)?)?`,
+);
+
 /** Returns the password of each user. Rejects with a usage `CommandError`. */
 export async function readUsers(path: string, warn: (line: string) => void): Promise<Record<string, string>> {
   const text = (await readTextFile(path)).replace(/\r\n?/g, '\n');
@@ -25,10 +32,11 @@ export async function readUsers(path: string, warn: (line: string) => void): Pro
     warn: (line, doubt) => warn(`${path}:${line}: ${doubt}`),
   };
   const ending = extname(path).toLowerCase();
-  if (ending === '.conf' || ending === '.config') return usersInJaas(text, path);
+  if (ending === '.conf' || ending === '.config') return usersInJaas(text, path, report);
   if (ending === '.json' && parseJson(text) === undefined)
-    throw usageError(
-      `${path}: The file must be valid JSON, with each name and password in straight double quotes: { "NAME": "PASSWORD" }.`,
+    report.refuse(
+      (VALID_JSON_START.exec(text)?.[0] ?? '').split('\n').length,
+      'The file must be valid JSON, with each name and password in straight double quotes: { "NAME": "PASSWORD" }.',
     );
   const isYaml = ['.json', '.yaml', '.yml'].includes(ending);
   const entries = isYaml ? await entriesInYaml(text, ending === '.json', report) : entriesInLines(text, report);
@@ -53,27 +61,15 @@ function checked(entries: readonly Entry[], { refuse, warn }: Report): Record<st
   return Object.fromEntries(users);
 }
 
-/** Throws a usage `CommandError` if a user in a JAAS file would be overlooked. */
-export function checkJaas(text: string, path: string): void {
-  const line = unreadUserLine(text);
-  if (line === null) return;
-  throw usageError(
-    `${path}:${line}: The entry must be user_NAME="PASSWORD", with straight quotes. A comment after it must begin with //.`,
-  );
-}
-
-function usersInJaas(written: string, path: string): Record<string, string> {
-  const text = written.replace(/^[ \t]*(?:#.*)?/gm, '');
-  checkJaas(text, path);
-  // Other sections of the file, such as that for ZooKeeper, have users that are not Kafka's.
-  const sections = text.split(/^(?=[\w.]+\s*\{)/m).filter((section) => /^(?:[\w.]+\.)?KafkaServer\b/i.test(section));
-  const options = [...jaasOptions(sections.length > 0 ? sections.join('\n') : text)];
-  const users = options.flatMap(([name, password]) =>
-    name.startsWith('user_') ? [[name.slice(5), password] as const] : [],
+function usersInJaas(text: string, path: string, { refuse }: Report): Record<string, string> {
+  const modules = text.includes('user_') ? readJaas(text, refuse) : [];
+  const options = optionsOf(modules.filter(({ section }) => section === null || BROKER_SECTION.test(section)));
+  const users = [...options].flatMap(([name, password]) =>
+    name.startsWith('user_') ? [[name.slice('user_'.length), password] as const] : [],
   );
   if (users.length > 0) return Object.fromEntries(users);
   throw usageError(
-    `${path}: A JAAS file must name each user as user_NAME="PASSWORD". For NAME:PASSWORD lines, name the file .txt.`,
+    `${path}: A JAAS file must name each user as user_NAME="PASSWORD", in the section KafkaServer if it has sections. For NAME:PASSWORD lines, name the file .txt.`,
   );
 }
 

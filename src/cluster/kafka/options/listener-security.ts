@@ -8,7 +8,7 @@ import type { Endpoint } from '../../../kafka/broker/endpoints.js';
 import type { BrokerTls, Listener } from '../../../kafka/broker/control/host-messages.js';
 import { NAME_RULES, readNameRules } from '../../../kafka/broker/security/name-rules.js';
 import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../../kafka/broker/security/sasl-users.js';
-import { jaasOptions } from '../../../kafka/client/jaas-config.js';
+import { BROKER_SECTION, optionsOf, readJaas } from '../../../kafka/client/jaas-config.js';
 import { readKeystore, readTruststore } from '../../../kafka/client/stores/read-stores.js';
 import { UnreadableStore } from '../../../kafka/client/stores/store.js';
 import { keptFiles } from '../../../base/input/kept-files.js';
@@ -194,7 +194,7 @@ function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
   const forKeyServer: Record<string, string> = {};
   const hasKeyServer = tokenRules !== null && /^https:/i.test(tokenRules.keysUrl);
   for (const [option, value] of mechanisms.flatMap((mechanism) => readJaasOptions(own, mechanism))) {
-    if (option.startsWith('user_') && value !== '') passwords.set(option.slice('user_'.length), value);
+    if (option.startsWith('user_')) passwords.set(option.slice('user_'.length), value);
     else if (hasKeyServer && KEY_SERVER_OPTION.test(option)) forKeyServer[option] = value;
     else if (!INTER_BROKER_OPTION.test(option)) own.all.ignoredJaasOptions.add(option);
   }
@@ -209,7 +209,10 @@ function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
 function readJaasOptions(own: ListenerSettings, mechanism: string): (readonly [option: string, value: string])[] {
   if (mechanism !== 'OAUTHBEARER') own.refuseOthers({ [HANDLER]: null, [`${mechanism}.${HANDLER}`]: null });
   const name = own.all.nameFor(own.endpoint.name, `${mechanism}.sasl.jaas.config`) ?? own.nameOf('sasl.jaas.config');
-  const options = [...jaasOptions(own.all.text(name) ?? '')];
+  const modules = readJaas(own.all.text(name) ?? '', (_, problem) => {
+    throw wrongSetting(name, `cannot be read. ${problem}`);
+  });
+  const options = [...optionsOf(modules.filter(({ section }) => section === null || BROKER_SECTION.test(section)))];
   for (const [option] of options)
     if (option.startsWith('unsecuredValidator')) throw wrongSetting(name, `has ${option}, which is not supported`);
   return options;
