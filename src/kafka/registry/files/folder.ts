@@ -24,6 +24,8 @@ const UNREADABLE = /\.(avdl|avpr)$|[.-]schema\.ya?ml$|-(key|value)(\.[^/]*)?$/i;
 const BUILT_IN = /^(google\/(protobuf|type)|confluent)\//;
 /** Paths that are not searched. They include copies of Protobuf's own files, which the registry has built in. */
 const SKIPPED = /(^|\/)(\.[^/]*|node_modules|google\/protobuf)$/;
+/** How a schema in JSON begins in any encoding, read as Latin-1. Avro's data files begin with "Obj". */
+const JSON_START = /^[\0\xfe\xff]{0,4}(\xef\xbb\xbf)?[\s\0]*[{["]/;
 
 export interface SchemaFolder {
   readonly files: readonly PlannedFile[];
@@ -167,12 +169,15 @@ async function findFiles(folder: string, onProgress?: () => void): Promise<strin
 
 /** A file that may as well hold data gives no text if it cannot be read as a schema. */
 async function readText(path: string): Promise<string> {
+  let isSchema = !/(?<!schema)\.json$|\.avro$/i.test(path);
   try {
     if ((await stat(path)).size > MAX_FILE_MIB * 2 ** 20) throw new Error(`it has more than ${MAX_FILE_MIB} MiB`);
-    return decodeText(await readFile(path));
+    const bytes = await readFile(path);
+    isSchema ||= /-(key|value)\.\w+$/.test(path) && JSON_START.test(bytes.toString('latin1'));
+    return decodeText(bytes);
   } catch (error) {
     if (codeOf(error) !== undefined) throw error;
-    if (/(?<!schema)\.json$|\.avro$/i.test(path)) return '';
+    if (!isSchema) return '';
     throw invalid(`${path}: ${causeOf(error)}`);
   }
 }
