@@ -7,6 +7,9 @@ const COLOUR_CODE = /(\u001b\[\d+m)/;
 const COLOUR_CODES = new RegExp(COLOUR_CODE, 'g');
 const PLAIN = /^[\x20-\x7e]*$/;
 
+/** The package has only an ES module, which `require` cannot load everywhere. */
+const BUNDLE = '../../../library/string-width.cjs';
+
 /** Loading them takes longer than most commands, so only text that is not ASCII does. */
 let measure: typeof stringWidth | undefined;
 let segmenter: Intl.Segmenter | undefined;
@@ -14,7 +17,7 @@ let segmenter: Intl.Segmenter | undefined;
 export function textWidth(text: string): number {
   const plain = text.includes('\u001b') ? text.replace(COLOUR_CODES, '') : text;
   if (PLAIN.test(plain)) return plain.length;
-  measure ??= (createRequire(import.meta.url)('string-width') as { default: typeof stringWidth }).default;
+  measure ??= (createRequire(import.meta.url)(BUNDLE) as { default: typeof stringWidth }).default;
   return measure(plain);
 }
 

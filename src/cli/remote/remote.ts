@@ -18,6 +18,8 @@ import { parseJson } from '../../base/input/json.js';
 
 export interface Remote {
   readonly url: string;
+  /** Whether a response has lacked the header with Conclave's version. */
+  readonly isForeign?: boolean;
   /** `onHeaders` is called only if the request has succeeded. */
   get(path: string, onHeaders?: (headers: IncomingHttpHeaders) => void): Promise<unknown>;
   /** Like `get`, for work that grows with the state. Only the user's own timeout applies. */
@@ -88,6 +90,7 @@ export function segment(name: string): string {
 
 class Client implements Remote {
   readonly url: string;
+  isForeign = false;
   readonly #target: RemoteTarget;
   readonly #limit: AbortSignal | null;
   readonly #limitAtMs: number | null;
@@ -186,6 +189,7 @@ class Client implements Remote {
 
   #checkVersion(response: IncomingMessage): void {
     const version = response.headers[VERSION_HEADER];
+    this.isForeign = version === undefined;
     try {
       if (typeof version === 'string') demandSameMajor(this.url, version, this.#target.version, 'command');
     } catch (error) {

@@ -58,7 +58,8 @@ async function poll({ options, work }: RemoteRequest, remote: Remote, terminal: 
     };
     return { text: resultText(response, options.output, style), exitCode: response.exitCode ?? ExitCode.ok };
   } catch (error) {
-    throw error instanceof CommandError ? error : new NotConclave(remote.url);
+    // The JSON of another server has an unexpected form.
+    throw remote.isForeign === true && !(error instanceof CommandError) ? new NotConclave(remote.url) : error;
   } finally {
     clearTimeout(timer);
     progress.stop();
