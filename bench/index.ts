@@ -6,8 +6,9 @@ export type { Change } from './report/compare.js';
 export { formatCsv } from './harness/csv.js';
 export { drawCurves } from './harness/curves.js';
 export { formatProfile, type ActorProfile } from './harness/profile.js';
-export { drawChart, drawLatencyChart } from './harness/report.js';
+export { drawLatencyChart } from './harness/report.js';
 export { storeLoads } from './harness/store-loads.js';
+export { drawChart } from './harness/throughput-chart.js';
 export { drawTimeline } from './harness/timeline-chart.js';
 export type {
   BenchmarkOptions,

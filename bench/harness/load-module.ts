@@ -2,16 +2,18 @@
 import { existsSync, realpathSync } from 'node:fs';
 import Module, { createRequire, register } from 'node:module';
 import { basename, extname, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { installAdviceFor } from '../../src/cli/install-advice.js';
-import { invalid } from '../../src/base/errors/errors.js';
+import { invalid, messageOf } from '../../src/base/errors/errors.js';
+import { codeOf } from '../../src/base/errors/system-errors.js';
 import { editDistance } from '../../src/base/input/known-names.js';
 import { exportsOf } from '../../src/base/input/module-exports.js';
 import { isObject } from '../../src/base/input/objects.js';
 import { importNatively } from '../../src/runtime/native-import.js';
 import { isDefinition } from '../../src/definitions/calls/methods.js';
-import { initialize, OTHER_SIDE_QUERY, resolveSync } from './module-instances.js';
+import { initialize, OTHER_SIDE_QUERY, resolveSync, type Redirection } from './module-instances.js';
 import { LOAD_FIELDS } from './options.js';
+import { describeSharing, findCopy, SHARED_FILE, type Trees } from './own-copies.js';
 import { DefinitionWithoutLoad } from './sample-load.js';
 import type { Load } from './types.js';
 
@@ -22,11 +24,17 @@ const BUNDLES = {
   'conclave/testing': 'testing.js',
 };
 
+interface OtherSide {
+  readonly checkout?: string;
+  readonly trees?: Trees | null;
+}
+
 type Importer = (url: string) => Promise<unknown>;
 
 export async function importLoads(path: string, load: Importer = importNatively): Promise<Load[]> {
   if (!existsSync(path)) throw invalid(`The load ${path} does not exist.`);
   const namespace = await load(pathToFileURL(resolve(path)).href).catch((error: unknown) => {
+    refuseSharedFile(error);
     throw invalid(`Cannot import ${path}: ${String(error)}${importHint(error)}`);
   });
   // A compiler nests the default export of the source one level deeper.
@@ -48,6 +56,26 @@ export async function importLoads(path: string, load: Importer = importNatively)
   return loads;
 }
 
+function refuseSharedFile(error: unknown): void {
+  if (codeOf(error) === SHARED_FILE) throw invalid(messageOf(error));
+}
+
+/** Refuses a state machine that both sides would share by accident. Call it after `importOtherSide`. */
+export async function checkMachines(loads: readonly Load[], others: readonly Load[], trees: Trees): Promise<void> {
+  const filesOf = (side: readonly Load[]): string[] =>
+    side
+      .flatMap(({ stateMachine }) => (stateMachine?.protocol === 'file:' ? fileURLToPath(stateMachine) : []))
+      .filter((file) => existsSync(file))
+      .map((file) => realpathSync(file));
+  const own = filesOf(loads);
+  for (const file of new Set(filesOf(others))) {
+    const copy = findCopy(file, trees) ?? findCopy(file, { own: trees.other, other: trees.own });
+    if (own.includes(file) && copy !== null) throw invalid(describeSharing(file, copy));
+    // The load need not import its state machine, whose own imports the hooks must see too.
+    await importNatively(pathToFileURL(file).href + OTHER_SIDE_QUERY).catch(refuseSharedFile);
+  }
+}
+
 function importHint(error: unknown): string {
   const advice = installAdviceFor(error);
   if (advice !== null) return `. ${advice}`;
@@ -61,8 +89,8 @@ function importHint(error: unknown): string {
  * Imports a second instance of the module and of its own files, so that two sides share no variables. Packages stay
  * shared, apart from Conclave if there is a `checkout`.
  */
-export function importOtherSide(path: string, checkout?: string): Promise<Load[]> {
-  redirectImports(checkout === undefined ? new Map() : entryPointsOf(checkout));
+export function importOtherSide(path: string, { checkout, trees = null }: OtherSide): Promise<Load[]> {
+  redirectImports({ entryPoints: checkout === undefined ? new Map() : entryPointsOf(checkout), trees });
   const { cache } = createRequire(import.meta.url);
   for (const file of Object.keys(cache))
     if (file === resolve(path) || !/node_modules|dist[\\/](commonjs|library)|\.node$/.test(file))
@@ -81,12 +109,12 @@ function entryPointsOf(checkout: string): Map<string, string> {
   return entryPoints;
 }
 
-function redirectImports(entryPoints: ReadonlyMap<string, string>): void {
+function redirectImports(redirection: Redirection): void {
   // Node 26 deprecates `register`, and Node 20 has no `registerHooks`.
   const { registerHooks } = Module as { registerHooks?: (hooks: { resolve: typeof resolveSync }) => unknown };
-  if (registerHooks === undefined) register('./module-instances.js', import.meta.url, { data: entryPoints });
+  if (registerHooks === undefined) register('./module-instances.js', import.meta.url, { data: redirection });
   else {
-    initialize(entryPoints);
+    initialize(redirection);
     registerHooks({ resolve: resolveSync });
   }
 }

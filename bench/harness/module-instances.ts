@@ -1,16 +1,24 @@
 /**
  * Resolve hooks for the other side's instance of a load. They pass the module's query on to the user's files that it
- * imports, so each is loaded again, and they resolve `conclave` to the checkout, if there is one.
+ * imports, so each is loaded again, and they resolve `conclave` to the checkout, if there is one. With `--against`, they
+ * refuse a file of the changed tree that differs from the other tree's copy.
  */
 import type { ResolveFnOutput, ResolveHook, ResolveHookContext } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import { checkImport, isOfOwnTree, type Trees } from './own-copies.js';
 
 export const OTHER_SIDE_QUERY = '?conclave-other-side';
 
-/** The URLs of the checkout's entry points, by specifier. */
-let entryPoints: ReadonlyMap<string, string> = new Map();
+export interface Redirection {
+  /** The URLs of the checkout's entry points, by specifier. */
+  readonly entryPoints: ReadonlyMap<string, string>;
+  readonly trees: Trees | null;
+}
 
-export function initialize(given: ReadonlyMap<string, string>): void {
-  entryPoints = given;
+let redirection: Redirection = { entryPoints: new Map(), trees: null };
+
+export function initialize(given: Redirection): void {
+  redirection = given;
 }
 
 /** For `module.register`. */
@@ -28,9 +36,15 @@ export function resolveSync(
 
 function redirect(specifier: string, context: ResolveHookContext, resolved: ResolveFnOutput): ResolveFnOutput {
   if (context.parentURL?.endsWith(OTHER_SIDE_QUERY) !== true) return resolved;
-  const isOwnFile = /^([./#]|file:)/.test(specifier) && resolved.url.startsWith('file:');
+  const { entryPoints, trees } = redirection;
+  const file = resolved.url.startsWith('file:') && !/^conclave(\/|$)/.test(specifier) && fileURLToPath(resolved.url);
+  const isOfChangedTree = file !== false && trees !== null && isOfOwnTree(file, trees);
+  if (isOfChangedTree) checkImport(file, trees);
+  const isOwnFile = isOfChangedTree || (file !== false && /^([./#]|file:)/.test(specifier));
   return {
     ...resolved,
-    url: isOwnFile ? resolved.url + OTHER_SIDE_QUERY : (entryPoints.get(specifier) ?? resolved.url),
+    url: isOwnFile
+      ? resolved.url.replace(OTHER_SIDE_QUERY, '') + OTHER_SIDE_QUERY
+      : (entryPoints.get(specifier) ?? resolved.url),
   };
 }

@@ -3,7 +3,6 @@ import { textWidth } from '../../src/cli/output/text-width.js';
 import { oneLine } from '../../src/base/text/printable.js';
 import { durationText } from '../load/latency.js';
 import type { Answer } from '../report/compare.js';
-import { colourOf, picture, round, text, width } from '../report/svg.js';
 import { drawLines, type Line } from '../report/svg-lines.js';
 import { nameOf } from './measurement.js';
 import { notesOnOtherPrograms } from './other-programs.js';
@@ -18,7 +17,7 @@ const MAX_NAME_LENGTH = 18;
 const UNEVEN_SHARE = 0.9;
 const LEFT_ALIGNED = new Set(['OPERATION', 'STORAGE']);
 
-const countText = (count: number): string =>
+export const countText = (count: number): string =>
   count < 100 ? String(Number(count.toPrecision(3))) : Math.round(count).toLocaleString('en-US');
 
 const delayText = ({ linkDelayMs = 0 }: TableLine): string => `${linkDelayMs} ms`;
@@ -160,41 +159,6 @@ export function figureOf(measurement: Measurement): Answer & { readonly repeats:
   const value = (latency?.p99Us ?? Number.NaN) / 1000;
   const p99sMs = latencyRepeats.map(({ p99Us }) => p99Us / 1000);
   return { question: '', name: `${name}: p99`, value, unit: 'ms', repeats: p99sMs, note: '' };
-}
-
-const AREA = { margin: 18, left: 18, right: 80, top: 78, row: 38, bar: 14 };
-
-/** An SVG with one bar for each measurement. A line across its end spans the slowest and the fastest run. */
-export function drawChart({ measurements }: BenchmarkResult): string {
-  const title = 'Operations a second';
-  const bars = measurements.flatMap((each) => {
-    const label =
-      oneLine(nameOf(each)) +
-      (each.schedule?.isReached === false ? ' (not reached)' : '') +
-      (each.isLevel === false ? ' (not yet level)' : '') +
-      (each.problems === undefined ? '' : ' (crashed or diverged)');
-    const own = { ...each, label, series: `${each.clients} ${each.durability}` };
-    const other = otherSideOf(each);
-    return other === undefined ? [own] : [own, { ...other.side, label: `  ${other.label}`, series: '' }];
-  });
-  const series = [...new Set(bars.map((bar) => bar.series))];
-  const fastest = Math.max(1, ...bars.flatMap(({ repeats }) => repeats));
-  const toX = (rate: number): number => round(AREA.left + (rate / fastest) * (width - AREA.left - AREA.right));
-  return picture(title, AREA.top + bars.length * AREA.row, [
-    text(AREA.margin, 26, title, 'class="title"'),
-    text(AREA.margin, 46, 'Each bar is the median. Its line spans the slowest and the fastest run.', ''),
-    ...bars.flatMap(({ label, operationsPerSecond, repeats, series: own }, row) => {
-      const top = AREA.top + row * AREA.row;
-      const size = `width="${round(toX(operationsPerSecond) - AREA.left)}" height="${AREA.bar}"`;
-      const end = toX(Math.max(...repeats));
-      return [
-        text(AREA.left, top - 5, label, ''),
-        `<rect x="${AREA.left}" y="${top}" ${size} fill="${colourOf(series.indexOf(own))}"/>`,
-        `<path class="line mark" d="M${toX(Math.min(...repeats))} ${top + 7}H${end}"/>`,
-        text(end + 6, top + 11, countText(operationsPerSecond), ''),
-      ];
-    }),
-  ]);
 }
 
 /** An SVG of p50 and p99 against the offered rate. Null if no measurement has a fixed rate and a latency. */
