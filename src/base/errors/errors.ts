@@ -116,9 +116,6 @@ function noLines(): string[] {
   return [];
 }
 
-/** The message of a logged result, so it must not change, and the error cannot gain the id as a detail. */
-export const alreadyRegistered = (brokerId: number): string => `Broker ${brokerId} is already registered.`;
-
 export function invalid(message: string, details?: ErrorValue['details']): ClusterError {
   return new ClusterError('InvalidArgument', message, details);
 }

@@ -11,6 +11,7 @@ import type { Baseline, Cluster, MetadataStore } from '../../index.js';
 import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
 import { invalid, Refusal } from '../requests/error-response.js';
 import { serviceLimits } from '../limits.js';
+import { readRegistrations, restoreRegistrations, withChanges, type Registrations } from './registered-brokers.js';
 import { SetUpFaults } from './set-up-faults.js';
 import { SetUpMessages, type MessageCounts } from './set-up-messages.js';
 
@@ -22,6 +23,7 @@ interface Scope {
   /** The baseline that was in force when the scope was opened. */
   before: Baseline | null;
   readonly nodeIds: readonly number[];
+  readonly brokers: Registrations | null;
 }
 
 interface State {
@@ -29,6 +31,7 @@ interface State {
   /** The names of the topics, by id. A topic that was deleted and created again has another id. */
   readonly topics: ReadonlyMap<string, string>;
   readonly messages: MessageCounts;
+  readonly brokers: Registrations;
   readonly nodeIds: readonly number[];
 }
 
@@ -56,6 +59,8 @@ class Baselines {
   #endedTopics: string[] = [];
   /** The Raft members with which each test begins. */
   #nodeIds: readonly number[];
+  /** The registered brokers with which each test begins. Null until a baseline, a set-up or a test has begun. */
+  #brokers: Registrations | null = null;
   #lastId = 0;
 
   constructor(cluster: Cluster) {
@@ -74,6 +79,13 @@ class Baselines {
   async take(): Promise<void> {
     await this.#cluster.setBaseline();
     this.#nodeIds = this.#cluster.nodeIds;
+    this.#brokers = await readRegistrations(this.#cluster, this.#store);
+  }
+
+  /** Undoes what a test has registered or unregistered. Call it after the emptying, which brings Raft's nodes back. */
+  async restoreBrokers(): Promise<void> {
+    if (this.#brokers === null) this.#brokers = await readRegistrations(this.#cluster, this.#store);
+    else await restoreRegistrations(this.#cluster, this.#store, this.#brokers);
   }
 
   /** Undoes the membership changes of a test, in a cluster that has only Raft nodes. */
@@ -107,6 +119,7 @@ class Baselines {
     const [oldest = 0] = this.#setUps.keys();
     if (this.#setUps.size >= serviceLimits.setUps) this.#setUps.delete(oldest);
     this.#original ??= partsIn(this.baseline);
+    this.#brokers ??= state.brokers;
     this.#lastId += 1;
     this.#setUps.set(this.#lastId, { ...state, faults });
     return this.#lastId;
@@ -124,6 +137,9 @@ class Baselines {
       throw error;
     });
     if (String(before.nodeIds) !== String(after.nodeIds)) this.#nodeIds = after.nodeIds;
+    // A teardown may remove brokers, but those that it registers are not for later tests.
+    const left = new Map([...after.brokers].filter(([brokerId]) => !isTeardown || this.#brokers?.has(brokerId)));
+    this.#brokers = withChanges(this.#brokers ?? before.brokers, before.brokers, left);
     if (!isTeardown) this.messages.noteSetUp(before.messages, after.messages);
     const baseline = partsIn(this.baseline);
     const created = [...after.topics].filter(([topicId]) => !before.topics.has(topicId)).map(([, name]) => name);
@@ -138,7 +154,7 @@ class Baselines {
     if (this.#scopes.length >= serviceLimits.scopes)
       throw invalid(`${serviceLimits.scopes} scopes are open, which is the limit. End some with DELETE /v1/scopes/ID`);
     this.#lastId += 1;
-    this.#scopes.push({ id: this.#lastId, before: this.baseline, nodeIds: this.#nodeIds });
+    this.#scopes.push({ id: this.#lastId, before: this.baseline, nodeIds: this.#nodeIds, brokers: this.#brokers });
     return this.#lastId;
   }
 
@@ -154,6 +170,7 @@ class Baselines {
     const [next] = later;
     if (next === undefined) {
       this.#nodeIds = scope.nodeIds;
+      this.#brokers = scope.brokers ?? this.#brokers;
       await this.#cluster.setBaseline(scope.before);
       return;
     }
@@ -186,7 +203,8 @@ class Baselines {
     const parts = partsIn(await this.snapshot());
     const topics = new Map((await this.#store.listTopics()).map(({ id, name }) => [id ?? name, name]));
     const ofUsers = [...topics.values()].filter((name) => name !== SCHEMAS_TOPIC);
-    return { parts, topics, messages: await this.messages.count(ofUsers), nodeIds: this.#cluster.nodeIds };
+    const brokers = await readRegistrations(this.#cluster, this.#store);
+    return { parts, topics, brokers, messages: await this.messages.count(ofUsers), nodeIds: this.#cluster.nodeIds };
   }
 }
 

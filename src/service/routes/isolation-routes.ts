@@ -56,7 +56,9 @@ function addEmptyingRoutes(app: RouteTable, parts: Parts): void {
     if (betweenTests !== 'clear' && betweenTests !== 'reset')
       throw invalid("betweenTests must be 'reset', 'clear' or 'keep'.");
     const ofFaults = await baselinesOf(own).faults.takeNotes(eachTestHook(clearOption));
-    return [...ofFaults, ...(await empty(own, betweenTests, clearOption))];
+    const ofEmptying = await empty(own, betweenTests, clearOption);
+    await baselinesOf(own).restoreBrokers();
+    return [...ofFaults, ...ofEmptying];
   };
   const empty = async (own: Cluster, betweenTests: 'clear' | 'reset', clearOption: string): Promise<string[]> => {
     await baselinesOf(own).restoreMembers();

@@ -2,10 +2,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Acquired } from '../../../cli/launch/acquire.js';
-import { clusterInternals } from '../../../cluster/internals.js';
 import { must } from '../../../base/errors/assert.js';
-import { alreadyRegistered, invalid, messageOf } from '../../../base/errors/errors.js';
-import type { MetadataStore } from '../../../index.js';
+import { invalid, messageOf } from '../../../base/errors/errors.js';
 import { clearTimeout, setTimeout } from '../../../base/time/real-time.js';
 import { Client } from '../client/client.js';
 import type { Hooks } from '../isolation/isolation.js';
@@ -16,9 +14,6 @@ import { TestCluster, type TestClusterOptions } from '../client/test-cluster.js'
 const REPORT_TIMEOUT_MS = 20_000;
 const NOT_STARTED =
   'The cluster has not started yet. Read its addresses in a test or a hook, or write: const cluster = await testCluster()';
-
-const BROKER_EXISTS_ADVICE =
-  'It is from before this test, since testCluster() keeps brokers between tests. Use testStore(), where each test begins without any.';
 
 export class KafkaCluster implements ManagedCluster {
   readonly #options: TestClusterOptions;
@@ -38,7 +33,6 @@ export class KafkaCluster implements ManagedCluster {
   readonly #owner: ClusterOwner;
   #acquiring: Promise<Acquired> | null = null;
   #acquired: Acquired | null = null;
-  #store: MetadataStore | null = null;
   /** Whether a test has made a call, or has accessed `inProcess`. */
   #wasUsed = false;
   #formerVariables: NodeJS.ProcessEnv = {};
@@ -68,22 +62,6 @@ export class KafkaCluster implements ManagedCluster {
 
   async empty(): Promise<void> {
     await this.#mark(this.#isUntouched() ? 'keep' : (this.#options.betweenTests ?? 'clear'));
-    // Without a clear, a fault may keep the store from responding.
-    if (this.#wasUsed && this.#options.betweenTests !== 'keep')
-      await this.#adviseOnKeptBrokers().catch(() => undefined);
-  }
-
-  /** Adds advice to the error of a test that registers a broker which it has inherited. */
-  async #adviseOnKeptBrokers(): Promise<void> {
-    const cluster = this.#acquired?.cluster ?? null;
-    if (cluster === null) return;
-    this.#store ??= cluster.store();
-    const kept = (await this.#store.listBrokers()).filter(({ id }) => !cluster.brokerIds.includes(id));
-    clusterInternals
-      .get(cluster)
-      ?.advice.set('BrokerExists', ({ message }) =>
-        kept.some(({ id }) => message === alreadyRegistered(id)) ? BROKER_EXISTS_ADVICE : undefined,
-      );
   }
 
   async watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
