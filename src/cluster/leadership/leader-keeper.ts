@@ -20,6 +20,8 @@ export class LeaderKeeper {
   #timer: NodeJS.Timeout | undefined;
   /** The transfer that is running. */
   #transfer: Transfer | null = null;
+  /** A transfer that has timed out, but whose target may still win its election. */
+  #overdue: { readonly transfer: Transfer; readonly until: number } | null = null;
   #userTransfers = 0;
   #breakpointAt = Number.NEGATIVE_INFINITY;
 
@@ -49,8 +51,17 @@ export class LeaderKeeper {
   /** Call it when the leader changes. Returns the details that its event gains. */
   noteLeader(id: number | null): Partial<Pick<Transfer, 'from' | 'reason'>> {
     this.#policy.noteLeader(id, performance.now(), this.#userTransfers > 0);
-    const transfer = this.#transfer;
+    const transfer = this.#transfer ?? this.#takeLateSuccess(id);
     return transfer?.to === id ? { from: transfer.from, reason: transfer.reason } : {};
+  }
+
+  #takeLateSuccess(id: number | null): Transfer | null {
+    const now = performance.now();
+    const overdue = this.#overdue;
+    if (overdue?.transfer.to !== id || now > overdue.until || this.#userTransfers > 0) return null;
+    this.#overdue = null;
+    this.#policy.noteLateSuccess(id, now);
+    return overdue.transfer;
   }
 
   /** Runs a user's transfer without interference, and warns if it will be undone. */
@@ -141,7 +152,8 @@ export class LeaderKeeper {
     }
     this.#transfer = null;
     const now = performance.now();
-    if (router.leader()?.id === transfer.to) this.#policy.noteSuccess(transfer.to, now);
+    this.#overdue = router.leader()?.id === transfer.to ? null : { transfer, until: now + timeoutMs };
+    if (this.#overdue === null) this.#policy.noteSuccess(transfer.to, now);
     else if (this.#policy.noteFailure(transfer.to, now - startedAt, now) === WARNED_FAILURES)
       warn(
         `The transfer of the leadership to node ${transfer.to} has failed ${WARNED_FAILURES} times, and is tried less often. ` +

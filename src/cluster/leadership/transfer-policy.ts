@@ -68,6 +68,14 @@ export class TransferPolicy {
     this.#probation = { id: to, endsAt: now + PROBATION_MS };
   }
 
+  /** Takes back the failure of a transfer whose target has become the leader after the time limit. */
+  noteLateSuccess(to: number, now: number): void {
+    const failures = (this.#backoffs.get(to)?.failures ?? 1) - 1;
+    this.#backoffs.set(to, { failures, endsAt: now });
+    this.#pausedUntil = now;
+    this.noteSuccess(to, now);
+  }
+
   /** Returns the number of failures since that node has last led for long. */
   noteFailure(to: number, tookMs: number, now: number): number {
     const pauseMs = Math.max(SHORTEST_BACKOFF_MS, PAUSE_FACTOR * tookMs);
