@@ -1,5 +1,6 @@
 /** Runs a drill: two quiet runs, one run for each fault and place, and repetitions of the failures. */
 import { hostname } from 'node:os';
+import { asSentence } from '../base/text/words.js';
 import type { Finding } from '../kafka/broker/findings/findings.js';
 import { ClusterError } from '../base/errors/errors.js';
 import { WakingClock } from './runs/clock.js';
@@ -88,6 +89,9 @@ export async function runDrill(runner: TestRunner, given: GivenOptions): Promise
   }
 }
 
+/** How many findings the error of a failed quiet run names. */
+const QUOTED_FINDINGS = 3;
+
 type QuietTrial = Trial & { findings: Finding[] };
 
 async function quietRun(
@@ -100,7 +104,9 @@ async function quietRun(
   const trial = await rehearsals.run({ timeoutMs: options.timeoutMs ?? QUIET_TIMEOUT_MS, patienceMs: Infinity }, null);
   const problem = problemOf(trial, step, runner);
   if (problem === null) return trial;
-  throw new ClusterError('InvalidArgument', problem, { output: trial.output, outputFile: trial.outputFile });
+  const findings = trial.end === 'passed' ? [] : trial.findings.slice(0, QUOTED_FINDINGS);
+  const message = [problem, ...findings.map((each) => `The brokers noticed: ${asSentence(each.message)}`)].join(' ');
+  throw new ClusterError('InvalidArgument', message, { output: trial.output, outputFile: trial.outputFile });
 }
 
 interface Setting {

@@ -28,7 +28,8 @@ export function findAccessProblem(access: Access, names: OptionNames): string | 
       : null;
   if (!isLoopback(host)) return `Other machines can reach ${names.host} ${host}, so ${names.token} is required.`;
   if (callToken !== undefined) return `${names.callToken} requires ${names.token}, which protects all other routes.`;
-  const published = allowedHosts.find((name) => !isLoopback(name));
+  // Every name below localhost stands for the loopback address (RFC 6761).
+  const published = allowedHosts.find((name) => !isLoopback(name) && !name.endsWith('.localhost'));
   if (published === undefined) return null;
   return `Other machines can reach the service under ${names.allowedHosts} ${published}, so ${names.token} is required.`;
 }

@@ -38,5 +38,7 @@ export function causeOf(thrown: unknown): string {
   const code = typeof thrown === 'string' ? thrown : (codeOf(thrown) ?? '');
   // OpenSSL's own message begins with numbers and the name of a function.
   const { reason } = Object(thrown) as { readonly reason?: unknown };
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID' && typeof reason === 'string')
+    return `the certificate is for another name than that of the address (${reason.replace(/: $/, '')})`;
   return CAUSES.find(([codes]) => codes.test(code))?.[1] ?? (typeof reason === 'string' ? reason : messageOf(thrown));
 }

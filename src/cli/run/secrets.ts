@@ -75,7 +75,7 @@ export function holdsSecret(name: string): boolean {
 
 /** The passwords of the brokers, and the values of variables that are named like one. */
 export function secretsOf(
-  { config, security }: { config: UpConfig; security: Security },
+  { config, security }: { config: Pick<UpConfig, 'settings'>; security: Security },
   token: string | null,
   environment: NodeJS.ProcessEnv,
 ): string[] {

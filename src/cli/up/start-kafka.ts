@@ -17,6 +17,7 @@ import type { Terminal } from '../output/terminal.js';
 import { readFolder } from '../../kafka/registry/files/folder.js';
 import { checkSurvivors, SUBJECT_RULE, type ClusterRequest } from './up-command.js';
 import type { UpFilling } from './up-filling.js';
+import type { UpConfig } from './up-config.js';
 import { readClusterInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
 import { fillCluster, portsOf, type FilledCluster, type KafkaRun } from './fill-cluster.js';
@@ -81,7 +82,7 @@ export async function startKafka<Result>(
     const problem = isLate ? [progress.step, ...(await problemOf(cluster))].join('; ') : '';
     progress.stop();
     await stop();
-    if (!isLate) throw toCommandError(error, request.data === null && options.data !== null);
+    if (!isLate) throw toCommandError(error, request.data === null && options.data !== null, config.filesOf);
     throw limit.error(problem, error);
   } finally {
     limit.end();
@@ -93,7 +94,7 @@ export async function startKafka<Result>(
  * Turns a library error into a command error; a wrong setting is a usage error. `isFolderFromSettings` says that
  * `log.dirs` named the data folder.
  */
-function toCommandError(error: unknown, isFolderFromSettings: boolean): unknown {
+function toCommandError(error: unknown, isFolderFromSettings: boolean, filesOf: UpConfig['filesOf']): unknown {
   if (!(error instanceof ClusterError)) return error;
   if (isFolderFromSettings && ['StorageFailed', 'DataDirInUse'].includes(error.code)) {
     const advice =
@@ -107,7 +108,10 @@ function toCommandError(error: unknown, isFolderFromSettings: boolean): unknown 
       `${inCommandTerms(error)} To run it, pass its module to conclave up --state-machine.`,
       ExitCode.failure,
     );
-  if (setting !== undefined) return usageError(error.message);
+  if (typeof setting === 'string') {
+    const files = filesOf(setting);
+    return usageError(files.length === 0 ? error.message : `${files.join(' or ')}: ${error.message}`);
+  }
   // Any other `reason` is the system's, for a port.
   return reason === undefined ? error : new CommandError(error.message, ExitCode.failure);
 }
@@ -142,7 +146,7 @@ function initialBrokers(run: KafkaRun, requested: UpFilling): { count: number; r
 /** Reads the folder before anything starts, so that a wrong path or a circle of references is refused at once. */
 async function describeSchemas(folder: string): Promise<string> {
   const { files } = await readFolder(folder).catch((error: unknown) => {
-    throw toCommandError(error, false);
+    throw toCommandError(error, false, () => []);
   });
   return `${folder} has ${counted(files.length, 'schema')}; ${SUBJECT_RULE}`;
 }

@@ -16,6 +16,8 @@ export interface UpConfig {
    * The ids of the brokers that the settings describe. Empty if the settings only modify the command's default brokers.
    */
   readonly ids: readonly number[];
+  /** The files from which the value of this setting comes. */
+  readonly filesOf: (setting: string) => string[];
   readonly namesPorts: boolean;
   /** The first folder of `log.dirs`. */
   readonly folder: string | null;
@@ -35,7 +37,8 @@ export async function readUpConfig(
   warn: (line: string) => void,
 ): Promise<UpConfig> {
   const { config: paths, configFromEnv = false, topic = [] } = options;
-  const all = await gather(options, environment, warn);
+  const files = await Promise.all((paths ?? []).map((path) => readSettingsFile(path, warn)));
+  const all = await gather(options, files, environment, warn);
   const folders = leavesNothing ? remove(all, (name) => FOLDERS.includes(name)) : [];
   if (folders.length > 0) {
     warn(`${folders.join(', ')} is not needed here, since this cluster ends with its command; --data keeps it`);
@@ -47,6 +50,8 @@ export async function readUpConfig(
   return {
     settings: all.map((settings) => Object.fromEntries(settings)),
     ids: describes ? idsOf(all, options) : [],
+    filesOf: (name) =>
+      (paths ?? []).filter((_, at) => files[at]?.has(name) === true && files[at].get(name) === all[at]?.get(name)),
     namesPorts: ADDRESSES.some(has),
     folder,
     topics: [...(configFromEnv ? topicsIn(environment) : []), ...topic],
@@ -54,11 +59,11 @@ export async function readUpConfig(
 }
 
 async function gather(
-  { config: paths = [], set = [], configFromEnv, ofImage = [] }: BrokerConfigOptions,
+  { set = [], configFromEnv, ofImage = [] }: BrokerConfigOptions,
+  files: readonly Properties[],
   given: NodeJS.ProcessEnv,
   warn: (line: string) => void,
 ): Promise<Map<string, string>[]> {
-  const files = await Promise.all(paths.map((path) => readSettingsFile(path, warn)));
   const environment = configFromEnv === true ? await withFileVariables(given, warn) : {};
   const variables = settingsIn(environment);
   const typed = new Set(set.map(([name]) => name));

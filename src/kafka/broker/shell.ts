@@ -28,6 +28,8 @@ export interface BrokerOptions {
   readonly missingTopicWaitMs?: number;
   /** As in Kafka, the broker aborts no timed-out transaction for this long after its start. Default: 10 s. */
   readonly abortDelayMs?: number;
+  /** No earlier thread of this broker has had clients. */
+  readonly isFirstIncarnation?: boolean;
   /** The cluster has started with these brokers. They coordinate groups and transactions. */
   readonly initialIds?: InitialIds;
   /** Kafka clients see broker ids reduced by this amount. */

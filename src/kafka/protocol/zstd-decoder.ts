@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { must } from '../../base/errors/assert.js';
+import { messageOf } from '../../base/errors/errors.js';
 import { MalformedMessage } from './bytes.js';
 import { ContentTooLarge, MAX_DECOMPRESSED_BYTES } from './decompressed-bytes.js';
 
@@ -38,9 +39,19 @@ function createDecoder(): Decoder {
   return new WebAssembly.Instance(compiled, { env: { emscripten_notify_memory_growth: () => undefined } }).exports;
 }
 
+/** The data may be valid, so the error must not call it damaged. */
+function createOrExplain(): Decoder {
+  try {
+    return createDecoder();
+  } catch (error) {
+    const advice = 'Run Node without --jitless and without a limit on virtual memory, or use another compression.';
+    throw new ContentTooLarge(`zstd needs WebAssembly, which this process cannot run (${messageOf(error)}). ${advice}`);
+  }
+}
+
 /** Decodes complete frames in one pass, which needs no window. `maxBytes`: the most that their blocks can hold. */
 export function decodeFrames(frames: Uint8Array, maxBytes: number): Uint8Array {
-  const decoder = idle ?? createDecoder();
+  const decoder = idle ?? createOrExplain();
   idle = undefined;
   const memoryBytes = decoder.memory.buffer.byteLength;
   const capacity = Math.min(maxBytes, MAX_DECOMPRESSED_BYTES);

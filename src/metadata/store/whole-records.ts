@@ -96,10 +96,20 @@ function isOwnRecord({ mark, defining, keys }: RecordKind, change: Record<string
   return isObject(data) && keys.every((key) => (change[key] ?? data[key]) === data[key]);
 }
 
-/** No retry would help a caller who has changed a fixed field, so that is not `StaleEpoch`. */
+/** These fields differ if the record was read from another cluster, or before its subject was created again. */
+const IDENTITY = ['id', 'createdAt', 'brokerEpoch', 'registeredAt'];
+const COPY_ADVICE =
+  'The record is from another cluster, or from before this one was created again. To copy it, pass only the fields that you want to change.';
+
+/**
+ * Explains a refused record. No retry would help a caller who has changed a fixed field, so that is not `StaleEpoch`.
+ */
 export function blameFixedField(result: OperationResult, fixed: readonly string[]): OperationResult {
-  const field = 'error' in result && result.error.code === 'StaleEpoch' ? result.error.details?.['field'] : undefined;
-  return typeof field === 'string' && fixed.includes(field) ? malformed(cannotSet(field)) : result;
+  if (!('error' in result) || result.error.code !== 'StaleEpoch') return result;
+  const { error } = result;
+  const field = String(error.details?.['field']);
+  if (fixed.includes(field)) return malformed(cannotSet(field));
+  return IDENTITY.includes(field) ? { error: { ...error, message: `${error.message} ${COPY_ADVICE}` } } : result;
 }
 
 function cannotSet(field: string): string {

@@ -123,7 +123,8 @@ export class BrokerHost {
     // Otherwise the end of the previous incarnation would fence this one.
     await this.#latest?.fenced;
     // Only a restart leaves a producer time to commit. A reopened folder must be readable at once.
-    const options = { ...this.#options.config.options, ...(this.#latest === undefined && { abortDelayMs: 0 }) };
+    const ofFirst = this.#latest === undefined && { abortDelayMs: 0, isFirstIncarnation: true };
+    const options = { ...this.#options.config.options, ...ofFirst };
     const config = { ...this.#options.config, options, listeners: this.#listeners };
     const incarnation = new BrokerIncarnation({ ...this.#options, config });
     this.#latest = incarnation;

@@ -47,7 +47,7 @@ export class Connections implements ConnectionObserver {
 
   constructor(broker: Broker, notify: Recorder['notify']) {
     this.#broker = broker;
-    this.#completeSince = broker.shell.unixMs();
+    this.#completeSince = broker.options.isFirstIncarnation === true ? 0 : broker.shell.unixMs();
     this.#recorder = { broker, notify, starts: new ConsumerStarts() };
   }
 
