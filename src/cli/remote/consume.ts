@@ -1,5 +1,6 @@
 /** `conclave topic consume`: prints the messages of a topic, partition by partition and page by page. */
 import type { PartitionOffsets } from '../../index.js';
+import { describeHeldBack } from '../../base/text/held-back.js';
 import { printableJson } from '../../base/text/printable.js';
 import type { ServedMessage } from '../../service/results/served-messages.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
@@ -25,6 +26,8 @@ export interface Consumption {
 }
 
 const POLL_INTERVAL_MS = 100;
+/** While following, transactions open and end all the time. So only one that stays for this many polls is named. */
+const HELD_BACK_POLLS = 20;
 const MAX_REASONS = 20;
 const MAX_PAGE_MESSAGES = 1_000;
 /** Half of the largest response that the service sends without truncating messages. */
@@ -40,6 +43,9 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
         warnOfUndecodable(page, reasons, terminal);
         await print(page, consumption);
       }
+      const { text, polls } = reader.heldBack;
+      if (text !== null && !reader.isDone && (!consumption.follows || polls === HELD_BACK_POLLS))
+        remark(terminal.stderr, text);
       if (!consumption.follows || reader.isDone) return null;
       said = '';
     } catch (error) {
@@ -76,6 +82,8 @@ function print(page: readonly ServedMessage[], { topic, format, nullText }: Cons
 }
 
 class Reader {
+  /** What open transactions have hidden at the last poll, and for how many polls that has been the same. */
+  heldBack: { readonly text: string | null; readonly polls: number } = { text: null, polls: 0 };
   readonly #remote: Remote;
   readonly #consumption: Consumption;
   readonly #path: string;
@@ -110,7 +118,10 @@ class Reader {
     const [offsets, topicId] = await this.#get<PartitionOffsets[]>('/offsets');
     if (this.#next !== null && topicId !== this.#topicId) this.beginAgain();
     this.#topicId = topicId;
-    const all = this.#choose(offsets);
+    const chosen = this.#choose(offsets);
+    const text = describeHeldBack(chosen);
+    this.heldBack = { text, polls: text === this.heldBack.text ? this.heldBack.polls + 1 : 1 };
+    const all = chosen.map((each) => ({ ...each, end: each.lastStable ?? each.end }));
     const next = (this.#next ??= new Map(all.map((each) => [each.partition, this.#firstOffset(each)])));
     for (const { partition, start, end } of all) {
       // The end offset moves back if the partition has lost its log. New messages then reuse offsets that were already

@@ -35,12 +35,21 @@ const OFFSET_COLUMNS: readonly Column<PartitionOffsets>[] = [
   { heading: 'START', text: ({ start }) => start, align: 'right' },
   { heading: 'END', text: ({ end }) => end, align: 'right' },
 ];
+const OPEN_COLUMN: Column<PartitionOffsets> = {
+  heading: 'OPEN TRANSACTION FROM',
+  text: ({ lastStable }) => lastStable ?? '-',
+  align: 'right',
+};
 
 export function messageVerbs(ask: AskRemote): Command[] {
   const offsets = readingVerb('offsets <name>', 'show where the messages of each partition begin and end').action(
     (name: string, options: ParsedRemoteOptions) => {
       const path = `/topics/${segment(name)}/offsets`;
-      ask(options, async (remote) => rowsOf((await remote.get(path)) as PartitionOffsets[], OFFSET_COLUMNS));
+      ask(options, async (remote) => {
+        const rows = (await remote.get(path)) as PartitionOffsets[];
+        const isHeldBack = rows.some(({ lastStable }) => lastStable !== undefined);
+        return rowsOf(rows, isHeldBack ? [...OFFSET_COLUMNS, OPEN_COLUMN] : OFFSET_COLUMNS);
+      });
     },
   );
   return [produceVerb(ask), consumeVerb(ask), offsets];

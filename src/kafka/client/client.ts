@@ -125,6 +125,8 @@ function refusal(code: number, reason: string, detail: string | null | undefined
 export class KafkaClient {
   /** False: a request about a partition without a running leader rejects with `MissingLeader`. */
   waitsForLeaders = true;
+  /** The Produce requests that were sent, apart from those that a broker has refused for too few replicas. */
+  unrefusedWrites = 0;
   readonly #transport: Transport;
   readonly #topics = new Map<string, FoundTopic>();
   /** The brokers that have responded about a partition. */

@@ -1,4 +1,5 @@
 /** Collects the messages of a topic that match a selection, and waits until there are enough. */
+import { describeHeldBack } from '../../base/text/held-back.js';
 import {
   KafkaError,
   MissingLeader,
@@ -7,7 +8,7 @@ import {
   type KafkaClient,
   type TopicPartition,
 } from './client.js';
-import { findEnd, findOffset, findStart, readPartition, type ReadMessage } from './reading.js';
+import { findEnd, findEnds, findOffset, findStart, readPartition, type ReadMessage } from './reading.js';
 
 export interface Selection {
   /** Null: all partitions. */
@@ -74,7 +75,7 @@ export async function collectMessages(
       const collected = await unlessGone(client, topic, found.id, () => current.readOn(found));
       if (collected !== null && collected.messages.length >= atLeast) return collected;
       if (collected === null) reader = null;
-      else missing = `found ${collected.messages.length}`;
+      else missing = [`found ${collected.messages.length}`, ...current.describeHeldBack()].join(', and ');
     }
     await client.pause(missing);
   }
@@ -148,6 +149,12 @@ class TopicReader {
     return { topicId, messages, next: hasMore ? { topicId, offsets } : null, withoutLeader };
   }
 
+  /** At most one clause, about the last read. */
+  describeHeldBack(): string[] {
+    const text = describeHeldBack(this.#readers.flatMap(({ heldBack }) => heldBack ?? []));
+    return text === null ? [] : [text];
+  }
+
   #createReader(partition: number): Reader {
     const { limit, last, looksAhead, after } = this.#selection;
     const offset = Math.max(this.#selection.offset ?? 0, after?.offsets.get(partition) ?? 0);
@@ -182,6 +189,8 @@ type Range = Selection & { readonly before: number };
 
 class Reader {
   messages: ReadMessage[] = [];
+  /** Known only for a selection that waits. */
+  heldBack: { readonly partition: number; readonly lastStable: number } | null = null;
   readonly #client: KafkaClient;
   readonly #topicPartition: TopicPartition;
   readonly #selection: Range;
@@ -199,7 +208,7 @@ class Reader {
   /** Reads what has been added since the last call. */
   async readOn(): Promise<void> {
     const { last, limit, before } = this.#selection;
-    const end = Math.min(before, await findEnd(this.#client, this.#topicPartition));
+    const end = Math.min(before, await this.#findReadableEnd());
     if (last !== null) {
       await this.#readBack(end, last);
       return;
@@ -216,6 +225,13 @@ class Reader {
       if (limit !== null && this.messages.length >= limit) break;
     }
     this.#next = Math.max(this.#next, end);
+  }
+
+  async #findReadableEnd(): Promise<number> {
+    if (this.#selection.atLeast === 0) return findEnd(this.#client, this.#topicPartition);
+    const { end, lastStable } = await findEnds(this.#client, this.#topicPartition);
+    this.heldBack = lastStable === undefined ? null : { partition: this.#topicPartition.partition, lastStable };
+    return lastStable ?? end;
   }
 
   /** Reads the last messages. Transaction markers take offsets too, so a longer range may be needed. */

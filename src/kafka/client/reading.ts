@@ -7,7 +7,7 @@ import { openRecords, readField, type StoredRecord } from '../protocol/stored-re
 import { NO_UUID } from '../protocol/fields.js';
 import type { KafkaClient, TopicPartition } from './client.js';
 
-const READ_UNCOMMITTED = 0;
+export const READ_UNCOMMITTED = 0;
 const READ_COMMITTED = 1;
 const EARLIEST = -2;
 const LATEST = -1;
@@ -39,6 +39,17 @@ export function findEnd(client: KafkaClient, topicPartition: TopicPartition): Pr
 /** The end of the replicated messages, including those of open transactions. */
 export function findHighWatermark(client: KafkaClient, topicPartition: TopicPartition): Promise<number> {
   return findOffset(client, topicPartition, LATEST, READ_UNCOMMITTED);
+}
+
+/** The high watermark as `end`, and the last stable offset if an open transaction keeps it below that. */
+export async function findEnds(
+  client: KafkaClient,
+  topicPartition: TopicPartition,
+): Promise<{ end: number; lastStable?: number }> {
+  // In this order, a message that is written meanwhile is not taken for a hidden one.
+  const end = await findHighWatermark(client, topicPartition);
+  const lastStable = await findEnd(client, topicPartition);
+  return lastStable < end ? { end, lastStable } : { end: lastStable };
 }
 
 /** The offset of the first message with this time or a later one. -1: there is none. */
@@ -134,11 +145,9 @@ export async function hasBlockedMessages(
   topicPartition: TopicPartition,
   from: number,
 ): Promise<boolean> {
-  // In this order, a message that is written meanwhile is not taken for a hidden one.
-  const highWatermark = await findHighWatermark(client, topicPartition);
-  const start = Math.max(from, await findEnd(client, topicPartition));
+  const { end, lastStable = end } = await findEnds(client, topicPartition);
   const writers = new Set<number>();
-  for await (const { header, batch } of readUncommitted(client, topicPartition, start, highWatermark)) {
+  for await (const { header, batch } of readUncommitted(client, topicPartition, Math.max(from, lastStable), end)) {
     if (!header.isTransactional) return true;
     if (!header.isControl) writers.add(header.producerId);
     else if (writers.delete(header.producerId) && readMarker(batch).commits) return true;

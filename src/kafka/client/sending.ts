@@ -1,6 +1,7 @@
 /** Sends messages to a topic as a producer would: by explicit partition, by key, or round-robin. */
 import { crc32 } from 'node:zlib';
 import type { KeyedMessage } from '../protocol/records.js';
+import { describeConfigs } from '../protocol/schemas/administration.js';
 import { KafkaError, type KafkaClient } from './client.js';
 import { createProducer, createWriter, inBatches, type WriteBatch } from './writing.js';
 
@@ -52,7 +53,8 @@ export async function sendMessages(
         places[at] = { partition, offset: offset + position };
     } catch (error) {
       // The topic may have a small `max.message.bytes`, which applies to whole batches.
-      if (batch.length === 1 || !isTooLarge(error)) throw error;
+      if (!isTooLarge(error)) throw error;
+      if (batch.length === 1) throw await withSizeLimit(client, topic, error);
       const half = Math.ceil(batch.length / 2);
       await sendBatch(write, batch.slice(0, half));
       await sendBatch(write, batch.slice(half));
@@ -76,7 +78,18 @@ export async function sendMessages(
   );
 }
 
-function isTooLarge(error: unknown): boolean {
+const TOPIC_RESOURCE = 2;
+
+/** Kafka's response does not name the limit. The error stays as it is if the setting cannot be read. */
+async function withSizeLimit(client: KafkaClient, topic: string, error: KafkaError): Promise<KafkaError> {
+  const setting = error.code === 'MESSAGE_TOO_LARGE' ? 'max.message.bytes' : 'segment.bytes';
+  const resources = [{ resourceType: TOPIC_RESOURCE, resourceName: topic, configurationKeys: [setting] }];
+  const response = await client.ask(null, describeConfigs, { resources }).catch(() => null);
+  const limit = response?.results[0]?.configs[0]?.value ?? null;
+  return limit === null ? error : new KafkaError(error.code, `${error.message}; the topic's ${setting} is ${limit}`);
+}
+
+function isTooLarge(error: unknown): error is KafkaError {
   return error instanceof KafkaError && ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'].includes(error.code);
 }
 

@@ -4,6 +4,7 @@
  */
 import { must } from '../../base/errors/assert.js';
 import { initProducerId, produce } from '../protocol/schemas/records.js';
+import { ErrorCode } from '../protocol/error-codes.js';
 import { NO_UUID } from '../protocol/fields.js';
 import { batchOf, type KeyedMessage } from '../protocol/records.js';
 import type { KafkaClient, TopicPartition } from './client.js';
@@ -46,8 +47,10 @@ export function createBatchWriter(
     const topicData = [{ name: topicPartition.topic, topicId: NO_UUID, partitionData }];
     const request = { transactionalId: null, acks: ALL_REPLICAS, timeoutMs: ACK_TIMEOUT_MS, topicData };
     const { baseOffset } = await client.askLeader(topicPartition, async (leader) => {
-      const response = await client.ask(leader, produce, request);
-      return response.responses[0]?.partitionResponses[0];
+      client.unrefusedWrites += 1;
+      const response = (await client.ask(leader, produce, request)).responses[0]?.partitionResponses[0];
+      if (response?.errorCode === ErrorCode.NOT_ENOUGH_REPLICAS) client.unrefusedWrites -= 1;
+      return response;
     });
     baseSequence = (baseSequence + count) % SEQUENCE_NUMBERS;
     return baseOffset;

@@ -1,7 +1,7 @@
 /** `cluster.resetOffsets()`: commits new offsets for a group without members, as `kafka-consumer-groups` does. */
 import { ClusterError, invalid } from '../../../base/errors/errors.js';
 import type { KafkaClient } from '../../../kafka/client/client.js';
-import { findOffset } from '../../../kafka/client/reading.js';
+import { findOffset, READ_UNCOMMITTED } from '../../../kafka/client/reading.js';
 import { partitionId } from '../../../metadata/model.js';
 import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
 import { readFlag, readOptions } from '../../../consensus/client/options.js';
@@ -103,7 +103,7 @@ function readTarget(given: Readonly<Record<string, unknown>>): Target {
 
 function atTime(time: number): Target {
   return async (found, client) => {
-    const offset = await findOffset(client, found, time);
+    const offset = await findOffset(client, found, time, READ_UNCOMMITTED);
     return offset === -1 ? found.end : offset;
   };
 }

@@ -3,7 +3,7 @@ import { must } from '../../../base/errors/assert.js';
 import { ClusterError } from '../../../base/errors/errors.js';
 import type { KafkaClient } from '../../../kafka/client/client.js';
 import { collectMessages, nullWithoutLeader, unlessGone } from '../../../kafka/client/collecting.js';
-import { findEnd, findStart } from '../../../kafka/client/reading.js';
+import { findEnds, findStart } from '../../../kafka/client/reading.js';
 import { choosePartitions, sendMessages, type Sending, type SentMessage } from '../../../kafka/client/sending.js';
 import type { Encoding } from '../../../kafka/registry/codec.js';
 import type { Deadline } from '../../../consensus/client/waiting.js';
@@ -51,12 +51,19 @@ export async function trace(
 ): Promise<TracedMessage> {
   const { cluster, topic, deadline } = call;
   const sending = await encode(call, plain);
-  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
+  let writer: KafkaClient | undefined;
+  const tracing = withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
+    writer = client;
     const placed = await place(client, topic, sending, plain.createsTopic);
     const { partition } = must(placed[0], 'a message');
     await brokers.recordCopies({ topic, partition });
     const { offset } = must((await sendMessages(client, topic, placed))[0], 'a place');
     return { partition, offset, copies: await brokers.describeCopies({ topic, partition }, offset) };
+  });
+  return tracing.catch((error: unknown) => {
+    if (!(error instanceof ClusterError) || error.code !== 'OutcomeUnknown' || writer?.unrefusedWrites !== 0)
+      throw error;
+    throw new ClusterError('Timeout', `${error.message} The message was not written.`, { reason: 'notWritten' });
   });
 }
 
@@ -126,7 +133,7 @@ async function findTopicOffsets(client: KafkaClient, topic: string): Promise<Top
     if (found === null) throw topicNotFound(topic);
     const find = async (partition: number): Promise<PartitionOffsets> => {
       const topicPartition = { topic, partition, topicId: found.id };
-      return { partition, start: await findStart(client, topicPartition), end: await findEnd(client, topicPartition) };
+      return { partition, start: await findStart(client, topicPartition), ...(await findEnds(client, topicPartition)) };
     };
     const numbers = [...found.leaders.keys()];
     const all = await unlessGone(client, topic, found.id, () =>

@@ -47,8 +47,10 @@ export interface PartitionOffsets {
   partition: number;
   /** The offset of the oldest message that is kept. */
   start: number;
-  /** The offset after the last message that consumers with `read_committed` can read. */
+  /** The high watermark: the offset after the last replicated message. */
   end: number;
+  /** Only while a transaction is open: consumers with `read_committed` get no message from this offset on. */
+  lastStable?: number;
 }
 
 export interface TopicMessage<Value = string | null> {
