@@ -1,5 +1,6 @@
 /** Sends requests to the service that delivered this page, and shows its errors. */
 import type { ErrorBody } from '../service/requests/error-response.js';
+import { ADVICE } from '../base/errors/advice.js';
 import { asSentence } from '../base/text/words.js';
 import { encode } from './state/route.js';
 import { authorization } from './token.js';
@@ -11,17 +12,15 @@ export class ApiFailure extends Error {
   /** The HTTP status. 0 if the service has not responded, or was not asked. */
   readonly status: number;
 
-  constructor(code: string, message: string, status = 0) {
+  /** Whether a change may have taken effect in spite of this failure. */
+  readonly isOutcomeUnknown: boolean;
+
+  constructor(code: string, message: string, status = 0, hasNoEffect = false) {
     super(message);
     this.code = code;
     this.status = status;
-  }
-
-  /** Whether a change may have taken effect in spite of this failure. */
-  get isOutcomeUnknown(): boolean {
-    return (
-      this.code === 'Unreachable' || this.code === 'OutcomeUnknown' || (this.status >= 500 && this.code !== 'NoLeader')
-    );
+    this.isOutcomeUnknown =
+      code === 'Unreachable' || code === 'OutcomeUnknown' || (status >= 500 && code !== 'NoLeader' && !hasNoEffect);
   }
 }
 
@@ -86,9 +85,15 @@ export async function ask(path: string, init: RequestInit): Promise<Response> {
   const reported = (await response.json().catch(() => null)) as { error?: Partial<ErrorBody['error']> } | null;
   const { code = `HTTP ${response.status}`, message = response.statusText, details } = reported?.error ?? {};
   const at = details?.['at'];
+  // The page gives its own advice on a retry.
+  const text = message.replace(` ${ADVICE.requestId}`, '');
+  // A change of several steps, such as adding a node, can also time out halfway.
+  const isOneStep =
+    path.startsWith('/v1/calls/') || details?.['injected'] === true || details?.['reason'] === 'notWritten';
   throw new ApiFailure(
     code,
-    typeof at === 'string' ? `${asSentence(message)} Thrown at ${at}` : message,
+    typeof at === 'string' ? `${asSentence(text)} Thrown at ${at}` : text,
     response.status,
+    isOneStep && ['Timeout', 'Overloaded'].includes(code),
   );
 }

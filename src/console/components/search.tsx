@@ -31,20 +31,24 @@ export function useQueryParameter(term: string): { readonly value: string; reado
   };
 }
 
-/** The search field. The key `/` focuses it from anywhere in the view. */
-export function SearchField({ name, term = 'find' }: { readonly name: string; readonly term?: string }): JSX.Element {
-  const { value, onValue } = useQueryParameter(term);
-  const input = useRef<HTMLInputElement>(null);
+/** Lets the key `/` focus a field from anywhere in the view. */
+export function useSlashKey(findField: () => HTMLElement | null | undefined): void {
   useEffect(() => {
     const jump = (event: KeyboardEvent): void => {
       const isTyping = event.target instanceof Element && event.target.closest('input, textarea, select, dialog');
       if (event.key !== '/' || event.ctrlKey || event.metaKey || isTyping) return;
       event.preventDefault();
-      input.current?.focus();
+      findField()?.focus();
     };
     addEventListener('keydown', jump);
     return () => removeEventListener('keydown', jump);
   }, []);
+}
+
+export function SearchField({ name, term = 'find' }: { readonly name: string; readonly term?: string }): JSX.Element {
+  const { value, onValue } = useQueryParameter(term);
+  const input = useRef<HTMLInputElement>(null);
+  useSlashKey(() => input.current);
   return (
     <span class="search">
       <input

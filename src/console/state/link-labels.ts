@@ -29,16 +29,22 @@ const SHIFTS = [
   [18, 18],
 ] as const;
 
-/** Earlier labels choose first. One that finds no room is left out, since the table of links has its text too. */
+/**
+ * Earlier labels choose first. One that finds no room is left out, since the table of links has its text too. `lines`
+ * has all links, so that a label can keep away from those of others.
+ */
 export function placeLabels<Label extends WantedLabel>(
   wanted: readonly Label[],
   nodes: readonly PlacedNode[],
+  lines: readonly Line[],
 ): (Label & Box)[] {
   const taken = nodes.map((node) => boxOf(node.role, rolePlace(node)));
   const isFree = (box: Box): boolean =>
     !nodes.some((node) => coversNode(box, node)) && !taken.some((other) => overlap(box, other));
   return wanted.flatMap((label) => {
-    const points = SHARES.map((share) => pointOn(label.line, share));
+    const others = lines.filter(({ start, end }) => start !== label.line.start || end !== label.line.end);
+    const clearance = (point: Point): number => Math.min(HEIGHT, ...others.map((line) => distanceTo(line, point)));
+    const points = SHARES.map((share) => pointOn(label.line, share)).sort((a, b) => clearance(b) - clearance(a));
     const free = SHIFTS.flatMap(([dx, dy]) =>
       points.map(({ x, y }) => boxOf(label.text, { x: x + dx, y: y + dy })),
     ).find(isFree);
@@ -46,6 +52,12 @@ export function placeLabels<Label extends WantedLabel>(
     taken.push(free);
     return [{ ...label, ...free }];
   });
+}
+
+function distanceTo({ start, end }: Line, { x, y }: Point): number {
+  const [dx, dy] = [end.x - start.x, end.y - start.y];
+  const share = Math.min(1, Math.max(0, ((x - start.x) * dx + (y - start.y) * dy) / (dx * dx + dy * dy)));
+  return Math.hypot(start.x + share * dx - x, start.y + share * dy - y);
 }
 
 function boxOf(text: string, { x, y }: Point): Box {

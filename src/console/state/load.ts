@@ -6,6 +6,8 @@ export const MAX_SIZE = 100_000;
 const MAX_BYTES = 900_000;
 /** What a message adds to its value in a request. */
 const MESSAGE_BYTES = 40;
+/** One request has the messages of at most this time. Otherwise a slow request would make the next one slower. */
+const MAX_STEP_MS = 500;
 
 export interface Load {
   readonly perSecond: number;
@@ -29,7 +31,7 @@ export interface Batch {
 
 export function nextBatch({ perSecond, size }: Load, { atMs, sent, due }: LoadProgress, nowMs: number): Batch {
   const most = Math.max(1, Math.floor(MAX_BYTES / (size + MESSAGE_BYTES)));
-  const wanted = due + ((nowMs - atMs) * perSecond) / 1_000;
+  const wanted = due + (Math.min(MAX_STEP_MS, nowMs - atMs) * perSecond) / 1_000;
   const count = Math.min(Math.floor(wanted), most);
   const messages = Array.from({ length: count }, (_, index) => {
     const key = String(sent + index + 1);

@@ -138,12 +138,15 @@ function hexDump(bytes: Uint8Array, most: number): Shown {
   return { text: lines.join('\n'), hasMore: end < bytes.length };
 }
 
-/** Reads `name: value` or `name=value` from each line. A name that occurs more than once has a list of values. */
+/**
+ * Reads `name: value` or `name=value` from each line. A name that occurs more than once has a list of values.
+ * A name may have colons if a colon and a blank end it, as in `ns:name: value`.
+ */
 export function readHeaders(text: string): { headers: Record<string, string[]>; headerNames: string[] } {
   const headers = new Map<string, string[]>();
   const headerNames: string[] = [];
   for (const line of text.split('\n').filter((each) => each.trim() !== '')) {
-    const end = /[:=]/.exec(line)?.index ?? line.length;
+    const end = /^[^=]*?(?=:(\s|$))/.exec(line)?.[0].length ?? /[:=]/.exec(line)?.index ?? line.length;
     const name = line.slice(0, end).trim();
     headerNames.push(name);
     headers.set(name, [...(headers.get(name) ?? []), line.slice(end + 1).trim()]);
@@ -151,19 +154,20 @@ export function readHeaders(text: string): { headers: Record<string, string[]>; 
   return { headers: Object.fromEntries(headers), headerNames };
 }
 
-/** The headers of a message in the order in which they were written. */
+/** The headers of a message in the order in which they were written. `text` is null if a header has no value. */
 export function headersOf({
   headers,
   headerNames,
   headersBase64 = {},
-}: ServedMessage): { name: string; text: string; base64: string | undefined }[] {
+}: ServedMessage): { name: string; text: string | null; base64: string | undefined }[] {
   const bytes = new Map(Object.entries(headersBase64));
   const byName = new Map(
     Object.entries(headers).map(([name, values]) => [
       name,
-      [values]
-        .flat()
-        .map((text, at) => ({ name, text, base64: binaryOf(text, [bytes.get(name)].flat()[at] ?? undefined) })),
+      [values].flat().map((text, at) => {
+        const raw = [bytes.get(name)].flat()[at];
+        return { name, text: raw === null ? null : text, base64: binaryOf(text, raw ?? undefined) };
+      }),
     ]),
   );
   return headerNames?.flatMap((name) => byName.get(name)?.shift() ?? []) ?? [...byName.values()].flat();

@@ -34,6 +34,13 @@ export function leavesNoMajority(dashboard: Pick<DashboardState, 'nodes' | 'link
   return voters.some((node) => node.id === id) && !left.some(canLead);
 }
 
+/** Null unless the option `preferredLeaders` will undo a transfer of the leadership to this node. */
+export function transferNote({ nodes, preferredLeaders }: DashboardState, to: number): string | null {
+  const running = nodes.filter((node) => preferredLeaders.includes(node.id) && isRunning(node)).map(({ id }) => id);
+  if (running.length === 0 || preferredLeaders.includes(to)) return null;
+  return `A transfer to node ${to} will be undone, since the cluster prefers node ${running.join(' or ')} as its leader.`;
+}
+
 /** Prefers a follower that keeps up with the leader, since a read there delays no command. Null on etcd. */
 export function nodeToRead(dashboard: DashboardState): number | null {
   const { nodes, links, leader, reasons } = dashboard;

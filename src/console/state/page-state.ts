@@ -27,6 +27,8 @@ export interface PageState {
   readonly history: History;
   /** The newest comes first. */
   readonly events: readonly EventLine[];
+  /** The voters and learners, by the last event about them. Null before the first. */
+  readonly memberIds: readonly number[] | null;
   /** The time of the last event in the cluster's history, up to which the stream may repeat an event. */
   readonly rememberedUntil: number;
 }
@@ -46,6 +48,7 @@ export const initialState: PageState = {
   drawnOverMs: 0,
   history: emptyHistory,
   events: [],
+  memberIds: null,
   rememberedUntil: 0,
 };
 
@@ -86,11 +89,19 @@ function withDashboard(state: PageState, dashboard: DashboardState): PageState {
 }
 
 /** The history overlaps with the stream, and with what an earlier connection has delivered. */
-function withEvent(state: PageState, event: ClusterEvent): PageState {
-  if (isHandshake(event)) return state;
+function withEvent(before: PageState, event: ClusterEvent): PageState {
+  if (isHandshake(event) || isEndOfRemovedNode(before, event)) return before;
+  const members = [event['voters'], event['learners']].flat() as readonly { readonly id: number }[];
+  const state = event.kind === 'membership' ? { ...before, memberIds: members.map(({ id }) => id) } : before;
   const line = eventLine(nextNumber(state), event);
   const isShown = state.events.some(({ at, text }) => at === line.at && text === line.text);
   return isShown && line.at <= state.rememberedUntil ? state : withLine(state, line);
+}
+
+/** A node that has left the cluster stops as planned, and the event of its removal follows. */
+function isEndOfRemovedNode({ memberIds }: PageState, { kind, change, node, stopReason }: ClusterEvent): boolean {
+  const isStop = kind === 'node' && change === 'stopped' && stopReason === 'stopped';
+  return isStop && memberIds?.includes(node as number) === false;
 }
 
 function nextNumber({ events }: PageState): number {

@@ -1,6 +1,7 @@
 /** Shows what the schema registry has. */
 import type { SchemaVersion } from '../../service/routes/schema-routes.js';
-import { isJson, showValue } from './message-text.js';
+import { indentJson } from '../../base/text/indented-json.js';
+import { isJson } from './message-text.js';
 
 export const FORMATS: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 
@@ -10,7 +11,20 @@ export function formatName(schemaType: string): string {
 
 /** The registry keeps schemas in JSON on one line, so they are indented. Those of Protobuf stay as they are. */
 export function schemaText({ schema }: Pick<SchemaVersion, 'schema'>): string {
-  return showValue({ value: schema }, 'json', Infinity)?.text ?? schema.replaceAll('\r\n', '\n');
+  return isJson(schema) ? indentJson(schema, Infinity, (token) => token).text : schema.replaceAll('\r\n', '\n');
+}
+
+/** The full names of the message types in a Protobuf schema, in their order. */
+export function messageTypesIn(schema: string): string[] {
+  const code = schema.replace(/"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\/\/.*|\/\*[^]*?\*\//g, ' ');
+  const scopes = [/\bpackage\s+([\w.]+)\s*;/.exec(code)?.[1] ?? ''];
+  const names: string[] = [];
+  for (const [token, name] of code.matchAll(/\bmessage\s+(\w+)\s*\{|[{}]/g)) {
+    if (token === '}') scopes.pop();
+    else scopes.push(name ?? '');
+    if (name !== undefined) names.push(scopes.filter(Boolean).join('.'));
+  }
+  return names;
 }
 
 /** Resolves a reference. One that names no context, such as `:.team:`, is in the context of the referring subject. */

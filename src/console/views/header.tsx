@@ -13,6 +13,7 @@ import { shownViews, viewFor } from '../state/shown-views.js';
 import { printable } from '../../base/text/printable.js';
 import { isRunning, useBackgroundAttempts } from '../components/action.js';
 import { ActionNotes } from '../components/action-notes.js';
+import { TO_FAULTS } from './cluster/faults.js';
 
 const VIEWS: Readonly<Record<View, string>> = {
   overview: 'Overview',
@@ -22,12 +23,6 @@ const VIEWS: Readonly<Record<View, string>> = {
   clients: 'Clients',
   machine: 'State machine',
   cluster: 'Cluster',
-};
-
-/** In the view of the cluster itself, the link moves to the panel. */
-const TO_FAULTS = {
-  href: hashOf({ view: 'cluster' }),
-  onClick: () => document.querySelector('.panel-faults')?.scrollIntoView(),
 };
 
 export function Header({ state: { dashboard, connection } }: { readonly state: PageState }): JSX.Element {

@@ -82,7 +82,9 @@ function Running({ dashboard }: { readonly dashboard: DashboardState }): JSX.Ele
 /** The nodes that agree on the log, or etcd in their place, and all actors. */
 function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const { traffic, history, events } = usePageState();
-  const [selection, setSelection] = useState<Selection | null>(null);
+  const [picked, setSelection] = useState<Selection | null>(null);
+  const isMember = (id: number): boolean => dashboard.nodes.some((node) => node.id === id);
+  const selection = picked !== null && isMember(picked.from) && isMember(picked.to) ? picked : null;
   const [planned, setGroups] = useState<Groups | null>(null);
   const { engine, readOnly, stateMachine, partition } = dashboard;
   const groups = planned ?? groupsFrom(partition);

@@ -1,5 +1,6 @@
 /** All faults that are in force, each with the button that ends it. */
 import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
 import type { FaultInForce } from '../../../cluster/kafka/faults/faults-in-force.js';
 import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { post, remove } from '../../api.js';
@@ -12,13 +13,28 @@ import { Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { visibleName } from '../../state/message-text.js';
 import { known } from '../../state/numbers.js';
+import { hashOf } from '../../state/route.js';
 import { Disturb } from './disturb.js';
 import { ActionNotes } from '../../components/action-notes.js';
 
 const VERBS = { end: 'End', heal: 'Heal', restart: 'Restart', resume: 'Resume' } as const;
 
+/** Whether a link to this panel was followed before the panel existed. */
+let isSought = false;
+
+function scrollToFaults(): void {
+  const panel = document.querySelector('.panel-faults');
+  isSought = panel === null;
+  panel?.scrollIntoView();
+}
+
+/** The attributes of a link that leads to this panel from any view. */
+export const TO_FAULTS = { href: hashOf({ view: 'cluster' }), onClick: scrollToFaults };
+
 export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboard: DashboardState }): JSX.Element {
   const action = useAction();
+  // The head of the view scrolls to the top first.
+  useEffect(() => (isSought ? scrollToFaults() : undefined), []);
   const { value, failure } = usePolled<FaultInForce[]>('/v1/faults?grouped=true');
   const ids = brokers.map(({ id }) => id);
   const disturb = !readOnly && ids.length > 0 && (

@@ -55,12 +55,18 @@ interface FaultFormProps {
 function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX.Element {
   const action = useAction();
   const [typed, setTyped] = useState<LinkForm>({});
+  /** What was applied to this direction alone, and may still be applied to both. */
+  const [oneWay, setOneWay] = useState<LinkForm>({});
   const own = directions.find((each) => each.from === from);
   const { delay, drop, range } = { ...formOf(own), ...typed };
+  // The fields follow the link, so they may show newer values than those that were applied.
+  const forBoth = { ...('delay' in oneWay && { delay }), ...('drop' in oneWay && { drop }), ...typed };
   const path = `/v1/links/${from}/${to}`;
   const apply = async (isBoth: boolean): Promise<void> => {
     const changed = directions.filter((each) => isBoth || each === own);
-    await Promise.all(changed.map((each) => post(`${path}/faults`, { ...faultsWith(each, typed), from: each.from })));
+    const form = isBoth ? forBoth : typed;
+    await Promise.all(changed.map((each) => post(`${path}/faults`, { ...faultsWith(each, form), from: each.from })));
+    setOneWay(isBoth ? {} : forBoth);
     setTyped((now) => (now === typed ? {} : now));
   };
   const button = (text: string, request: () => Promise<void>, isDisabled = false): JSX.Element => (
@@ -73,7 +79,7 @@ function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX
       request={request}
     />
   );
-  const isUntouched = Object.keys(typed).length === 0 || own === undefined;
+  const isEmpty = (form: LinkForm): boolean => Object.keys(form).length === 0 || own === undefined;
   return (
     <form
       onSubmit={(event) => {
@@ -101,10 +107,10 @@ function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX
         />
       </div>
       <div class="actions">
-        <button type="submit" disabled={isUntouched} aria-busy={action.isBusy('Apply the faults')}>
+        <button type="submit" disabled={isEmpty(typed)} aria-busy={action.isBusy('Apply the faults')}>
           Apply to {from}→{to}
         </button>
-        <button type="submit" name="both" disabled={isUntouched}>
+        <button type="submit" name="both" disabled={isEmpty(forBoth)}>
           Apply to both
         </button>
       </div>

@@ -1,10 +1,10 @@
 /** One row per Raft node: its role, its position in the log, and its actions. */
-import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import type { JSX, RefObject } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { post, remove } from '../../api.js';
 import type { DashboardNode, DashboardState } from '../../../service/live/dashboard-state.js';
 import { logWindow, type LogWindow } from '../../state/log-window.js';
-import { leavesNoMajority, roleText, termTone } from '../../state/node-text.js';
+import { leavesNoMajority, roleText, termTone, transferNote } from '../../state/node-text.js';
 import { whole } from '../../state/numbers.js';
 import { ActionButton } from '../../components/action-button.js';
 import { ConfirmedButton } from '../../components/confirmed-button.js';
@@ -14,13 +14,14 @@ import { LogStrip } from './log-strip.js';
 import { Panel } from '../../components/panel.js';
 import { Dialog, DialogButton } from '../../components/dialog.js';
 import { SelectField } from '../../components/fields.js';
-import { regionsOf } from '../../state/regions.js';
+import { regionsToJoin } from '../../state/regions.js';
 import { ActionNotes } from '../../components/action-notes.js';
 
 const MAJORITY = 'a majority of the nodes to commit the change';
 
 export function Nodes({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const action = useAction();
+  const [note, setNote] = useState<string | null>(null);
   const window = logWindow(dashboard.nodes);
   const scale = `entries ${whole(window.from + 1)} to ${whole(window.to)}`;
   const aside = (
@@ -33,9 +34,14 @@ export function Nodes({ dashboard }: { readonly dashboard: DashboardState }): JS
     <Panel title="Nodes" aside={aside}>
       <ul class="nodes">
         {dashboard.nodes.map((node) => (
-          <NodeRow key={node.id} node={node} dashboard={dashboard} window={window} action={action} />
+          <NodeRow key={node.id} node={node} dashboard={dashboard} window={window} action={action} onNote={setNote} />
         ))}
       </ul>
+      {note !== null && (
+        <p class="banner" role="status">
+          {note}
+        </p>
+      )}
       <ActionNotes attempts={action.attempts} />
       <LogEntries />
     </Panel>
@@ -44,9 +50,10 @@ export function Nodes({ dashboard }: { readonly dashboard: DashboardState }): JS
 
 /** Asks for the region if the cluster has some. */
 function AddNode({ dashboard, action }: Pick<NodeRowProps, 'dashboard' | 'action'>): JSX.Element {
-  const [regionOf, setRegionOf] = useState('');
+  const [chosen, setChosen] = useState<string | null>(null);
+  const regions = regionsToJoin(dashboard).map((ids) => [String(ids[0]), `with node ${ids.join(', ')}`] as const);
+  const regionOf = chosen ?? (regions.length === 1 ? (regions[0]?.[0] ?? '') : '');
   const add = (): Promise<void> => post('/v1/nodes', regionOf === '' ? {} : { regionOf: Number(regionOf) });
-  const regions = regionsOf(dashboard).map((ids) => [String(ids[0]), `with node ${ids.join(', ')}`] as const);
   if (regions.length === 0)
     return <ActionButton text="Add a node" label="Add a node" waitsFor={MAJORITY} action={action} request={add} />;
   return (
@@ -54,7 +61,11 @@ function AddNode({ dashboard, action }: Pick<NodeRowProps, 'dashboard' | 'action
       text="Add a node"
       dialog={(onClose) => (
         <Dialog title="Add a node" verb="Add" waitsFor={MAJORITY} onSubmit={add} onClose={onClose}>
-          <SelectField name="Region" choices={[['', 'a new one'], ...regions]} value={regionOf} onValue={setRegionOf} />
+          <SelectField name="Region" choices={[['', 'a new one'], ...regions]} value={regionOf} onValue={setChosen} />
+          <p class="note">
+            The node stays in this region until the cluster stops. For the next start, list its id in{' '}
+            <code>--regions</code> or in the option <code>regions</code>.
+          </p>
         </Dialog>
       )}
     />
@@ -66,9 +77,10 @@ interface NodeRowProps {
   readonly dashboard: DashboardState;
   readonly window: LogWindow;
   readonly action: Action;
+  readonly onNote: (note: string | null) => void;
 }
 
-function NodeRow({ node, dashboard, window, action }: NodeRowProps): JSX.Element {
+function NodeRow({ node, dashboard, window, ...controls }: NodeRowProps): JSX.Element {
   const { id, term, role } = node;
   const leads = id === dashboard.leader;
   return (
@@ -86,13 +98,31 @@ function NodeRow({ node, dashboard, window, action }: NodeRowProps): JSX.Element
         </span>
       </div>
       <LogStrip node={node} window={window} />
-      {!dashboard.readOnly && <NodeActions node={node} dashboard={dashboard} action={action} />}
+      {!dashboard.readOnly && <NodeActions node={node} dashboard={dashboard} {...controls} />}
     </li>
   );
 }
 
-function NodeActions({ node, dashboard, action }: Omit<NodeRowProps, 'window'>): JSX.Element {
+/** An action replaces its button, such as Pause by Resume, which would drop the focus. */
+function useKeptFocus(): RefObject<HTMLDivElement | null> {
+  const box = useRef<HTMLDivElement>(null);
+  const position = [...(box.current?.querySelectorAll(':scope > button') ?? [])].findIndex(
+    (button) => button === document.activeElement || button.nextElementSibling?.matches('dialog:focus-within'),
+  );
+  useLayoutEffect(() => {
+    if (position !== -1 && document.activeElement === document.body)
+      box.current?.querySelectorAll<HTMLElement>(':scope > button')[position]?.focus();
+  });
+  return box;
+}
+
+function NodeActions({ node, dashboard, action, onNote }: Omit<NodeRowProps, 'window'>): JSX.Element {
   const { id, role, paused } = node;
+  const box = useKeptFocus();
+  const request = (verb: string): Promise<void> => {
+    onNote(verb === 'transfer' ? transferNote(dashboard, id) : null);
+    return post(`/v1/nodes/${id}/${verb}`);
+  };
   const button = (text: string, verb = text.toLowerCase()): JSX.Element => (
     <ActionButton
       key={verb}
@@ -102,9 +132,21 @@ function NodeActions({ node, dashboard, action }: Omit<NodeRowProps, 'window'>):
       isDisabled={verb === 'transfer' && (id === dashboard.leader || paused)}
       waitsFor={`node ${id}`}
       action={action}
-      request={() => post(`/v1/nodes/${id}/${verb}`)}
+      request={() => request(verb)}
     />
   );
+  const askingForMajority = (text: 'Kill' | 'Pause'): JSX.Element =>
+    leavesNoMajority(dashboard, id) ? (
+      <ConfirmedButton
+        key={text}
+        verb={text}
+        object={`node ${id}`}
+        risk="The cluster loses its majority without this node."
+        onConfirm={() => request(text.toLowerCase())}
+      />
+    ) : (
+      button(text)
+    );
   // Without keys, an open dialog would pass from Remove to Kill when the latter begins to ask.
   const removal = dashboard.nodes.length > 1 && (
     <ConfirmedButton
@@ -118,26 +160,16 @@ function NodeActions({ node, dashboard, action }: Omit<NodeRowProps, 'window'>):
   );
   if (role === 'stopped') {
     return (
-      <div class="actions">
+      <div class="actions" ref={box}>
         {button('Restart')}
         {removal}
       </div>
     );
   }
   return (
-    <div class="actions">
-      {leavesNoMajority(dashboard, id) ? (
-        <ConfirmedButton
-          key="kill"
-          verb="Kill"
-          object={`node ${id}`}
-          risk="The cluster loses its majority without this node."
-          onConfirm={() => post(`/v1/nodes/${id}/kill`)}
-        />
-      ) : (
-        button('Kill')
-      )}
-      {button(paused ? 'Resume' : 'Pause')}
+    <div class="actions" ref={box}>
+      {askingForMajority('Kill')}
+      {paused ? button('Resume') : askingForMajority('Pause')}
       {button('Make leader', 'transfer')}
       {removal}
     </div>

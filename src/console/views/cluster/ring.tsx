@@ -131,16 +131,18 @@ function RegionArea({
 /** At most one label for each link. Those of faults get their room first. */
 function LinkLabels({ dashboard, places }: Pick<LinkLinesProps, 'places'> & Pick<RingProps, 'dashboard'>): JSX.Element {
   const nodes = dashboard.nodes.map((node) => ({ x: 0, y: 0, ...places.get(node.id), role: roleText(node) }));
-  const wanted = dashboard.links.flatMap(({ ends, directions }) => {
+  const links = dashboard.links.flatMap(({ ends, directions }) => {
     const [start, end] = ends.map((id) => places.get(id));
     const text = linkLabel(directions);
-    if (start === undefined || end === undefined || text === '') return [];
+    if (start === undefined || end === undefined) return [];
     return [{ name: ends.join('-'), text, line: { start, end }, isFault: directions.some(isFaulty) }];
   });
+  const wanted = links.filter(({ text }) => text !== '');
+  const lines = links.map(({ line }) => line);
   wanted.sort((one, other) => Number(other.isFault) - Number(one.isFault));
   return (
     <>
-      {placeLabels(wanted, nodes).map(({ name, text, x, y, isFault }) => (
+      {placeLabels(wanted, nodes, lines).map(({ name, text, x, y, isFault }) => (
         <text key={name} class={`link-label ${isFault ? 'fault' : ''}`} x={x} y={y + 4}>
           {text}
         </text>

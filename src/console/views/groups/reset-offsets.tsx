@@ -11,6 +11,7 @@ import { usePolled } from '../../components/polling.js';
 import { Table } from '../../components/table.js';
 import { known, plural, whole } from '../../state/numbers.js';
 import { FIRST_RESET, resetOf, TARGETS, type ResetForm } from '../../state/offset-reset.js';
+import { searchOf } from '../../state/route.js';
 
 const PREVIEW_ROWS = 200;
 /** The longest page that the service sends. */
@@ -32,7 +33,6 @@ export function ResetOffsets({ groupId, topics, hasOffsets, members, onClose }: 
     onValue: (value) => setForm((was) => ({ ...was, [name]: value })),
   });
   const path = `${pathOf('groups', groupId)}/reset-offsets`;
-  const choices = useTopicChoices(topics, hasOffsets);
   const reset = members === 0 ? resetOf(form, hasOffsets) : null;
   const body = { ...reset, validateOnly: true };
   const { value: moved, failure, isCurrent } = usePolled<MovedOffset[]>(reset === null ? null : path, { body });
@@ -51,7 +51,7 @@ export function ResetOffsets({ groupId, topics, hasOffsets, members, onClose }: 
         {form.target === 'shift' && <NumberField name="Messages (negative: back)" {...field('shift')} />}
       </div>
       <div class="fields">
-        <SelectField name="Topic" choices={choices} {...field('topic')} />
+        <TopicChoice own={topics} hasOffsets={hasOffsets} {...field('topic')} />
         {form.topic !== '' && <NumberField name="Partition" least={0} ifEmpty="all" {...field('partition')} />}
       </div>
       {members > 0 && (
@@ -65,13 +65,39 @@ export function ResetOffsets({ groupId, topics, hasOffsets, members, onClose }: 
   );
 }
 
-/** The group's own topics come first. */
-function useTopicChoices(own: readonly string[], hasOffsets: boolean): (readonly [string, string])[] {
-  const { value } = usePolled<BrowsePage<{ name: string }>>(`/v1/browse/topics?limit=${OFFERED_TOPICS}`, {
-    isPaused: true,
-  });
-  const names = new Set([...own, ...(value?.rows ?? []).map(({ name }) => name)]);
-  return [['', hasOffsets ? 'all with offsets' : 'choose one'], ...Array.from(names, (name) => [name, name] as const)];
+interface TopicChoiceProps {
+  readonly own: readonly string[];
+  readonly hasOffsets: boolean;
+  readonly value: string;
+  readonly onValue: (topic: string) => void;
+}
+
+/** The group's own topics come first. If there are too many others, it also has a field to search them. */
+function TopicChoice({ own, hasOffsets, value, onValue }: TopicChoiceProps): JSX.Element {
+  const [find, setFind] = useState('');
+  const path = `/v1/browse/topics${searchOf({ find, limit: String(OFFERED_TOPICS) })}`;
+  const { value: page, isCurrent } = usePolled<BrowsePage<{ name: string }>>(path, { isPaused: true });
+  const { total = 0, rows = [] } = page ?? {};
+  const names = [...new Set([...own, ...rows.map(({ name }) => name), value])].filter((name) => name !== '');
+  const first = ['', hasOffsets ? 'all with offsets' : 'choose one'] as const;
+  const isCut = total > rows.length;
+  return (
+    <>
+      {(isCut || find !== '' || (page !== null && !isCurrent)) && (
+        <TextField
+          name={isCut ? `Find a topic (${whole(rows.length)} of ${whole(total)} offered)` : 'Find a topic'}
+          value={find}
+          onValue={setFind}
+        />
+      )}
+      <SelectField
+        name="Topic"
+        choices={[first, ...names.map((name) => [name, name] as const)]}
+        value={value}
+        onValue={onValue}
+      />
+    </>
+  );
 }
 
 function Preview({ moved, isCurrent }: { moved: readonly MovedOffset[]; isCurrent: boolean }): JSX.Element {

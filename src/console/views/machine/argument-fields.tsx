@@ -2,8 +2,10 @@
 import type { JSX } from 'preact';
 import {
   findBrokenJson,
+  findRespelledWord,
   findUnsafeNumber,
   labelOf,
+  listRespelledNumbers,
   readArguments,
   type DeclaredArgument,
 } from '../../../base/text/call-arguments.js';
@@ -29,19 +31,26 @@ export function ArgumentFields({ declared, texts, onText }: ArgumentFieldsProps)
       onValue={(text) => onText(name, text)}
     />
   );
-  if (declared === undefined) return field(null, 'Arguments, one on each line', 'lines');
+  const words = wordsOf(texts, declared);
+  const warnings = findRespelledWord(words, declared) === null ? listRespelledNumbers(words, declared) : [];
   return (
     <>
-      {declared.map((each) =>
+      {declared === undefined && field(null, 'Arguments, one on each line', 'lines')}
+      {declared?.map((each) =>
         field(each.name, labelOf(each), each.types?.includes('object') === true ? 'lines' : 'line'),
       )}
+      {warnings.map((warning) => (
+        <p key={warning} class="note warn sentence">
+          {withoutShell(warning)}
+        </p>
+      ))}
     </>
   );
 }
 
 /** Throws an `ApiFailure` for text that would not arrive as it was meant. */
 export function argumentsIn(texts: ArgumentTexts, declared: readonly DeclaredArgument[] | undefined): object {
-  const words = declared === undefined ? linesOf(texts.get(null) ?? '') : fieldsOf(texts, declared);
+  const words = wordsOf(texts, declared);
   const broken = findBrokenJson(words, declared);
   if (broken !== null) {
     const advice =
@@ -51,13 +60,24 @@ export function argumentsIn(texts: ArgumentTexts, declared: readonly DeclaredArg
     throw new ApiFailure('InvalidArgument', `${broken}. ${advice}`);
   }
   const args = readArguments(words, declared);
-  const problem = findUnsafeNumber(args);
-  if (problem !== null) throw new ApiFailure('InvalidArgument', problem);
+  const problem = findUnsafeNumber(args) ?? findRespelledWord(words, declared);
+  if (problem !== null) throw new ApiFailure('InvalidArgument', withoutShell(problem));
   const given = (declared ?? []).flatMap(({ name, optional }, position) =>
     optional && (words[position] ?? '') === '' ? [] : [[name, args[position]] as const],
   );
   // Only names can skip an argument, but an array also works while two versions order them differently.
   return declared === undefined || given.length === args.length ? args : Object.fromEntries(given);
+}
+
+/** The command gives the same advice, but there the quotes must get past a shell. */
+function withoutShell(advice: string): string {
+  return advice
+    .replace(/both kinds of quotes: '(.*)'$/, 'double quotes: $1')
+    .replace(', and keep its quotes from the shell', '');
+}
+
+function wordsOf(texts: ArgumentTexts, declared: readonly DeclaredArgument[] | undefined): string[] {
+  return declared === undefined ? linesOf(texts.get(null) ?? '') : fieldsOf(texts, declared);
 }
 
 /** An empty line is an empty string. The last line break begins no further line. */

@@ -4,12 +4,13 @@ import { useState } from 'preact/hooks';
 import type { CallList } from '../../../service/routes/machine-calls.js';
 import { declaredFor } from '../../../base/text/call-arguments.js';
 import { useAbilities } from '../../abilities.js';
-import { asFailure, pathOf, read } from '../../api.js';
+import { pathOf, read } from '../../api.js';
 import { useAction } from '../../components/action.js';
 import { SelectField, TextField } from '../../components/fields.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { ArgumentFields, argumentsIn, type ArgumentTexts } from './argument-fields.js';
+import { findAnyOpenCommand, findOpenCommand, sendCommand } from './open-commands.js';
 import { preview } from '../../state/message-text.js';
 import { ActionNotes } from '../../components/action-notes.js';
 import { usePageState } from '../../store.js';
@@ -20,37 +21,6 @@ const MAX_RESULT_LENGTH = 100_000;
 const RETRY_ADVICE =
   'Press Call again within ten minutes: the form keeps the request id, so the command takes effect only once.';
 const MAX_NAME_LENGTH = 200;
-/** A tab's storage holds only a few megabytes. */
-const MAX_STORED_CALL_LENGTH = 100_000;
-/** The statuses of failures that tell the outcome: the command has run and its result is gone, or it has thrown. */
-const HAS_RUN = [409, 422];
-
-/** Where the browser's tab keeps the request id of a command whose outcome is unknown, so that it outlives a reload. */
-function storageKeyOf(call: string): string {
-  return `conclave-request-id ${call.slice(0, MAX_STORED_CALL_LENGTH)}`;
-}
-
-/** `crypto.randomUUID` is missing on a page that came from another machine without TLS. */
-function newRequestId(): string {
-  return `console-${Array.from(crypto.getRandomValues(new Uint32Array(3)), (part) => part.toString(36)).join('')}`;
-}
-
-/** Sends a command again under the same request id until its outcome is known. */
-async function sendCommand(call: string, send: (requestId: string) => Promise<void>): Promise<void> {
-  const key = storageKeyOf(call);
-  const openId = sessionStorage.getItem(key);
-  const requestId = openId ?? newRequestId();
-  sessionStorage.setItem(key, requestId);
-  try {
-    await send(requestId);
-    sessionStorage.removeItem(key);
-  } catch (error) {
-    const { status, isOutcomeUnknown } = asFailure(error);
-    // The refusal of a retry says nothing about the first attempt.
-    if (HAS_RUN.includes(status) || (openId === null && !isOutcomeUnknown)) sessionStorage.removeItem(key);
-    throw error;
-  }
-}
 
 /** Such as `deposit("ann", 50)`. Only the name while the arguments cannot be read. */
 function callText(name: string, readArguments: () => object): string {
@@ -99,8 +69,9 @@ export function CallForm(): JSX.Element {
   const { mayChange } = useAbilities();
   const startedAt = usePageState().dashboard?.startedAt;
   const { value: list, failure } = usePolled<CallList>('/v1/calls?consistency=local');
-  const [chosen, setChosen] = useState('');
-  const [texts, setTexts] = useState<ArgumentTexts>(new Map());
+  const [open] = useState(findAnyOpenCommand);
+  const [chosen, setChosen] = useState(open?.name ?? '');
+  const [texts, setTexts] = useState<ArgumentTexts>(new Map(open?.texts));
   const [requestId, setRequestId] = useState('');
   const [result, setResult] = useState<Result | null>(null);
   const { commands = [], queries = [], args } = list ?? {};
@@ -113,14 +84,15 @@ export function CallForm(): JSX.Element {
   const call = callText(name, () => argumentsIn(texts, declared));
   const title = preview(call, MAX_NAME_LENGTH);
   const isCommand = commands.includes(name);
-  const openId = sessionStorage.getItem(storageKeyOf(call));
+  const openId = findOpenCommand(call)?.requestId ?? null;
   const send = async (id: string): Promise<void> => {
     setResult(null);
     const body = { args: argumentsIn(texts, declared), ...(id !== '' && { requestId: id }) };
     const json = JSON.stringify((await read<{ result: unknown }>(pathOf('calls', name), { body })).result, null, 2);
     setResult({ call: title, json, startedAt });
   };
-  const submit = (): Promise<void> => (isCommand && requestId === '' ? sendCommand(call, send) : send(requestId));
+  const submit = (): Promise<void> =>
+    isCommand ? sendCommand(call, { name, requestId, texts: [...texts] }, send) : send(requestId);
   return (
     <Panel title="Call" aside={<span class="note">each argument is JSON, or else a string</span>}>
       <form

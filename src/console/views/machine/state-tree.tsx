@@ -7,6 +7,7 @@ import type { StatePage, StateRow, Step } from '../../../definitions/state-pages
 import { SelectField } from '../../components/fields.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled, type Polled } from '../../components/polling.js';
+import { useSlashKey } from '../../components/search.js';
 import { nodeToRead } from '../../state/node-text.js';
 import { whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
@@ -23,6 +24,7 @@ const ROOT: readonly Step[] = [];
 
 export function StatePanel({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const [chosen, setChosen] = useState('');
+  useSlashKey(() => document.querySelector<HTMLElement>('.tree input'));
   const ids = dashboard.nodes.map(({ id }) => String(id));
   const usual = String(nodeToRead(dashboard) ?? '');
   const node = ids.includes(chosen) ? chosen : usual;

@@ -26,16 +26,17 @@ export function useArrivals(
   const known = useMemo((): Known => ({ ends: new Map(), messages: [] }), [topicPath, search]);
   const [, setVersion] = useState(0);
   const update = async (topicId: string, signal: AbortSignal): Promise<void> => {
-    const offsets = await read<PartitionOffsets[]>(`${topicPath}/offsets?partial=true`, {}, signal);
+    const found = await read<PartitionOffsets[]>(`${topicPath}/offsets?partial=true`, {}, signal);
+    const offsets = found.map((each) => ({ ...each, end: each.lastStable ?? each.end }));
     const { ends } = known;
     // A partition is followed from its first known end, also if it had no leader before. A truncation lowers that end.
     for (const { partition, end } of offsets) ends.set(partition, Math.min(end, ends.get(partition) ?? end));
     const grown = offsets.filter(({ partition, end }) => end > (ends.get(partition) ?? 0)).slice(0, PARTITIONS_AT_ONCE);
     const after = [topicId, ...grown.map(({ partition }) => `${partition}-${ends.get(partition) ?? 0}`)].join('.');
     const path = `${topicPath}/messages${search}&after=${after}`;
-    const found = grown.length === 0 ? [] : await read<ServedMessage[]>(path, { timeoutMs }, signal);
+    const arrived = grown.length === 0 ? [] : await read<ServedMessage[]>(path, { timeoutMs }, signal);
     for (const { partition, end } of grown) ends.set(partition, end);
-    known.messages = withoutDeleted(withArrivals(inOrder(found, true), known.messages), offsets).slice(0, count);
+    known.messages = withoutDeleted(withArrivals(inOrder(arrived, true), known.messages), offsets).slice(0, count);
     setVersion((version) => version + 1);
   };
   useEffect(() => {

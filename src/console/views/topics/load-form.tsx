@@ -1,7 +1,7 @@
 /** Writes messages to a topic at a chosen rate, until it is stopped or its form is closed. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { asFailure, pathOf, post, type ApiFailure } from '../../api.js';
+import { asFailure, pathOf, read, type ApiFailure } from '../../api.js';
 import { MAX_PER_SECOND, MAX_SIZE, nextBatch, NOTHING_SENT } from '../../state/load.js';
 import { whole } from '../../state/numbers.js';
 import { NumberField } from '../../components/fields.js';
@@ -9,6 +9,8 @@ import { FailureNote } from '../../components/panel.js';
 import { useTopicSubjects } from './topic-subjects.js';
 
 const EVERY_MS = 100;
+/** With a small `max.message.bytes`, one request becomes hundreds of batches. */
+const WRITE_MS = 30_000;
 
 export function LoadForm({ topic }: { readonly topic: string }): JSX.Element {
   const { subjects } = useTopicSubjects(topic);
@@ -31,7 +33,8 @@ export function LoadForm({ topic }: { readonly topic: string }): JSX.Element {
     try {
       for (let progress = { ...NOTHING_SENT, atMs: performance.now() }; !signal.aborted;) {
         const { messages, next } = nextBatch(load, progress, performance.now());
-        if (messages.length > 0) await post(`${pathOf('topics', topic)}/messages`, { messages, mustExist: true });
+        const request = { body: { messages, mustExist: true }, timeoutMs: WRITE_MS };
+        if (messages.length > 0) await read(`${pathOf('topics', topic)}/messages`, request);
         progress = next;
         setSent(next.sent);
         await new Promise((resolve) => setTimeout(resolve, EVERY_MS));

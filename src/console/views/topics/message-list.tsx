@@ -1,5 +1,9 @@
 /** Lists the messages that the search finds, and shows one completely below its row. */
 import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { describeHeldBack } from '../../../base/text/held-back.js';
+import { asSentence } from '../../../base/text/words.js';
+import type { PartitionOffsets } from '../../../index.js';
 import type { ServedMessage } from '../../../service/results/served-messages.js';
 import { pathOf, type WithHeaders } from '../../api.js';
 import { FailureNote } from '../../components/panel.js';
@@ -19,6 +23,8 @@ const PREVIEW_LENGTH = 300;
 /** The bytes shown in a preview. Hex wraps instead of being cut off at the edge of its cell. */
 const PREVIEW_BYTES = 48;
 const NAMED_PARTITIONS = 20;
+/** A followed list is read about once a second. After this time without a response, it says that it is behind. */
+const BEHIND_MS = 2_500;
 
 export function MessageList({ topic }: { readonly topic: string }): JSX.Element {
   const filters = useQuery();
@@ -34,6 +40,8 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
     withHeaders: true,
   });
   const arrivals = useArrivals(pathOf('topics', topic), query, isCurrent ? value : null);
+  const heldBack = useHeldBack(topic, filters['partition'] ?? '', isPaused);
+  const isBehind = useIsBehind(isPaused ? null : value);
   const { subjects } = useTopicSubjects(topic);
   const expected = expectedOf(subjects, value?.body ?? []);
   const isOpen = (message: ServedMessage): boolean => placeOf(message) === open;
@@ -47,11 +55,12 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   return (
     <div class="stack message-list" aria-busy={!isCurrent}>
       {!isCurrent && <p class="searching loading">Searching…</p>}
+      {isCurrent && isBehind && <p class="searching loading">Catching up…</p>}
       <FailureNote failure={failure} />
       <WithoutLeader partitions={end.withoutLeader} />
       {open !== '' && !rows.some(isOpen) && view()}
       {rows.length === 0 ? (
-        <p class="none">{noneText(query, end)}</p>
+        <p class="none">{noneText(query, end, heldBack)}</p>
       ) : (
         <Table
           label="messages"
@@ -62,9 +71,38 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
           detailOf={(message) => (isOpen(message) ? view(message) : null)}
         />
       )}
+      <HeldBack text={heldBack} />
       <Foot query={query} end={end} shown={rows.length} />
     </div>
   );
+}
+
+/** What open transactions hide in the selected partitions. Null if nothing, and undefined until that is known. */
+function useHeldBack(topic: string, selected: string, isPaused: boolean): string | null | undefined {
+  const path = `${pathOf('topics', topic)}/offsets?partial=true`;
+  const { value, isCurrent } = usePolled<PartitionOffsets[]>(path, { isPaused });
+  if (!isCurrent) return undefined;
+  return describeHeldBack(value?.filter(({ partition }) => selected === '' || partition === Number(selected)) ?? []);
+}
+
+/** Stands below the rows, which it would otherwise move with every transaction. */
+function HeldBack({ text }: { readonly text: string | null | undefined }): JSX.Element | null {
+  if (typeof text !== 'string') return null;
+  return (
+    <p class="banner sentence" role="status">
+      {asSentence(text)} Like a consumer with read_committed, this list waits for its end.
+    </p>
+  );
+}
+
+/** Whether this response has been the latest for too long. Null stands for a list that is not followed. */
+function useIsBehind(response: object | null): boolean {
+  const [old, setOld] = useState<object | null>(null);
+  useEffect(() => {
+    const timer = setTimeout(() => setOld(response), BEHIND_MS);
+    return () => clearTimeout(timer);
+  }, [response]);
+  return response !== null && old === response;
 }
 
 /** A complete list tells which arrivals still exist. */
@@ -87,8 +125,13 @@ function expectedOf(subjects: TopicSubjects, messages: readonly ServedMessage[])
   };
 }
 
-function noneText({ isFiltered }: MessageQuery, { withoutLeader }: ListEnd): string {
-  if (withoutLeader.length > 0) return 'No message can be shown now.';
+function noneText(
+  { isFiltered }: MessageQuery,
+  { withoutLeader }: ListEnd,
+  heldBack: string | null | undefined,
+): string {
+  if (heldBack === undefined) return 'Loading…';
+  if (withoutLeader.length > 0 || heldBack !== null) return 'No message can be shown now.';
   return isFiltered ? 'No message matches.' : 'This topic has no messages.';
 }
 

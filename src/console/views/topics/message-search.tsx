@@ -30,6 +30,9 @@ export function MessageSearch({ children }: { readonly children: ComponentChildr
         {from === 'offset' && <NumberField name="Offset" least={0} ifEmpty="0" {...offset} />}
         {from === 'time' && <TextField name="Time" kind="time" {...time} />}
       </div>
+      {from === 'time' && time.value === '' && (
+        <p class="note warn">Fill in every part of the time. Until then, the list begins with the first message.</p>
+      )}
     </div>
   );
 }

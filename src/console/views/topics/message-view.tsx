@@ -106,7 +106,7 @@ function Fields({ message, expected }: PartProps): JSX.Element {
           <dt>
             header <bdi>{name}</bdi>
           </dt>
-          <dd>{fieldOf(text, base64)}</dd>
+          <dd>{text === null ? <span class="soft">no value</span> : fieldOf(text, base64)}</dd>
         </Fragment>
       ))}
     </dl>
@@ -114,6 +114,7 @@ function Fields({ message, expected }: PartProps): JSX.Element {
 }
 
 function fieldOf(text: string, base64: string | undefined): JSX.Element {
+  if (text === '') return <span class="soft">empty</span>;
   return base64 === undefined ? <bdi>{text}</bdi> : <Hex base64={base64} most={MAX_BYTES} />;
 }
 

@@ -1,7 +1,7 @@
 /** The messages of one topic, and beside them the forms that write to it. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { useAbilities } from '../../abilities.js';
+import { useKeptState } from '../../components/kept-state.js';
 import { LoadForm } from './load-form.js';
 import { MessageList } from './message-list.js';
 import { MessageSearch } from './message-search.js';
@@ -9,7 +9,7 @@ import { SendForm } from './send-form.js';
 
 export function Messages({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
   const { mayChange } = useAbilities();
-  const [isWriting, setWriting] = useState(false);
+  const [isWriting, setWriting] = useKeptState(`writing ${topic}`, false);
   return (
     <div class="messages">
       <div class="panel">

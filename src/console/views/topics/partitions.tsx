@@ -24,13 +24,18 @@ export function Partitions({ topic, size }: PartitionsProps): JSX.Element {
   const list = useServedPage<BrowsedPartition>('/v1/browse/partitions', wanted, { term: 'page', size });
   const hasOffsets = useAbilities().brokers > 0 && topic !== null;
   const offsets = usePolled<PartitionOffsets[]>(hasOffsets ? `${pathOf('topics', topic)}/offsets?partial=true` : null);
+  const present = offsets.failure === null ? (offsets.value ?? []) : [];
+  const open = new Map(
+    present.flatMap(({ partition, lastStable }) =>
+      lastStable === undefined ? [] : [[partition, lastStable] as const],
+    ),
+  );
   const offset = (side: 'start' | 'end'): Column<BrowsedPartition> | false =>
     hasOffsets && {
       name: `${side} offset`,
       kind: 'number',
       isWideOnly: side === 'start',
-      cell: ({ partition }) =>
-        known(offsets.failure === null ? offsets.value?.find((each) => each.partition === partition)?.[side] : null),
+      cell: ({ partition }) => known(present.find((each) => each.partition === partition)?.[side]),
     };
   return (
     <Listing
@@ -52,6 +57,11 @@ export function Partitions({ topic, size }: PartitionsProps): JSX.Element {
         { name: 'state', share: 25, isWideOnly: true, cell: stateOf },
         offset('start'),
         offset('end'),
+        open.size > 0 && {
+          name: 'open transaction from',
+          kind: 'number',
+          cell: ({ partition }) => known(open.get(partition)),
+        },
       ]}
     />
   );

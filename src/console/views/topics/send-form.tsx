@@ -1,12 +1,13 @@
 /** Writes one message to a topic, encoded for the topic's subjects or for others, or as it is typed. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { TracedMessage } from '../../../index.js';
+import type { PartitionOffsets, TracedMessage } from '../../../index.js';
 import type { ServedSubject, SubjectPage } from '../../../service/routes/schema-routes.js';
 import { useAbilities } from '../../abilities.js';
 import { ApiFailure, pathOf, read } from '../../api.js';
 import { useAction } from '../../components/action.js';
 import { Checkbox, NumberField, SelectField, TextField } from '../../components/fields.js';
+import { useKeptState } from '../../components/kept-state.js';
 import { usePolled } from '../../components/polling.js';
 import { readHeaders } from '../../state/message-text.js';
 import { whole } from '../../state/numbers.js';
@@ -15,10 +16,10 @@ import { MessagePath } from './message-path.js';
 import { useTopicSubjects, type TopicSubjects } from './topic-subjects.js';
 import type { ServedMessage } from '../../../service/results/served-messages.js';
 import { messageQuery } from '../../state/message-query.js';
-import { jsonForSchema } from '../../state/schema-text.js';
+import { jsonForSchema, messageTypesIn } from '../../state/schema-text.js';
 import { ActionNotes } from '../../components/action-notes.js';
 
-const EMPTY_DRAFT = { key: '', value: '', headers: '', partition: '', partitioner: 'java' };
+const EMPTY_DRAFT = { key: '', value: '', headers: '', partition: '', partitioner: 'java', messageType: '' };
 const PARTS = ['value', 'key'] as const;
 
 const PARTITIONERS = [
@@ -38,13 +39,14 @@ async function textFor(part: keyof TopicSubjects, typed: string, subject: string
 }
 
 async function bodyOf(
-  { key, value, headers, partition, partitioner }: typeof EMPTY_DRAFT,
+  { key, value, headers, partition, partitioner, messageType }: typeof EMPTY_DRAFT,
   subjects: TopicSubjects,
   isTombstone: boolean,
 ): Promise<object> {
   return {
     value: isTombstone ? null : await textFor('value', value, subjects.value),
-    ...(subjects.value !== '' && !isTombstone && { subject: subjects.value }),
+    ...(subjects.value !== '' &&
+      !isTombstone && { subject: subjects.value, ...(messageType !== '' && { messageType }) }),
     ...(key !== '' && { key: await textFor('key', key, subjects.key) }),
     ...(key !== '' && subjects.key !== '' && { keySubject: subjects.key }),
     ...(partition !== '' && { partition: Number(partition) }),
@@ -52,6 +54,22 @@ async function bodyOf(
     partitioner,
     mustExist: true,
   };
+}
+
+/** Like Kafka's producers, it passes over the partitions without a leader, unless all lack one. */
+async function partitionInTurn(topic: string, count: number, turn: number): Promise<number> {
+  const led = await read<PartitionOffsets[]>(`${pathOf('topics', topic)}/offsets?partial=true`, {}).catch(() => []);
+  return led[turn % led.length]?.partition ?? turn % count;
+}
+
+/** Empty unless the subject has a Protobuf schema. */
+function useMessageTypes(subject: string): string[] {
+  const { value: page } = usePolled<SubjectPage>(subject === '' ? null : `/v1/schemas${searchOf({ find: subject })}`, {
+    isPaused: true,
+  });
+  const isProtobuf = page?.rows.some((row) => row.subject === subject && row.schemaType === 'PROTOBUF') === true;
+  const { value, isCurrent } = usePolled<ServedSubject>(isProtobuf ? pathOf('schemas', subject) : null);
+  return isCurrent && value !== null ? messageTypesIn(value.shown.schema) : [];
 }
 
 interface Written extends TracedMessage {
@@ -62,22 +80,25 @@ interface Written extends TracedMessage {
 export function SendForm({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
   const action = useAction();
   const form = useRef<HTMLFormElement>(null);
-  const [draft, setDraft] = useState(EMPTY_DRAFT);
+  const [draft, setDraft] = useKeptState(`draft ${topic}`, EMPTY_DRAFT);
   const { key, partition } = draft;
   const field = (name: keyof typeof draft): { value: string; onValue: (text: string) => void } => ({
     value: draft[name],
     onValue: (text) => setDraft((was) => ({ ...was, [name]: text })),
   });
-  const [isTombstone, setTombstone] = useState(false);
+  const [isTombstone, setTombstone] = useKeptState(`tombstone ${topic}`, false);
   const usual = useTopicSubjects(topic);
-  const [chosen, setChosen] = useState<Partial<TopicSubjects>>({});
+  const [chosen, setChosen] = useKeptState<Partial<TopicSubjects>>(`subjects ${topic}`, {});
+  const types = useMessageTypes(chosen.value ?? usual.subjects.value);
+  const messageType = types.includes(draft.messageType) ? draft.messageType : '';
   const [traced, setTraced] = useState<Written | null>(null);
   const turn = useRef(Math.floor(Math.random() * partitions));
   useEffect(() => form.current?.querySelector('input')?.focus(), []);
   const send = async (): Promise<void> => {
     setTraced(null);
-    const body = await bodyOf(draft, { ...(await usual.read()), ...chosen }, isTombstone);
-    const inTurn = key === '' && { partition: turn.current++ % partitions };
+    const body = await bodyOf({ ...draft, messageType }, { ...(await usual.read()), ...chosen }, isTombstone);
+    const inTurn = key === '' &&
+      partition === '' && { partition: await partitionInTurn(topic, partitions, turn.current++) };
     const path = `${pathOf('topics', topic)}/trace`;
     setTraced({ ...(await read<TracedMessage>(path, { body: { ...inTurn, ...body } })), key });
   };
@@ -112,6 +133,14 @@ export function SendForm({ topic, partitions }: { readonly topic: string; readon
           subjects={{ ...usual.subjects, ...chosen }}
           hasKey={usual.subjects.key !== ''}
           onChange={(change) => setChosen({ ...chosen, ...change })}
+        />
+      )}
+      {types.length > 1 && (
+        <SelectField
+          name="Message type"
+          choices={types.map((type, at) => [at === 0 ? '' : type, type])}
+          {...field('messageType')}
+          value={messageType}
         />
       )}
       <TextField name="Headers" kind="lines" example="trace: 1" {...field('headers')} />
