@@ -1,6 +1,7 @@
 /** What the service and test fixtures need of a running Raft cluster, and its public interface does not offer. */
 import type { Router } from '../consensus/client/router.js';
 import type { RaftCluster } from './cluster.js';
+import type { Chaos } from './faults/disturbed-calls.js';
 import type { TestFaults } from './faults/test-faults.js';
 
 export interface ClusterInternals extends Pick<Router, 'advice'> {
@@ -18,3 +19,17 @@ export const clusterInternals = new WeakMap<RaftCluster, ClusterInternals>();
  * the map, it can be reached through the handle of a test's cluster, and by another copy of this package.
  */
 export const DESCRIBE_MACHINE = Symbol.for('conclave.describeMachine');
+
+/** The key of a cluster's method that returns its last chaos, for the same reasons. */
+export const LAST_CHAOS = Symbol.for('conclave.lastChaos');
+
+export interface NumberedChaos extends Chaos {
+  /** Counts the calls of `chaos()` on one cluster. */
+  readonly id: number;
+  readonly hasEnded: boolean;
+}
+
+export function lastChaosOf(cluster: RaftCluster): NumberedChaos | null {
+  const find = Reflect.get(cluster, LAST_CHAOS) as (() => NumberedChaos | null) | undefined;
+  return find?.call(cluster) ?? null;
+}

@@ -41,6 +41,7 @@ export function dashboard(changes: Partial<DashboardState> = {}): DashboardState
     hasAdvice: false,
     preferredLeaders: [],
     groupedFaults: { total: 0, texts: [] },
+    faults: [],
     client: {
       writesPending: 0,
       readsPending: 0,

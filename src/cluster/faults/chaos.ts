@@ -6,9 +6,10 @@ import { clearTimeout, Date, setTimeout } from '../../base/time/real-time.js';
 import type { Wait } from '../../consensus/client/options.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import type { NodeHandle, RaftCluster } from '../cluster.js';
+import type { NumberedChaos } from '../internals.js';
 import { mayBeTransient } from '../status.js';
 import { drawStep, type PlannedStep } from './chaos-plan.js';
-import type { Chaos, ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls } from './disturbed-calls.js';
+import type { ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls } from './disturbed-calls.js';
 import type { LinkFaults } from './link-faults.js';
 
 interface Surroundings {
@@ -19,7 +20,8 @@ interface Surroundings {
   readonly calls: DisturbedCalls | null;
 }
 
-export class RunningChaos implements Chaos {
+export class RunningChaos implements NumberedChaos {
+  readonly id: number;
   readonly seed: number;
   readonly faults: readonly ChaosFault[];
   readonly history: ChaosStep[] = [];
@@ -31,7 +33,8 @@ export class RunningChaos implements Chaos {
   /** Resolves once the last fault is undone, with the error that has ended the faults early, if any. */
   readonly #finished: Promise<{ readonly error: unknown } | null>;
 
-  constructor({ seed, faults }: Required<ChaosOptions>, surroundings: Surroundings) {
+  constructor(id: number, { seed, faults }: Required<ChaosOptions>, surroundings: Surroundings) {
+    this.id = id;
     this.seed = seed;
     this.faults = faults;
     this.#surroundings = surroundings;

@@ -17,10 +17,15 @@ export class TestFaults {
   readonly #host: ClusterHost;
   #injector: CallInjector | null = null;
   #chaos: RunningChaos | null = null;
+  #lastChaosId = 0;
 
   constructor(cluster: RaftCluster, host: ClusterHost) {
     this.#cluster = cluster;
     this.#host = host;
+  }
+
+  get lastChaos(): RunningChaos | null {
+    return this.#chaos;
   }
 
   async disturbCalls(given: unknown): Promise<DisturbedCalls> {
@@ -46,7 +51,7 @@ export class TestFaults {
     const injector = options.faults.includes('calls') ? await this.#loadInjector() : null;
     host.checkRuns();
     if (this.#chaos?.hasEnded === false) throw invalid('A chaos is already running. Await its stop() first.');
-    const chaos = new RunningChaos(options, {
+    const chaos = new RunningChaos((this.#lastChaosId += 1), options, {
       cluster: this.#cluster,
       electionTimeoutMs: host.options.electionTimeoutMs,
       hasStopped: () => host.stopped,

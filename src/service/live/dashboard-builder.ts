@@ -30,7 +30,7 @@ import { kafkaInternals } from '../../cluster/kafka/internals.js';
 interface Sources {
   readonly served: Served;
   readonly options: { readonly version: string; readonly readOnly: boolean };
-  readonly limits: Pick<ServiceLimits, 'pictureHealthMs' | 'pictureFaults'>;
+  readonly limits: Pick<ServiceLimits, 'pictureHealthMs' | 'pictureFaults' | 'pictureFaultRows'>;
   readonly startedAtMs: number;
 }
 
@@ -73,6 +73,7 @@ export class DashboardBuilder {
       metadata,
       brokers: metrics.brokers.map(describeBroker),
       groupedFaults: { total: faults.length, texts: faults.slice(0, limits.pictureFaults).map(({ text }) => text) },
+      faults: faults.slice(0, limits.pictureFaultRows),
       client: this.#describeClient(metrics),
     };
   }

@@ -3,6 +3,7 @@
  * grow, from which the page computes rates. Its size depends only on the number of nodes and running brokers. Types
  * only.
  */
+import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
 import type {
   BrokerCounts,
   BrokerMetrics,
@@ -57,6 +58,8 @@ export interface DashboardState {
   readonly brokers: readonly DashboardBroker[];
   /** The number of active faults, and the descriptions of the first few. A network partition counts as one. */
   readonly groupedFaults: FaultSummary;
+  /** The same faults as `GET /v1/faults?grouped=true` lists them, up to a limit. */
+  readonly faults: readonly FaultInForce[];
   readonly client: DashboardClient;
 }
 

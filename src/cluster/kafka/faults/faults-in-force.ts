@@ -3,6 +3,7 @@ import { describeCallFault } from '../../faults/call-fault-text.js';
 import type { DisturbedCalls } from '../../faults/disturbed-calls.js';
 import { faultPhrase } from '../../faults/link-fault-text.js';
 import type { Cluster } from '../../cluster.js';
+import { lastChaosOf } from '../../internals.js';
 import type { BrokerLinkHandle, BrokerLinkStatus, BrokerMetrics } from '../cluster.js';
 import type { ClusterMetrics, LinkMetrics } from '../../metrics/metrics.js';
 import type { ClusterStatus, NodeStatus } from '../../status.js';
@@ -33,6 +34,7 @@ export function listFaults(cluster: Cluster, status: ClusterStatus, metrics: Clu
 export function faultsBesideHealth(cluster: Cluster, status: ClusterStatus): FaultInForce[] {
   const links = linksOf(cluster).map((link) => link.status());
   return [
+    ...ofChaos(cluster),
     ...cluster.callDisturbances().map(ofCalls),
     ...cluster.disturbances().map(ofRequests),
     ...cluster.registryDisturbances().map(ofRegistry),
@@ -115,6 +117,13 @@ function ofRequests({ id, fault, left, hits }: DisturbedRequests): FaultInForce 
     remedy: 'end',
     hits,
   };
+}
+
+function ofChaos(cluster: Cluster): FaultInForce[] {
+  const chaos = lastChaosOf(cluster);
+  if (chaos === null || chaos.hasEnded) return [];
+  const text = `chaos with seed ${chaos.seed} causes faults: ${chaos.faults.join(', ')}`;
+  return [{ text, path: `/v1/chaos/${chaos.id}`, remedy: 'end' }];
 }
 
 function ofCalls(fault: DisturbedCalls): FaultInForce {
