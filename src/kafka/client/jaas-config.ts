@@ -16,8 +16,8 @@ export type RefuseJaas = (line: number, problem: string) => never;
 /** The section of a broker's users, with the name of a listener if it applies only to that one. */
 export const BROKER_SECTION = /^(?:(.+)\.)?KafkaServer$/;
 
-/** In Java's `StreamTokenizer`, a single slash begins a comment too. */
-const BLANK = /[\s\0-\x1f,]|\/\*[^]*?(?:\*\/|$)|\/[^\r\n]*|(?<=(?:^|[\r\n])[ \t]*)#[^\r\n]*|\\(?=[ \t]*[\r\n])/y;
+/** In Java's `StreamTokenizer`, a single slash begins a comment too, which includes a line break right after it. */
+const BLANK = /[\s\0-\x1f,]|\/\*[^]*?(?:\*\/|$)|\/[^]?[^\r\n]*|(?<=(?:^|[\r\n])[ \t]*)#[^\r\n]*|\\(?=[ \t]*[\r\n])/y;
 const QUOTED = /"(?:\\[^]|[^"\\\r\n])*"|'(?:\\[^]|[^'\\\r\n])*'/y;
 const NAME = /[^\s=;{},"'“”„‘’/\\#]+/y;
 /** Java would drop the rest of a value from its slash on, so a slash must clearly begin a comment. */
@@ -111,7 +111,7 @@ class Tokens {
 
   /** Whether a path without quotes follows, which Java would take for a comment. */
   isAtSingleSlash(): boolean {
-    return this.#match(/\s*\/(?![/*])/y, this.#position) !== undefined;
+    return this.#match(/\s*\/(?![/*\s])/y, this.#position) !== undefined;
   }
 
   hasWordBefore(sign: string): boolean {

@@ -134,4 +134,12 @@ test('the last JAAS file of KAFKA_OPTS adds its users, or is refused with its li
   );
 });
 
+test('a user may come from several sources, but not twice from one login module', async () => {
+  const own = { KAFKA_SASL_JAAS_CONFIG: 'a.PlainLoginModule required user_a="old" // no semicolon' };
+  const variables = { ...own, KAFKA_CLIENT_USERS: 'a', KAFKA_CLIENT_PASSWORDS: 'new' };
+  assert.equal(await usersOf(variables), ['a:new', 'a:new']);
+  const twice = usersOf({ KAFKA_SASL_JAAS_CONFIG: 'a.PlainLoginModule required user_a="1" user_a="2";' });
+  assert.match(String(await twice.catch(String)), /sasl\.jaas\.config cannot be read\. User "a" appears twice/);
+});
+
 test.run();

@@ -121,4 +121,17 @@ test('a file that cannot be understood is refused without its passwords', async 
     assert.match(String(await read(ending, text)), new RegExp(`^(?!.*hidden).*users.*${advice}`));
 });
 
+test("only the users outside comments and in Kafka's sections count", async () => {
+  const old = 'KafkaServer {\n a.PlainLoginModule required user_old="o";\n};\n';
+  const present =
+    'KafkaServer {\n a.PlainLoginModule required\n # user_older="o"\n user_ann="/* a" user_bob="b */";\n};';
+  assert.equal(await read('.conf', `/* Until March:\n${old}*/\n${present}`), { ann: '/* a', bob: 'b */' });
+  assert.match(String(await read('.conf', old.replace('KafkaServer', 'Server'))), 'in the section KafkaServer');
+});
+
+test('invalid JSON is refused with its line', async () => {
+  for (const line of ['"b": hidden', '"b": "hidden" "c": "c"', '}', '// hidden', '"b": "hidden\\q"'])
+    assert.match(String(await read('.json', `{\n"a": "a",\n${line}\n}`)), /json:3: The file must be valid JSON/, line);
+});
+
 test.run();
