@@ -100,4 +100,9 @@ test('a reference leads to a subject in the same context, unless it names anothe
   assert.equal(found, ['b', ':.team:b', ':.other:b']);
 });
 
+test("a header's name may have colons", () => {
+  const { headers } = readHeaders('ns:name: v\nns:empty:\nurl:http://a\nnote=a: b');
+  assert.equal(headers, { 'ns:name': ['v'], 'ns:empty': [''], url: ['http://a'], note: ['a: b'] });
+});
+
 test.run();

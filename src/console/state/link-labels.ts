@@ -18,16 +18,12 @@ interface Box extends Point {
 /** The size of a label in the font of `ring.css`, with its outline. */
 const CHARACTER_WIDTH = 7.5;
 const HEIGHT = 18;
+/** A label at this distance from other links clearly belongs to its own. */
+const CLEARANCE = 6;
 /** The positions to try along a link, from its middle outwards. */
 const SHARES = [0.5, 0.45, 0.55, 0.4, 0.6, 0.35, 0.65, 0.3, 0.7, 0.25, 0.75, 0.2, 0.8];
-/** If there is no room on the link, the label moves beside it. */
-const SHIFTS = [
-  [0, 0],
-  [0, -9],
-  [0, 9],
-  [-18, 18],
-  [18, 18],
-] as const;
+/** If there is no room on the link, the label moves beside it by one of these distances. */
+const SHIFTS = [0, 9, -9, 18, -18, 27, -27, 36, -36];
 
 /**
  * Earlier labels choose first. One that finds no room is left out, since the table of links has its text too. `lines`
@@ -43,15 +39,26 @@ export function placeLabels<Label extends WantedLabel>(
     !nodes.some((node) => coversNode(box, node)) && !taken.some((other) => overlap(box, other));
   return wanted.flatMap((label) => {
     const others = lines.filter(({ start, end }) => start !== label.line.start || end !== label.line.end);
-    const clearance = (point: Point): number => Math.min(HEIGHT, ...others.map((line) => distanceTo(line, point)));
-    const points = SHARES.map((share) => pointOn(label.line, share)).sort((a, b) => clearance(b) - clearance(a));
-    const free = SHIFTS.flatMap(([dx, dy]) =>
-      points.map(({ x, y }) => boxOf(label.text, { x: x + dx, y: y + dy })),
-    ).find(isFree);
+    const clearance = (point: Point): number =>
+      Math.min(CLEARANCE, ...others.map((line) => distanceTo(line, point) - distanceTo(label.line, point)));
+    // A label that is nearer to another link would seem to belong to that one.
+    const points = SHIFTS.flatMap((shift) =>
+      SHARES.map((share) => pointBeside(label.line, share, shift))
+        .filter((point) => clearance(point) > 0)
+        .sort((one, other) => clearance(other) - clearance(one)),
+    );
+    const free = points.map((point) => boxOf(label.text, point)).find(isFree);
     if (free === undefined) return [];
     taken.push(free);
     return [{ ...label, ...free }];
   });
+}
+
+function pointBeside(line: Line, share: number, distance: number): Point {
+  const [dx, dy] = [line.end.x - line.start.x, line.end.y - line.start.y];
+  const { x, y } = pointOn(line, share);
+  const factor = distance / Math.hypot(dx, dy);
+  return { x: x - dy * factor, y: y + dx * factor };
 }
 
 function distanceTo({ start, end }: Line, { x, y }: Point): number {

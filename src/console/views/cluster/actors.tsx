@@ -1,26 +1,27 @@
 /** Every thread of the cluster, with its busy share and its heap. */
 import type { JSX } from 'preact';
-import { memo } from 'preact/compat';
+import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import type { ActorRow } from '../../../service/results/actors.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
+import { presentActors } from '../../state/present.js';
 
 const MEBIBYTE = 2 ** 20;
 
-export const Actors = memo(function Actors(): JSX.Element {
+export function Actors({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const { value: actors, failure } = usePolled<readonly ActorRow[]>('/v1/actors');
   return (
     <Panel title="Actors" aside={<span class="note">one thread each, with its busy share and its heap</span>}>
       <FailureNote failure={failure} />
       {actors === null && failure === null && <p class="none loading">Loading…</p>}
       <ul class="actors" aria-label="actors">
-        {actors?.map(({ kind, id, state, busy, heapBytes }) => (
+        {presentActors(actors ?? [], dashboard).map(({ kind, id, state, busy, heapBytes }) => (
           <li key={`${kind} ${id}`}>
             <strong>
               {kind} {id}
             </strong>
             {busy === null || heapBytes === null ? (
-              <span class="bad">! {state}</span>
+              <span class={state === 'running' ? 'soft' : 'bad'}>{state === 'running' ? state : `! ${state}`}</span>
             ) : (
               <>
                 <meter value={busy} aria-hidden="true" />
@@ -33,4 +34,4 @@ export const Actors = memo(function Actors(): JSX.Element {
       </ul>
     </Panel>
   );
-});
+}

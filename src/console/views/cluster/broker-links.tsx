@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { BrokerLinkStatus } from '../../../index.js';
+import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { useAbilities } from '../../abilities.js';
 import { post } from '../../api.js';
 import { ActionButton } from '../../components/action-button.js';
@@ -13,16 +14,18 @@ import { usePageOf } from '../../components/paging.js';
 import { Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { whole } from '../../state/numbers.js';
+import { presentBrokerLink } from '../../state/present.js';
 import { ActionNotes } from '../../components/action-notes.js';
 
-export function BrokerLinks(): JSX.Element {
+export function BrokerLinks({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const action = useAction();
   const { value, failure } = usePolled<BrokerLinkStatus[]>('/v1/broker-links');
+  const links = value?.map((link) => presentBrokerLink(link, dashboard));
   return (
     <Panel title="Links between brokers" aside={<span class="note">for replication</span>}>
       <Listing
         noun="links between brokers"
-        list={usePageOf(value, failure, { term: 'links', size: 6 })}
+        list={usePageOf(links, failure, { term: 'links', size: 6 })}
         none="There is only one broker."
         keyOf={({ ends }) => ends.join()}
         toneOf={({ isCut, delayMs }) => (isCut ? 'bad' : delayMs > 0 ? 'warn' : '')}

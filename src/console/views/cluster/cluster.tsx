@@ -69,10 +69,10 @@ function Running({ dashboard }: { readonly dashboard: DashboardState }): JSX.Ele
       {brokers.length > 0 && (
         <div class={brokers.length > 1 ? 'halves' : ''}>
           <Traffic history={history} />
-          {brokers.length > 1 && <BrokerLinks />}
+          {brokers.length > 1 && <BrokerLinks dashboard={dashboard} />}
         </div>
       )}
-      {engine === null && <Faults dashboard={dashboard} />}
+      {(engine === null || dashboard.faults.length > 0) && <Faults dashboard={dashboard} />}
       {stateMachine === null && <AllPartitions />}
       {!isRaftFirst && <Consensus dashboard={dashboard} />}
     </>
@@ -127,7 +127,7 @@ function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.E
         </div>
         <div class="column">
           {engine === null && <Nodes dashboard={dashboard} />}
-          <Actors />
+          <Actors dashboard={dashboard} />
           <Charts history={history} dashboard={dashboard} />
           <EventFeed events={events} />
         </div>

@@ -1,7 +1,6 @@
 /** All faults that are in force, each with the button that ends it. */
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import type { FaultInForce } from '../../../cluster/kafka/faults/faults-in-force.js';
 import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { post, remove } from '../../api.js';
 import { ActionButton } from '../../components/action-button.js';
@@ -10,9 +9,8 @@ import { DialogButton } from '../../components/dialog.js';
 import { Listing } from '../../components/listing.js';
 import { usePageOf } from '../../components/paging.js';
 import { Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
 import { visibleName } from '../../state/message-text.js';
-import { known } from '../../state/numbers.js';
+import { known, whole } from '../../state/numbers.js';
 import { hashOf } from '../../state/route.js';
 import { Disturb } from './disturb.js';
 import { ActionNotes } from '../../components/action-notes.js';
@@ -31,11 +29,11 @@ function scrollToFaults(): void {
 /** The attributes of a link that leads to this panel from any view. */
 export const TO_FAULTS = { href: hashOf({ view: 'cluster' }), onClick: scrollToFaults };
 
-export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboard: DashboardState }): JSX.Element {
+export function Faults({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
+  const { readOnly, brokers, faults, groupedFaults } = dashboard;
   const action = useAction();
   // The head of the view scrolls to the top first.
   useEffect(() => (isSought ? scrollToFaults() : undefined), []);
-  const { value, failure } = usePolled<FaultInForce[]>('/v1/faults?grouped=true');
   const ids = brokers.map(({ id }) => id);
   const disturb = !readOnly && ids.length > 0 && (
     <DialogButton text="Disturb requests" dialog={(onClose) => <Disturb brokerIds={ids} onClose={onClose} />} />
@@ -44,7 +42,7 @@ export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboar
     <Panel title="Faults" aside={disturb}>
       <Listing
         noun="faults"
-        list={usePageOf(value, failure, { term: 'faults', size: 10 })}
+        list={usePageOf(faults, null, { term: 'faults', size: 10 })}
         none="No fault is in force."
         keyOf={({ path }) => path}
         columns={[
@@ -64,6 +62,11 @@ export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboar
           },
         ]}
       />
+      {groupedFaults.total > faults.length && (
+        <p class="note">
+          These are the first {whole(faults.length)} of {whole(groupedFaults.total)} faults.
+        </p>
+      )}
       <ActionNotes attempts={action.attempts} />
     </Panel>
   );

@@ -2,7 +2,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { describeHeldBack } from '../../../base/text/held-back.js';
-import { asSentence } from '../../../base/text/words.js';
 import type { PartitionOffsets } from '../../../index.js';
 import type { ServedMessage } from '../../../service/results/served-messages.js';
 import { pathOf, type WithHeaders } from '../../api.js';
@@ -90,7 +89,7 @@ function HeldBack({ text }: { readonly text: string | null | undefined }): JSX.E
   if (typeof text !== 'string') return null;
   return (
     <p class="banner sentence" role="status">
-      {asSentence(text)} Like a consumer with read_committed, this list waits for its end.
+      This list reads as a consumer with read_committed does, and {text}.
     </p>
   );
 }
