@@ -3,8 +3,8 @@
  * @long Each test starts clusters.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { benchmark, compare, drawTimeline, formatCsv, formatTable, type Load } from '../../bench/index.js';
@@ -211,5 +211,44 @@ if (existsSync('/dev/shm'))
     const options = { env: { ...process.env, TMPDIR: '/dev/shm' }, encoding: 'utf8' } as const;
     assert.match(spawnSync(process.execPath, ['-e', script], options).stderr, 'Set TMPDIR');
   });
+
+test('--against refuses a workspace package that both sides would share, unless the other tree has no copy', () =>
+  withDataDir(async (folder) => {
+    const library = new URL('dist/library/state-machine.js', repositoryRoot).href;
+    const save = (path: string, text: string): void => {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), text);
+    };
+    const link = (root: string): void => {
+      mkdirSync(join(folder, root, 'node_modules'));
+      symlinkSync(join(folder, root, 'packages/rules'), join(folder, root, 'node_modules/rules'), 'junction');
+    };
+    const machineOf = (first: string): string => `${first}; import { defineStateMachine } from '${library}';
+      export default defineStateMachine({ name: 'm', state: () => ({}), commands: { run: () => age } });`;
+    const loadOf = (url: string): string => `export const stateMachine = new URL(${url});
+      export const setup = async ({ cluster }) => console.log(await cluster.client((await import(stateMachine)).default).run());
+      export const operation = ({ cluster }) => cluster.status();`;
+    for (const [root, age] of Object.entries({ '.': 'new', before: 'old' })) {
+      save(`${root}/packages/rules/package.json`, '{ "name": "rules", "type": "module" }');
+      save(`${root}/packages/rules/age.js`, `export const age = '${age}';`);
+      save(`${root}/packages/rules/machine.js`, machineOf("import { age } from './age.js'"));
+      save(`${root}/bench/machine.mjs`, machineOf("import { age } from 'rules/age.js'"));
+      save(`${root}/bench/package.mjs`, loadOf("import.meta.resolve('rules/machine.js')"));
+      save(`${root}/bench/import.mjs`, loadOf("'./machine.mjs', import.meta.url"));
+    }
+    link('.');
+    const run = async (name: string): Promise<string> => {
+      const [own = '', other = ''] = ['.', 'before'].map((root) => join(folder, root, 'bench', name));
+      const words = [own, '--against', other, ...FLAGS, '--threshold', '1000000'];
+      const { exitCode, stdout, stderr } = await startProgram(programs.bench, words).ended;
+      return `${exitCode} ${stdout}${stderr}`;
+    };
+    assert.match(await run('package.mjs'), /^2 .*Both sides would run \S+rules.machine\.js, although .*before/);
+    assert.match(await run('import.mjs'), /^2 .*Both sides would run \S+rules.age\.js, although .*before/);
+    link('before');
+    assert.match(await run('package.mjs'), /^0 new\nold\n/);
+    for (const path of ['before/node_modules', 'before/packages']) rmSync(join(folder, path), { recursive: true });
+    assert.match(await run('package.mjs'), /^0 new\nnew\n/);
+  }));
 
 test.run();

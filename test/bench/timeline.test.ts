@@ -89,4 +89,15 @@ test('a character that XML forbids does not reach a chart', async () => {
   assert.not.match(drawChart({ measurements: [{ ...row, load: '\uffff' }] }), '\uffff');
 });
 
+test('the chart has each figure at its median, and the verdict', async () => {
+  const scenario = { clients: 1, warmUpMs: 0, runMs: 400, repeats: 5 };
+  const [now, against] = await Promise.all([25, 10].map((ms) => measureServices([() => ms], scenario)));
+  const row = { ...now, repeats: [40, 40, 40, 40, 90], against } as Measurement;
+  const chart = drawChart({ measurements: [row] });
+  const [, width, x] = /<rect x="18" y="\d+" width="([\d.]+)"[^]*?<text x="([\d.]+)"[^>]*>40</.exec(chart) ?? [];
+  assert.is(Math.round(Number(x) - Number(width)), 24);
+  assert.match(chart, '>worse: -60 %<');
+  assert.match(drawChart({ measurements: [row] }, { threshold: 70 }), '>no clear change: -60 %<');
+});
+
 test.run();

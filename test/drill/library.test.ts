@@ -260,4 +260,14 @@ test('a share consumer gets its message again, and one that gives up leaves it o
   assert.match(ending.text, /Group workers left 1 message uncommitted/);
 });
 
+test("a test that fails without a fault gets the brokers' findings", async () => {
+  const subscribesEarly: DrilledTest = async (cluster) => {
+    const consumer = connect(cluster, 'billing').consumer({ groupId: 'billing', retry: { retries: 0 } });
+    await consumer.connect();
+    await consumer.subscribe({ topic: 'missing' }).finally(() => consumer.disconnect());
+    throw new Error('no message');
+  };
+  assert.match(await refusalOf(subscribesEarly), /without any fault\..* The brokers noticed: .*missing/);
+});
+
 test.run();

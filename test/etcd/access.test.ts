@@ -173,4 +173,11 @@ onEtcd('users: rights below the prefix are enough, and a user without them is re
   });
 });
 
+onEtcd('TLS: a certificate for another name is an error of TLS, and no outage', async () => {
+  const endpoints = etcd.secureEndpoints.map((url) => url.replace('127.0.0.1', '[::ffff:127.0.0.1]'));
+  const { message, details } = await refusalOf({ ...secured(certificates), endpoints });
+  assert.match(message, /^The TLS connection .*the certificate is for another name/);
+  assert.is(details['reason'], 'tls');
+});
+
 test.run();

@@ -12,7 +12,8 @@ import type { Cluster } from '../../../src/index.js';
 import { startTestCluster } from '../../support/clusters.js';
 import { startService, type Service } from '../../../src/service/service.js';
 import { complaintOf } from '../../support/cli/canned-remote.js';
-import { mainFile, startCommand } from '../../support/cli/command.js';
+import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
+import { openTransaction } from '../../support/kafka/open-transaction.js';
 
 const test = suite('messages on the command line');
 
@@ -108,6 +109,20 @@ test('options that cannot take effect are refused', () => {
   assert.match(complaintOf('topic produce a -f %p%v'), /must be json, or like/);
   assert.match(complaintOf('group reset-offsets a'), /Specify --to or --shift-by/);
   assert.match(complaintOf('group reset-offsets a --to -3'), /use --shift-by/);
+});
+
+test('offsets and consume say from which offset an open transaction holds messages back', async () => {
+  await topic(['produce', 'held'], 'first');
+  const transaction = await openTransaction(cluster, 'held');
+  try {
+    await topic(['produce', 'held'], 'third');
+    assert.match(await topic(['offsets', 'held']), /END +OPEN TRANSACTION FROM\n +0 +0 +3 +1\n +1 +0 +0 +-\n/);
+    const { stdout, stderr } = await runCommand(['topic', 'consume', 'held', '--url', service.url]);
+    assert.is(stdout, 'first\n');
+    assert.is(stderr, 'conclave: an open transaction holds back the messages of partition 0 from offset 1\n');
+  } finally {
+    await transaction.commit();
+  }
 });
 
 test.run();

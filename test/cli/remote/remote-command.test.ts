@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { packageVersion } from '../../../src/base/versions/package-version.js';
 import { cannedAnswers, HEALTHY } from '../../support/cli/canned-cluster.js';
 import { runCommand, startCommand } from '../../support/cli/command.js';
 import { runInProcess } from '../../support/cli/in-process.js';
@@ -220,5 +221,24 @@ async function inShell(words: string, environment: Readonly<Record<string, strin
   await withDeadline(words, 30_000, once(shell, 'close'));
   return output;
 }
+
+test('a table with any letter is printed where require() cannot load ES modules', async () => {
+  await using service = await fakeService({
+    'GET /topics': [{ ...(cannedAnswers['GET /topics'] as object[])[0], name: 'zürich' }],
+  });
+  const environment = { ...at(service), NODE_OPTIONS: '--no-experimental-require-module' };
+  assert.match((await runCommand(['topic', 'list'], environment)).stdout, 'zürich');
+});
+
+test('only a server without the header of the version is called foreign when the command fails', async () => {
+  for (const isConclave of [true, false]) {
+    await using service = await fakeService({ 'GET /topics': 5 }, (_call, response) => {
+      if (isConclave) response.setHeader('conclave-version', packageVersion());
+      return false;
+    });
+    const { stderr } = await runInProcess(['topic', 'list'], at(service));
+    assert.match(stderr, isConclave ? 'This is a bug in Conclave' : 'is not a Conclave cluster');
+  }
+});
 
 test.run();

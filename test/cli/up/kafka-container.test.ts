@@ -230,4 +230,13 @@ if (isInFull)
     assert.equal((await Promise.all(runs)).flat(), [0, true, 0, false]);
   });
 
+test('the error for a value names the file from which it comes', async () => {
+  const path = join(folder, 'wrong.properties');
+  writeFileSync(path, 'num.partitions=many\n');
+  const errorOf = async (...flags: string[]): Promise<string> =>
+    (await runCommand([...UP, '--config', path, ...flags])).stderr;
+  assert.match(await errorOf(), `${path}: Broker setting num.partitions`);
+  assert.match(await errorOf('--set', 'num.partitions=few'), 'conclave: Broker setting num.partitions');
+});
+
 test.run();

@@ -1,9 +1,11 @@
-/** The keeper of a preferred leader, on a host whose transfers all fail. */
+/** The keeper of a preferred leader, on a host whose transfers all fail, and over slow links. */
 import { rejects } from 'node:assert/strict';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderKeeper } from '../../../src/cluster/leadership/leader-keeper.js';
 import { Changes, deadlineIn } from '../../../src/consensus/client/waiting.js';
+import type { ClusterEvent } from '../../../src/index.js';
+import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { warningsOf } from '../../support/warnings.js';
 
@@ -49,6 +51,29 @@ test('it pauses after a failed transfer, longer after the next, and warns of the
   }
   const [first = 0, second = 0, third = 0] = attempts;
   assert.ok(second - first >= 990 && third - second >= 1_990, attempts.join());
+});
+
+test('a transfer that succeeds after its time limit has its reason, and is no failure', async () => {
+  const options = { nodes: 3, preferredLeaders: [3], electionTimeoutMs: 300, proposalTimeoutMs: 60_000 };
+  const warnings = await warningsOf(() =>
+    withCluster('a late transfer', options, async (cluster) => {
+      // The order, the request for votes, the votes and the first entry take longer than the old leader waits.
+      for (const id of [1, 2]) await cluster.link(id, 3).setFaults({ delayMs: 100 });
+      const returns = (): ClusterEvent[] =>
+        cluster.recentEvents().filter(({ kind, leader }) => kind === 'leader' && leader === 3);
+      for (let turn = 0; turn < 3; turn += 1) {
+        const { length } = returns();
+        await cluster.transferLeadership(1).catch(() => undefined);
+        await eventually(() => returns().length > length, 'node 3 leads again');
+      }
+      assert.ok(
+        returns()
+          .slice(-3)
+          .some(({ reason }) => reason === 'notPreferred'),
+      );
+    }),
+  );
+  assert.not.match(warnings.join(), 'has failed');
 });
 
 test.run();

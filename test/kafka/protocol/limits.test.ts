@@ -1,4 +1,5 @@
 /** Small inputs that stand for much: long lists, many records, and values that do not fit into a response. */
+import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
@@ -135,6 +136,13 @@ test('a missing or impossible maximum timestamp is computed from the records', (
   const unreadable = makeBatch('noise', { timestamp: 7, maxTimestamp: -1 });
   repairMaxTimestamp(unreadable);
   assert.equal([readHeader(unreadable)?.maxTimestamp, problemOf(unreadable)], [7, null]);
+});
+
+test('without WebAssembly, valid zstd is not called damaged', () => {
+  const module = new URL('../../../src/kafka/protocol/compression.js', import.meta.url).href;
+  const script = `const { CODECS, decompress } = await import('${module}'); decompress(4, CODECS[4].compress(Buffer.from('a')));`;
+  const { stderr } = spawnSync(process.execPath, ['--jitless', '--input-type=module', '-e', script]);
+  assert.match(String(stderr), /^\w+: zstd needs WebAssembly.*--jitless/m);
 });
 
 test.run();

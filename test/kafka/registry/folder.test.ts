@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { loadFolder } from '../../../src/kafka/registry/files/folder.js';
+import { loadFolder, readFolder } from '../../../src/kafka/registry/files/folder.js';
 import { startTestCluster, withCluster } from '../../support/clusters.js';
 import { askRegistry, register } from '../../support/registry/registry.js';
 import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../../support/registry/schema-project.js';
@@ -106,6 +106,26 @@ test('each registration counts as progress', async () => {
   const observer = { onProgress: () => events.push('progress'), onWarning: () => undefined };
   await loadFolder(folderOf(root, { 'a.avsc': record('A'), 'b.avsc': record('B') }), send, observer);
   assert.equal(events.slice(-4), ['progress', 'sent', 'progress', 'sent']);
+});
+
+test("a subject's schema that is not UTF-8 is refused for that, and a data file is skipped", async () => {
+  const schema = '{"type":"string","description":"für"}';
+  const outcomeWith = (name: string, bytes: Buffer): Promise<string> => {
+    const schemas = folderOf(root, { 'orders-value.avsc': '"string"' });
+    writeFileSync(join(schemas, name), bytes);
+    return readFolder(schemas).then(({ others }) => `without ${others.join()}`, String);
+  };
+  const littleEndian = (): Buffer => Buffer.from(`\ufeff${schema}`, 'utf16le');
+  for (const bytes of [
+    littleEndian(),
+    littleEndian().swap16(),
+    littleEndian().subarray(2),
+    Buffer.from(schema, 'latin1'),
+  ])
+    for (const name of ['bills-value.json', 'bills-key.avro'])
+      assert.match(await outcomeWith(name, bytes), `${name}: it is not UTF-8 text`);
+  assert.is(await outcomeWith('bills-value.avro', Buffer.from('Obj\x01\xff\0', 'latin1')), 'without bills-value.avro');
+  assert.is(await outcomeWith('export.json', littleEndian()), 'without export.json');
 });
 
 test.run();

@@ -5,6 +5,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../../../src/base/errors/assert.js';
 import type { PartitionInfo, TopicMessage } from '../../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.js';
+import { openTransaction } from '../../../support/kafka/open-transaction.js';
 
 const test = suite('topics');
 
@@ -180,6 +181,35 @@ test('wrong calls say what is wrong', () =>
       assert.is(error.code, 'InvalidArgument');
       assert.match(error.message, expected);
     }
+  }));
+
+test('all helpers give one end, and say from which offset an open transaction holds messages back', () =>
+  withCluster('held back', { nodes: 1, brokers: 1 }, async (cluster) => {
+    const topic = cluster.topic('orders');
+    await topic.send('first');
+    const transaction = await openTransaction(cluster, 'orders');
+    await topic.send('third');
+    assert.equal(await topic.offsets(), [{ partition: 0, start: 0, end: 3, lastStable: 1 }]);
+    assert.equal(await cluster.countMessages(['orders']), [3]);
+    for (const target of [{ to: 'latest' }, { to: 3 }, { time: Date.now() + 60_000 }] as const)
+      assert.is((await cluster.resetOffsets('billing', { ...target, topics: ['orders'] }))[0]?.offset, 3);
+    const timeout = await topic.messages({ atLeast: 2, timeoutMs: 1_000 }).then(() => '', String);
+    assert.match(timeout, 'found 1, and an open transaction holds back the messages of partition 0 from offset 1');
+    await transaction.commit();
+    await topic.messages({ atLeast: 3 });
+    assert.equal(await topic.offsets(), [{ partition: 0, start: 0, end: 4 }]);
+  }));
+
+test("a wait names a broker's refusal, also in the cluster's first test and for a broker that was added", () =>
+  withCluster('refusal', { nodes: 1, brokers: 1 }, async (cluster) => {
+    await cluster.addBroker();
+    await cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 1 });
+    const producer = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING }).producer();
+    await producer.connect();
+    await producer.send({ topic: 'bills', messages: [{ value: 'x'.repeat(2_000_000) }] }).catch(() => undefined);
+    await producer.disconnect();
+    const waiting = cluster.topic('bills').messages({ atLeast: 1, timeoutMs: 300 });
+    assert.match(await waiting.then(() => '', String), 'MESSAGE_TOO_LARGE');
   }));
 
 test.run();

@@ -1,4 +1,4 @@
-/** The handles and warnings of `testStore()`, and the error that leads to it. */
+/** The handles and warnings of `testStore()`, and the registered brokers of `testCluster()`. */
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -88,20 +88,25 @@ test('the store of a file has every method', () =>
     assert.equal(Object.keys(groups).sort(), methodNamesOf(GroupCalls).sort());
   }));
 
-test('only the error for a broker of an earlier test leads to testStore()', async () => {
+test('a test of testCluster() begins with the registered brokers of its set-up, and with no others', async () => {
   const fixture = new Fixture({ brokers: 0 }, () => undefined);
-  const { cluster } = fixture;
   try {
-    const store = (await cluster).inProcess.store();
-    const registerTwice = async (id: number): Promise<void> => {
-      await store.registerBroker({ ...BROKER, id });
-      await rejects(store.registerBroker({ ...BROKER, id }), { message: `Broker ${id} is already registered.` });
-    };
-    await runAsTest(fixture, () => registerTwice(1));
-    await runAsTest(fixture, async () => {
-      await rejects(store.registerBroker(BROKER), { message: /^Broker 1 is already registered\. .*testStore\(\)/ });
-      await registerTwice(2);
-    });
+    const store = (await fixture.cluster).inProcess.store();
+    const listed = async (): Promise<string[]> => (await store.listBrokers()).map(({ id, addr }) => `${id} ${addr}`);
+    await runAsTest(fixture, () => store.registerBroker({ id: 9, addr: 'test:9092' }));
+    const group = {};
+    await fixture.beginHooks(group, 'set-up');
+    for (const id of [1, 2]) await store.registerBroker({ id, addr: 'set-up:9092' });
+    await store.createTopic('orders', { partitions: 2, replicationFactor: 2 });
+    await fixture.endHooks(group);
+    for (let turn = 0; turn < 2; turn += 1)
+      await runAsTest(fixture, async () => {
+        assert.equal(await listed(), ['1 set-up:9092', '2 set-up:9092']);
+        await store.registerBroker({ id: 3, addr: 'test:9092' });
+        await store.createTopic('events', { partitions: 3, replicationFactor: 3 });
+        await store.updateBroker(1, { addr: 'moved:9092' });
+        await store.unregisterBroker(2);
+      });
   } finally {
     await fixture.stop();
   }
