@@ -276,6 +276,8 @@ type PartitionOffsets struct {
 	Partition int   `json:"partition"`
 	Start     int64 `json:"start"`
 	End       int64 `json:"end"`
+	// From this offset on, an open transaction holds messages back.
+	LastStable int64 `json:"lastStable"`
 }
 
 // BrokerSetting is a result of a call.

@@ -251,6 +251,8 @@ export interface PartitionOffsets {
   partition: number;
   start: number;
   end: number;
+  /** From this offset on, an open transaction holds messages back. */
+  lastStable?: number;
 }
 
 export interface BrokerSetting {

@@ -287,6 +287,8 @@ class PartitionOffsets:
     partition: int
     start: int
     end: int
+    last_stable: int | None
+    """From this offset on, an open transaction holds messages back."""
 
 
 @dataclass(frozen=True)

@@ -133,7 +133,12 @@ public final class Api {
    */
   public record Message(int partition, long offset, long timestamp, String key, String value, Map<String, String> headers, byte[] rawKey, byte[] rawValue, Map<String, List<byte[]>> rawHeaders, String decodedKey, String undecodable) {}
 
-  public record PartitionOffsets(int partition, long start, long end) {}
+  /**
+   * A result of a call.
+   *
+   * @param lastStable From this offset on, an open transaction holds messages back.
+   */
+  public record PartitionOffsets(int partition, long start, long end, Long lastStable) {}
 
   public record BrokerSetting(String key, String value, String source, boolean isIgnored) {}
 
