@@ -1,7 +1,7 @@
 /**
  * Resolve hooks for the other side's instance of a load. They pass the module's query on to the user's files that it
- * imports, so each is loaded again, and they resolve `conclave` to the checkout, if there is one. With `--against`, they
- * refuse a file of the changed tree that differs from the other tree's copy.
+ * imports, so each is loaded again, and they resolve `conclave` to the checkout, if there is one. With `--against`,
+ * they refuse a file of the changed tree that differs from the other tree's copy.
  */
 import type { ResolveFnOutput, ResolveHook, ResolveHookContext } from 'node:module';
 import { fileURLToPath } from 'node:url';

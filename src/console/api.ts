@@ -83,14 +83,18 @@ export async function ask(path: string, init: RequestInit): Promise<Response> {
   const response = await fetch(path, { ...init, cache: 'no-store' });
   if (response.ok) return response;
   const reported = (await response.json().catch(() => null)) as { error?: Partial<ErrorBody['error']> } | null;
-  const { code = `HTTP ${response.status}`, message = response.statusText, details } = reported?.error ?? {};
+  throw failureOf(path, response, reported?.error ?? {});
+}
+
+function failureOf(path: string, response: Response, error: Partial<ErrorBody['error']>): ApiFailure {
+  const { code = `HTTP ${response.status}`, message = response.statusText, details } = error;
   const at = details?.['at'];
   // The page gives its own advice on a retry.
   const text = message.replace(` ${ADVICE.requestId}`, '');
   // A change of several steps, such as adding a node, can also time out halfway.
   const isOneStep =
     path.startsWith('/v1/calls/') || details?.['injected'] === true || details?.['reason'] === 'notWritten';
-  throw new ApiFailure(
+  return new ApiFailure(
     code,
     typeof at === 'string' ? `${asSentence(text)} Thrown at ${at}` : text,
     response.status,

@@ -43,9 +43,7 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
         warnOfUndecodable(page, reasons, terminal);
         await print(page, consumption);
       }
-      const { text, polls } = reader.heldBack;
-      if (text !== null && !reader.isDone && (!consumption.follows || polls === HELD_BACK_POLLS))
-        remark(terminal.stderr, text);
+      warnOfHeldBack(reader, consumption, terminal);
       if (!consumption.follows || reader.isDone) return null;
       said = '';
     } catch (error) {
@@ -60,6 +58,14 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
     }
     await remote.pause(POLL_INTERVAL_MS);
   }
+}
+
+function warnOfHeldBack(
+  { heldBack: { text, polls }, isDone }: Reader,
+  { follows }: Consumption,
+  { stderr }: Terminal,
+): void {
+  if (text !== null && !isDone && (!follows || polls === HELD_BACK_POLLS)) remark(stderr, text);
 }
 
 /** `known` holds the reasons that were already printed. Each is printed once. */
@@ -118,10 +124,7 @@ class Reader {
     const [offsets, topicId] = await this.#get<PartitionOffsets[]>('/offsets');
     if (this.#next !== null && topicId !== this.#topicId) this.beginAgain();
     this.#topicId = topicId;
-    const chosen = this.#choose(offsets);
-    const text = describeHeldBack(chosen);
-    this.heldBack = { text, polls: text === this.heldBack.text ? this.heldBack.polls + 1 : 1 };
-    const all = chosen.map((each) => ({ ...each, end: each.lastStable ?? each.end }));
+    const all = this.#withReadableEnds(this.#choose(offsets));
     const next = (this.#next ??= new Map(all.map((each) => [each.partition, this.#firstOffset(each)])));
     for (const { partition, start, end } of all) {
       // The end offset moves back if the partition has lost its log. New messages then reuse offsets that were already
@@ -135,6 +138,13 @@ class Reader {
         yield page;
       }
     }
+  }
+
+  /** Also notes what open transactions hold back. */
+  #withReadableEnds(offsets: readonly PartitionOffsets[]): PartitionOffsets[] {
+    const text = describeHeldBack(offsets);
+    this.heldBack = { text, polls: text === this.heldBack.text ? this.heldBack.polls + 1 : 1 };
+    return offsets.map((each) => ({ ...each, end: each.lastStable ?? each.end }));
   }
 
   /** Returns the response, and the id of the topic that it is about. */

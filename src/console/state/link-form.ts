@@ -15,6 +15,12 @@ export function formOf(report: DirectionReport | undefined): Required<LinkForm> 
     : { delay: '', drop, range: delayMs.join('–') };
 }
 
+/** What was typed, and the present values of the fields that were `applied` to this direction alone. */
+export function formForBoth(applied: LinkForm, report: DirectionReport | undefined, typed: LinkForm): LinkForm {
+  const { delay, drop } = formOf(report);
+  return { ...('delay' in applied && { delay }), ...('drop' in applied && { drop }), ...typed };
+}
+
 export function faultsWith(
   { faults, regionDelayMs = 0 }: DirectionReport,
   { delay = '', drop = '' }: LinkForm,

@@ -55,14 +55,16 @@ export function placeLabels<Label extends WantedLabel>(
 }
 
 function pointBeside(line: Line, share: number, distance: number): Point {
-  const [dx, dy] = [line.end.x - line.start.x, line.end.y - line.start.y];
+  const dx = line.end.x - line.start.x;
+  const dy = line.end.y - line.start.y;
   const { x, y } = pointOn(line, share);
   const factor = distance / Math.hypot(dx, dy);
   return { x: x - dy * factor, y: y + dx * factor };
 }
 
 function distanceTo({ start, end }: Line, { x, y }: Point): number {
-  const [dx, dy] = [end.x - start.x, end.y - start.y];
+  const dx = end.x - start.x;
+  const dy = end.y - start.y;
   const share = Math.min(1, Math.max(0, ((x - start.x) * dx + (y - start.y) * dy) / (dx * dx + dy * dy)));
   return Math.hypot(start.x + share * dx - x, start.y + share * dy - y);
 }

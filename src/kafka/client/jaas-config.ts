@@ -63,26 +63,32 @@ function readModules(tokens: Tokens, section: string | null): LoginModule[] {
 }
 
 function readModule(tokens: Tokens, section: string | null): Map<string, string> {
-  if (!tokens.hasWordBefore('=')) {
-    tokens.word(NAME);
-    if (!CONTROL_FLAG.test(tokens.word(NAME)))
-      tokens.refuse('A login module must begin with its class and a control flag, such as required.');
-  }
+  if (!tokens.hasWordBefore('=')) skipClassAndFlag(tokens);
   const options = new Map<string, string>();
   while (!tokens.isAtEnd() && !tokens.isAt(';') && !tokens.isAt('}')) {
     const name = tokens.word(NAME);
     if (!tokens.take('=') || tokens.isAtSingleSlash()) tokens.refuse(OPTION_FORM);
     const value = tokens.word(BARE_VALUE);
     // Other sections, such as that for ZooKeeper, have users that are not Kafka's.
-    if (name.startsWith('user_') && (section === null || BROKER_SECTION.test(section))) {
-      if (name === 'user_' || value === '') tokens.refuse('Each user must have a name and a password.');
-      if (options.has(name)) tokens.refuse(`User "${name.slice('user_'.length)}" appears twice.`);
-      if (section !== null && /\$\{[^]*\}/.test(value))
-        tokens.refuse('Java replaces ${…} by a system property. Write the password itself, or use a file named .json.');
-    }
+    const isUser = name.startsWith('user_') && (section === null || BROKER_SECTION.test(section));
+    const problem = isUser ? findUserProblem(name, value, { section, options }) : null;
+    if (problem !== null) tokens.refuse(problem);
     options.set(name, value);
   }
   return options;
+}
+
+function skipClassAndFlag(tokens: Tokens): void {
+  tokens.word(NAME);
+  if (!CONTROL_FLAG.test(tokens.word(NAME)))
+    tokens.refuse('A login module must begin with its class and a control flag, such as required.');
+}
+
+function findUserProblem(option: string, password: string, { section, options }: LoginModule): string | null {
+  if (option === 'user_' || password === '') return 'Each user must have a name and a password.';
+  if (options.has(option)) return `User "${option.slice('user_'.length)}" appears twice.`;
+  if (section === null || !/\$\{[^]*\}/.test(password)) return null;
+  return 'Java replaces ${…} by a system property. Write the password itself, or give --sasl-users a .json file.';
 }
 
 class Tokens {

@@ -94,7 +94,8 @@ else
     for (const [at, text] of right.entries()) assert.equal(optionsHere(text), inJava[at], JSON.stringify(text));
     let compared = 0;
     for (const [at, text] of changed.entries()) {
-      const [here, there] = [attempt(() => optionsHere(text)), inJava[right.length + at]];
+      const here = attempt(() => optionsHere(text));
+      const there = inJava[right.length + at];
       if (here === undefined || there === null) continue;
       assert.equal(here, there, JSON.stringify(text));
       compared += 1;

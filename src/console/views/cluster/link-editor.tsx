@@ -10,7 +10,7 @@ import { NumberField } from '../../components/fields.js';
 import type { Selection } from '../../state/link-text.js';
 import type { DirectionReport } from '../../../index.js';
 import { ActionButton } from '../../components/action-button.js';
-import { faultsWith, formOf, type LinkForm } from '../../state/link-form.js';
+import { faultsWith, formForBoth, formOf, type LinkForm } from '../../state/link-form.js';
 import { ActionNotes } from '../../components/action-notes.js';
 
 interface LinkEditorProps {
@@ -59,8 +59,7 @@ function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX
   const [oneWay, setOneWay] = useState<LinkForm>({});
   const own = directions.find((each) => each.from === from);
   const { delay, drop, range } = { ...formOf(own), ...typed };
-  // The fields follow the link, so they may show newer values than those that were applied.
-  const forBoth = { ...('delay' in oneWay && { delay }), ...('drop' in oneWay && { drop }), ...typed };
+  const forBoth = formForBoth(oneWay, own, typed);
   const path = `/v1/links/${from}/${to}`;
   const apply = async (isBoth: boolean): Promise<void> => {
     const changed = directions.filter((each) => isBoth || each === own);

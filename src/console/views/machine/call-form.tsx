@@ -10,7 +10,7 @@ import { SelectField, TextField } from '../../components/fields.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { ArgumentFields, argumentsIn, type ArgumentTexts } from './argument-fields.js';
-import { findAnyOpenCommand, findOpenCommand, sendCommand } from './open-commands.js';
+import { findAnyOpenCommand, findOpenRequestId, sendCommand } from './open-commands.js';
 import { preview } from '../../state/message-text.js';
 import { ActionNotes } from '../../components/action-notes.js';
 import { usePageState } from '../../store.js';
@@ -70,8 +70,8 @@ export function CallForm(): JSX.Element {
   const startedAt = usePageState().dashboard?.startedAt;
   const { value: list, failure } = usePolled<CallList>('/v1/calls?consistency=local');
   const [open] = useState(findAnyOpenCommand);
-  const [chosen, setChosen] = useState(open?.name ?? '');
-  const [texts, setTexts] = useState<ArgumentTexts>(new Map(open?.texts));
+  const [chosen, setChosen] = useState(open.name);
+  const [texts, setTexts] = useState<ArgumentTexts>(new Map(open.texts));
   const [requestId, setRequestId] = useState('');
   const [result, setResult] = useState<Result | null>(null);
   const { commands = [], queries = [], args } = list ?? {};
@@ -84,7 +84,7 @@ export function CallForm(): JSX.Element {
   const call = callText(name, () => argumentsIn(texts, declared));
   const title = preview(call, MAX_NAME_LENGTH);
   const isCommand = commands.includes(name);
-  const openId = findOpenCommand(call)?.requestId ?? null;
+  const openId = findOpenRequestId(call);
   const send = async (id: string): Promise<void> => {
     setResult(null);
     const body = { args: argumentsIn(texts, declared), ...(id !== '' && { requestId: id }) };

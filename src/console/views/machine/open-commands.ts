@@ -26,12 +26,15 @@ function readCommand(key: string): OpenCommand | null {
 }
 
 /** `call`: such as `deposit("ann", 50)`. */
-export function findOpenCommand(call: string): OpenCommand | null {
-  return readCommand(keyOf(call));
+export function findOpenRequestId(call: string): string | null {
+  return readCommand(keyOf(call))?.requestId ?? null;
 }
 
-export function findAnyOpenCommand(): OpenCommand | null {
-  return readCommand(Object.keys(sessionStorage).find((key) => key.startsWith(PREFIX)) ?? PREFIX);
+/** What the form begins with. Its fields are empty if no command is open. */
+export function findAnyOpenCommand(): Omit<OpenCommand, 'requestId'> {
+  return (
+    readCommand(Object.keys(sessionStorage).find((key) => key.startsWith(PREFIX)) ?? PREFIX) ?? { name: '', texts: [] }
+  );
 }
 
 /** Without a request id of the user's, it sends a command again under the same one until its outcome is known. */

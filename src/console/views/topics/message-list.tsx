@@ -39,8 +39,7 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
     withHeaders: true,
   });
   const arrivals = useArrivals(pathOf('topics', topic), query, isCurrent ? value : null);
-  const heldBack = useHeldBack(topic, filters['partition'] ?? '', isPaused);
-  const isBehind = useIsBehind(isPaused ? null : value);
+  const heldBack = useHeldBack(topic, isPaused);
   const { subjects } = useTopicSubjects(topic);
   const expected = expectedOf(subjects, value?.body ?? []);
   const isOpen = (message: ServedMessage): boolean => placeOf(message) === open;
@@ -53,8 +52,7 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   const rows = rowsOf(inOrder(value.body, query.isNewestFirst), arrivals, end);
   return (
     <div class="stack message-list" aria-busy={!isCurrent}>
-      {!isCurrent && <p class="searching loading">Searching…</p>}
-      {isCurrent && isBehind && <p class="searching loading">Catching up…</p>}
+      <Progress isCurrent={isCurrent} isPaused={isPaused} response={value} />
       <FailureNote failure={failure} />
       <WithoutLeader partitions={end.withoutLeader} />
       {open !== '' && !rows.some(isOpen) && view()}
@@ -77,7 +75,8 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
 }
 
 /** What open transactions hide in the selected partitions. Null if nothing, and undefined until that is known. */
-function useHeldBack(topic: string, selected: string, isPaused: boolean): string | null | undefined {
+function useHeldBack(topic: string, isPaused: boolean): string | null | undefined {
+  const { partition: selected = '' } = useQuery();
   const path = `${pathOf('topics', topic)}/offsets?partial=true`;
   const { value, isCurrent } = usePolled<PartitionOffsets[]>(path, { isPaused });
   if (!isCurrent) return undefined;
@@ -94,14 +93,21 @@ function HeldBack({ text }: { readonly text: string | null | undefined }): JSX.E
   );
 }
 
-/** Whether this response has been the latest for too long. Null stands for a list that is not followed. */
-function useIsBehind(response: object | null): boolean {
+interface ProgressProps {
+  readonly isCurrent: boolean;
+  readonly isPaused: boolean;
+  readonly response: object;
+}
+
+/** Says that a search is running, or that the latest response of a followed list is old. */
+function Progress({ isCurrent, isPaused, response }: ProgressProps): JSX.Element | null {
   const [old, setOld] = useState<object | null>(null);
   useEffect(() => {
     const timer = setTimeout(() => setOld(response), BEHIND_MS);
     return () => clearTimeout(timer);
   }, [response]);
-  return response !== null && old === response;
+  if (isCurrent && (isPaused || old !== response)) return null;
+  return <p class="searching loading">{isCurrent ? 'Catching up…' : 'Searching…'}</p>;
 }
 
 /** A complete list tells which arrivals still exist. */

@@ -56,10 +56,17 @@ async function bodyOf(
   };
 }
 
-/** Like Kafka's producers, it passes over the partitions without a leader, unless all lack one. */
-async function partitionInTurn(topic: string, count: number, turn: number): Promise<number> {
-  const led = await read<PartitionOffsets[]>(`${pathOf('topics', topic)}/offsets?partial=true`, {}).catch(() => []);
-  return led[turn % led.length]?.partition ?? turn % count;
+/** Like Kafka's producers, it gives a message without a key to the partitions with a leader in turn. */
+async function write(
+  { topic, partitions, turn }: { topic: string; partitions: number; turn: { current: number } },
+  body: object,
+): Promise<TracedMessage> {
+  const path = pathOf('topics', topic);
+  if ('key' in body || 'partition' in body) return read(`${path}/trace`, { body });
+  const led = await read<PartitionOffsets[]>(`${path}/offsets?partial=true`, {}).catch(() => []);
+  turn.current += 1;
+  const partition = led[turn.current % led.length]?.partition ?? turn.current % partitions;
+  return read(`${path}/trace`, { body: { ...body, partition } });
 }
 
 /** Empty unless the subject has a Protobuf schema. */
@@ -97,10 +104,7 @@ export function SendForm({ topic, partitions }: { readonly topic: string; readon
   const send = async (): Promise<void> => {
     setTraced(null);
     const body = await bodyOf({ ...draft, messageType }, { ...(await usual.read()), ...chosen }, isTombstone);
-    const inTurn = key === '' &&
-      partition === '' && { partition: await partitionInTurn(topic, partitions, turn.current++) };
-    const path = `${pathOf('topics', topic)}/trace`;
-    setTraced({ ...(await read<TracedMessage>(path, { body: { ...inTurn, ...body } })), key });
+    setTraced({ ...(await write({ topic, partitions, turn }, body)), key });
   };
   return (
     <form
@@ -135,28 +139,39 @@ export function SendForm({ topic, partitions }: { readonly topic: string; readon
           onChange={(change) => setChosen({ ...chosen, ...change })}
         />
       )}
-      {types.length > 1 && (
-        <SelectField
-          name="Message type"
-          choices={types.map((type, at) => [at === 0 ? '' : type, type])}
-          {...field('messageType')}
-          value={messageType}
-        />
-      )}
+      <MessageTypeField types={types} {...field('messageType')} value={messageType} />
       <TextField name="Headers" kind="lines" example="trace: 1" {...field('headers')} />
       <div class="actions">
         <button type="submit" class="primary" aria-busy={action.isBusy()}>
           Write
         </button>
-        <span class="note" role="status">
-          {traced !== null && `Written to partition ${traced.partition} at offset ${whole(traced.offset)}.`}
-        </span>
+        <WrittenNote written={traced} />
       </div>
       <ActionNotes attempts={action.attempts} />
       {traced !== null && <KeyElsewhere topic={topic} written={traced} />}
       {traced !== null && <MessagePath copies={traced.copies} />}
     </form>
   );
+}
+
+function WrittenNote({ written }: { readonly written: Written | null }): JSX.Element {
+  return (
+    <span class="note" role="status">
+      {written !== null && `Written to partition ${written.partition} at offset ${whole(written.offset)}.`}
+    </span>
+  );
+}
+
+interface MessageTypeProps {
+  readonly types: readonly string[];
+  /** '' stands for the first type. */
+  readonly value: string;
+  readonly onValue: (type: string) => void;
+}
+
+function MessageTypeField({ types, ...field }: MessageTypeProps): JSX.Element | null {
+  if (types.length < 2) return null;
+  return <SelectField name="Message type" choices={types.map((type, at) => [at === 0 ? '' : type, type])} {...field} />;
 }
 
 /** Warns if the key has a value in another partition, which this message neither replaces nor deletes. */
