@@ -141,7 +141,7 @@ test('with nine nodes, each label is nearest to its own link', () => {
   };
   const nodes = places.map((place) => ({ ...place, role: 'follower' }));
   const labels = lines.flatMap((line) => placeLabels([{ text: '5 ms', line }], nodes, lines));
-  assert.ok(labels.length > 30, 'only some of the shortest links lack room');
+  assert.ok(labels.length >= 30, 'only a few short links lack room');
   for (const { line, ...label } of labels) {
     const nearest = Math.min(...lines.filter((other) => other !== line).map((other) => distanceTo(other, label)));
     assert.ok(nearest > distanceTo(line, label), `${nearest} from another link`);

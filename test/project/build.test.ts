@@ -204,16 +204,19 @@ test('an edit of types alone reaches the source maps of the bundles', async () =
 
 test('the licence of a bundled package lies beside its bundle, for as long as the bundle has the package', async () => {
   const licences = (): string[] => listFiles(inFolder('dist')).filter((path) => /licen[cs]e/i.test(path));
-  const ofLibrary = ['commonjs/piscina.LICENSE'];
+  const ofLibrary = [
+    'commonjs/piscina.LICENSE',
+    ...['ansi-regex', 'get-east-asian-width', 'string-width', 'strip-ansi'].map((name) => `library/${name}.license`),
+  ];
   write('src/console/trace/main.tsx', "import { h } from 'preact';\nconsole.log(h);\n");
   write('actors/broker.ts', "export { produce } from 'immer';\nexport default 0;\n");
   await build();
-  assert.equal(licences(), [...ofLibrary, 'page/preact.LICENSE', 'threads/immer.LICENSE']);
+  assert.equal(licences(), [...ofLibrary, 'page/preact.LICENSE', 'threads/immer.LICENSE', 'threads/jose.LICENSE.md']);
   assert.is(read('dist/page/preact.LICENSE'), read('node_modules/preact/LICENSE'));
   write('src/console/trace/main.tsx', "document.title = 'small';\n");
   write('actors/broker.ts', 'export default 0;\n');
   await build();
-  assert.equal(licences(), ofLibrary);
+  assert.equal(licences(), [...ofLibrary, 'threads/jose.LICENSE.md']);
 });
 
 test('a bundled package without a licence fails the build', async () => {

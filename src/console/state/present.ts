@@ -4,23 +4,18 @@ import type { DashboardState } from '../../service/live/dashboard-state.js';
 import type { ActorRow } from '../../service/results/actors.js';
 
 /** The poll adds only the figures. An actor that has just come back is running, but has none yet. */
-export function presentActors(polled: readonly ActorRow[], { nodes, brokers, engine }: DashboardState): ActorRow[] {
-  const nodeOf = (id: string): DashboardState['nodes'][number] | undefined =>
-    nodes.find((each) => String(each.id) === id);
-  /** Undefined if the actor has left the cluster. */
-  const stateOf = ({ kind, id }: ActorRow): string | undefined => {
-    if (kind === 'broker') return brokers.find((each) => String(each.id) === id)?.state;
-    if (kind === 'host' || engine !== null) return 'running';
-    if (kind === 'link') return id.split('-').every(nodeOf) ? 'running' : undefined;
-    const node = nodeOf(id);
-    return node && (node.role === 'stopped' ? 'stopped' : node.paused ? 'paused' : 'running');
-  };
-  return polled.flatMap((row): ActorRow[] => {
-    const state = stateOf(row);
-    if (state === undefined) return [];
-    if (state === 'running') return [row.state === 'unresponsive' ? row : { ...row, state }];
-    return [{ ...row, state: state === 'paused' ? state : 'stopped', busy: null, heapBytes: null }];
-  });
+export function presentActors(polled: readonly ActorRow[], { nodes, engine, faults }: DashboardState): ActorRow[] {
+  const isMember = (id: string): boolean => nodes.some((node) => String(node.id) === id);
+  const hasLeft = ({ kind, id }: ActorRow): boolean =>
+    engine === null && kind !== 'host' && kind !== 'broker' && !id.split('-').every(isMember);
+  return polled
+    .filter((row) => !hasLeft(row))
+    .map((row) => {
+      const path = `/v1/${row.kind === 'store' ? 'node' : row.kind}s/${row.id}`;
+      const remedy = faults.find((fault) => fault.path === path)?.remedy;
+      if (remedy === undefined) return row.state === 'unresponsive' ? row : { ...row, state: 'running' };
+      return { ...row, state: remedy === 'resume' ? 'paused' : 'stopped', busy: null, heapBytes: null };
+    });
 }
 
 /** The poll is used only for a link that the stream's limited list of faults may have left out. */
