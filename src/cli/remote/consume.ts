@@ -1,5 +1,6 @@
 /** `conclave topic consume`: prints the messages of a topic, partition by partition and page by page. */
 import type { PartitionOffsets } from '../../index.js';
+import { describeHeldBack } from '../../base/text/held-back.js';
 import { printableJson } from '../../base/text/printable.js';
 import type { ServedMessage } from '../../service/results/served-messages.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
@@ -25,6 +26,8 @@ export interface Consumption {
 }
 
 const POLL_INTERVAL_MS = 100;
+/** While following, transactions open and end all the time. So only one that stays for this many polls is named. */
+const HELD_BACK_POLLS = 20;
 const MAX_REASONS = 20;
 const MAX_PAGE_MESSAGES = 1_000;
 /** Half of the largest response that the service sends without truncating messages. */
@@ -40,6 +43,7 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
         warnOfUndecodable(page, reasons, terminal);
         await print(page, consumption);
       }
+      warnOfHeldBack(reader, consumption, terminal);
       if (!consumption.follows || reader.isDone) return null;
       said = '';
     } catch (error) {
@@ -54,6 +58,14 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
     }
     await remote.pause(POLL_INTERVAL_MS);
   }
+}
+
+function warnOfHeldBack(
+  { heldBack: { text, polls }, isDone }: Reader,
+  { follows }: Consumption,
+  { stderr }: Terminal,
+): void {
+  if (text !== null && !isDone && (!follows || polls === HELD_BACK_POLLS)) remark(stderr, text);
 }
 
 /** `known` holds the reasons that were already printed. Each is printed once. */
@@ -76,6 +88,8 @@ function print(page: readonly ServedMessage[], { topic, format, nullText }: Cons
 }
 
 class Reader {
+  /** What open transactions have hidden at the last poll, and for how many polls that has been the same. */
+  heldBack: { readonly text: string | null; readonly polls: number } = { text: null, polls: 0 };
   readonly #remote: Remote;
   readonly #consumption: Consumption;
   readonly #path: string;
@@ -110,7 +124,7 @@ class Reader {
     const [offsets, topicId] = await this.#get<PartitionOffsets[]>('/offsets');
     if (this.#next !== null && topicId !== this.#topicId) this.beginAgain();
     this.#topicId = topicId;
-    const all = this.#choose(offsets);
+    const all = this.#withReadableEnds(this.#choose(offsets));
     const next = (this.#next ??= new Map(all.map((each) => [each.partition, this.#firstOffset(each)])));
     for (const { partition, start, end } of all) {
       // The end offset moves back if the partition has lost its log. New messages then reuse offsets that were already
@@ -124,6 +138,13 @@ class Reader {
         yield page;
       }
     }
+  }
+
+  /** Also notes what open transactions hold back. */
+  #withReadableEnds(offsets: readonly PartitionOffsets[]): PartitionOffsets[] {
+    const text = describeHeldBack(offsets);
+    this.heldBack = { text, polls: text === this.heldBack.text ? this.heldBack.polls + 1 : 1 };
+    return offsets.map((each) => ({ ...each, end: each.lastStable ?? each.end }));
   }
 
   /** Returns the response, and the id of the topic that it is about. */

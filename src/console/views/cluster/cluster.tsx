@@ -69,10 +69,10 @@ function Running({ dashboard }: { readonly dashboard: DashboardState }): JSX.Ele
       {brokers.length > 0 && (
         <div class={brokers.length > 1 ? 'halves' : ''}>
           <Traffic history={history} />
-          {brokers.length > 1 && <BrokerLinks />}
+          {brokers.length > 1 && <BrokerLinks dashboard={dashboard} />}
         </div>
       )}
-      {engine === null && <Faults dashboard={dashboard} />}
+      {(engine === null || dashboard.faults.length > 0) && <Faults dashboard={dashboard} />}
       {stateMachine === null && <AllPartitions />}
       {!isRaftFirst && <Consensus dashboard={dashboard} />}
     </>
@@ -82,7 +82,9 @@ function Running({ dashboard }: { readonly dashboard: DashboardState }): JSX.Ele
 /** The nodes that agree on the log, or etcd in their place, and all actors. */
 function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const { traffic, history, events } = usePageState();
-  const [selection, setSelection] = useState<Selection | null>(null);
+  const [picked, setSelection] = useState<Selection | null>(null);
+  const isMember = (id: number): boolean => dashboard.nodes.some((node) => node.id === id);
+  const selection = picked !== null && isMember(picked.from) && isMember(picked.to) ? picked : null;
   const [planned, setGroups] = useState<Groups | null>(null);
   const { engine, readOnly, stateMachine, partition } = dashboard;
   const groups = planned ?? groupsFrom(partition);
@@ -125,7 +127,7 @@ function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.E
         </div>
         <div class="column">
           {engine === null && <Nodes dashboard={dashboard} />}
-          <Actors />
+          <Actors dashboard={dashboard} />
           <Charts history={history} dashboard={dashboard} />
           <EventFeed events={events} />
         </div>

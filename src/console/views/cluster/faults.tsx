@@ -1,6 +1,6 @@
 /** All faults that are in force, each with the button that ends it. */
 import type { JSX } from 'preact';
-import type { FaultInForce } from '../../../cluster/kafka/faults/faults-in-force.js';
+import { useEffect } from 'preact/hooks';
 import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { post, remove } from '../../api.js';
 import { ActionButton } from '../../components/action-button.js';
@@ -9,17 +9,31 @@ import { DialogButton } from '../../components/dialog.js';
 import { Listing } from '../../components/listing.js';
 import { usePageOf } from '../../components/paging.js';
 import { Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
 import { visibleName } from '../../state/message-text.js';
-import { known } from '../../state/numbers.js';
+import { known, whole } from '../../state/numbers.js';
+import { hashOf } from '../../state/route.js';
 import { Disturb } from './disturb.js';
 import { ActionNotes } from '../../components/action-notes.js';
 
 const VERBS = { end: 'End', heal: 'Heal', restart: 'Restart', resume: 'Resume' } as const;
 
-export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboard: DashboardState }): JSX.Element {
+/** Whether a link to this panel was followed before the panel existed. */
+let isSought = false;
+
+function scrollToFaults(): void {
+  const panel = document.querySelector('.panel-faults');
+  isSought = panel === null;
+  panel?.scrollIntoView();
+}
+
+/** The attributes of a link that leads to this panel from any view. */
+export const TO_FAULTS = { href: hashOf({ view: 'cluster' }), onClick: scrollToFaults };
+
+export function Faults({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
+  const { readOnly, brokers, faults, groupedFaults } = dashboard;
   const action = useAction();
-  const { value, failure } = usePolled<FaultInForce[]>('/v1/faults?grouped=true');
+  // The head of the view scrolls to the top first.
+  useEffect(() => (isSought ? scrollToFaults() : undefined), []);
   const ids = brokers.map(({ id }) => id);
   const disturb = !readOnly && ids.length > 0 && (
     <DialogButton text="Disturb requests" dialog={(onClose) => <Disturb brokerIds={ids} onClose={onClose} />} />
@@ -28,7 +42,7 @@ export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboar
     <Panel title="Faults" aside={disturb}>
       <Listing
         noun="faults"
-        list={usePageOf(value, failure, { term: 'faults', size: 10 })}
+        list={usePageOf(faults, null, { term: 'faults', size: 10 })}
         none="No fault is in force."
         keyOf={({ path }) => path}
         columns={[
@@ -48,6 +62,11 @@ export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboar
           },
         ]}
       />
+      {groupedFaults.total > faults.length && (
+        <p class="note">
+          These are the first {whole(faults.length)} of {whole(groupedFaults.total)} faults.
+        </p>
+      )}
       <ActionNotes attempts={action.attempts} />
     </Panel>
   );

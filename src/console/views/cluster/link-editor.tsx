@@ -10,7 +10,7 @@ import { NumberField } from '../../components/fields.js';
 import type { Selection } from '../../state/link-text.js';
 import type { DirectionReport } from '../../../index.js';
 import { ActionButton } from '../../components/action-button.js';
-import { faultsWith, formOf, type LinkForm } from '../../state/link-form.js';
+import { faultsWith, formForBoth, formOf, type LinkForm } from '../../state/link-form.js';
 import { ActionNotes } from '../../components/action-notes.js';
 
 interface LinkEditorProps {
@@ -55,12 +55,17 @@ interface FaultFormProps {
 function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX.Element {
   const action = useAction();
   const [typed, setTyped] = useState<LinkForm>({});
+  /** What was applied to this direction alone, and may still be applied to both. */
+  const [oneWay, setOneWay] = useState<LinkForm>({});
   const own = directions.find((each) => each.from === from);
   const { delay, drop, range } = { ...formOf(own), ...typed };
+  const forBoth = formForBoth(oneWay, own, typed);
   const path = `/v1/links/${from}/${to}`;
   const apply = async (isBoth: boolean): Promise<void> => {
     const changed = directions.filter((each) => isBoth || each === own);
-    await Promise.all(changed.map((each) => post(`${path}/faults`, { ...faultsWith(each, typed), from: each.from })));
+    const form = isBoth ? forBoth : typed;
+    await Promise.all(changed.map((each) => post(`${path}/faults`, { ...faultsWith(each, form), from: each.from })));
+    setOneWay(isBoth ? {} : forBoth);
     setTyped((now) => (now === typed ? {} : now));
   };
   const button = (text: string, request: () => Promise<void>, isDisabled = false): JSX.Element => (
@@ -73,7 +78,7 @@ function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX
       request={request}
     />
   );
-  const isUntouched = Object.keys(typed).length === 0 || own === undefined;
+  const isEmpty = (form: LinkForm): boolean => Object.keys(form).length === 0 || own === undefined;
   return (
     <form
       onSubmit={(event) => {
@@ -101,10 +106,10 @@ function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX
         />
       </div>
       <div class="actions">
-        <button type="submit" disabled={isUntouched} aria-busy={action.isBusy('Apply the faults')}>
+        <button type="submit" disabled={isEmpty(typed)} aria-busy={action.isBusy('Apply the faults')}>
           Apply to {from}→{to}
         </button>
-        <button type="submit" name="both" disabled={isUntouched}>
+        <button type="submit" name="both" disabled={isEmpty(forBoth)}>
           Apply to both
         </button>
       </div>

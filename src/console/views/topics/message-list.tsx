@@ -1,5 +1,8 @@
 /** Lists the messages that the search finds, and shows one completely below its row. */
 import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { describeHeldBack } from '../../../base/text/held-back.js';
+import type { PartitionOffsets } from '../../../index.js';
 import type { ServedMessage } from '../../../service/results/served-messages.js';
 import { pathOf, type WithHeaders } from '../../api.js';
 import { FailureNote } from '../../components/panel.js';
@@ -19,6 +22,8 @@ const PREVIEW_LENGTH = 300;
 /** The bytes shown in a preview. Hex wraps instead of being cut off at the edge of its cell. */
 const PREVIEW_BYTES = 48;
 const NAMED_PARTITIONS = 20;
+/** A followed list is read about once a second. After this time without a response, it says that it is behind. */
+const BEHIND_MS = 2_500;
 
 export function MessageList({ topic }: { readonly topic: string }): JSX.Element {
   const filters = useQuery();
@@ -34,6 +39,7 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
     withHeaders: true,
   });
   const arrivals = useArrivals(pathOf('topics', topic), query, isCurrent ? value : null);
+  const heldBack = useHeldBack(topic, isPaused);
   const { subjects } = useTopicSubjects(topic);
   const expected = expectedOf(subjects, value?.body ?? []);
   const isOpen = (message: ServedMessage): boolean => placeOf(message) === open;
@@ -46,12 +52,12 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   const rows = rowsOf(inOrder(value.body, query.isNewestFirst), arrivals, end);
   return (
     <div class="stack message-list" aria-busy={!isCurrent}>
-      {!isCurrent && <p class="searching loading">Searching…</p>}
+      <Progress isCurrent={isCurrent} isPaused={isPaused} response={value} />
       <FailureNote failure={failure} />
       <WithoutLeader partitions={end.withoutLeader} />
       {open !== '' && !rows.some(isOpen) && view()}
       {rows.length === 0 ? (
-        <p class="none">{noneText(query, end)}</p>
+        <p class="none">{noneText(query, end, heldBack)}</p>
       ) : (
         <Table
           label="messages"
@@ -62,9 +68,46 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
           detailOf={(message) => (isOpen(message) ? view(message) : null)}
         />
       )}
+      <HeldBack text={heldBack} />
       <Foot query={query} end={end} shown={rows.length} />
     </div>
   );
+}
+
+/** What open transactions hide in the selected partitions. Null if nothing, and undefined until that is known. */
+function useHeldBack(topic: string, isPaused: boolean): string | null | undefined {
+  const { partition: selected = '' } = useQuery();
+  const path = `${pathOf('topics', topic)}/offsets?partial=true`;
+  const { value, isCurrent } = usePolled<PartitionOffsets[]>(path, { isPaused });
+  if (!isCurrent) return undefined;
+  return describeHeldBack(value?.filter(({ partition }) => selected === '' || partition === Number(selected)) ?? []);
+}
+
+/** Stands below the rows, which it would otherwise move with every transaction. */
+function HeldBack({ text }: { readonly text: string | null | undefined }): JSX.Element | null {
+  if (typeof text !== 'string') return null;
+  return (
+    <p class="banner sentence" role="status">
+      This list reads as a consumer with read_committed does, and {text}.
+    </p>
+  );
+}
+
+interface ProgressProps {
+  readonly isCurrent: boolean;
+  readonly isPaused: boolean;
+  readonly response: object;
+}
+
+/** Says that a search is running, or that the latest response of a followed list is old. */
+function Progress({ isCurrent, isPaused, response }: ProgressProps): JSX.Element | null {
+  const [old, setOld] = useState<object | null>(null);
+  useEffect(() => {
+    const timer = setTimeout(() => setOld(response), BEHIND_MS);
+    return () => clearTimeout(timer);
+  }, [response]);
+  if (isCurrent && (isPaused || old !== response)) return null;
+  return <p class="searching loading">{isCurrent ? 'Catching up…' : 'Searching…'}</p>;
 }
 
 /** A complete list tells which arrivals still exist. */
@@ -87,8 +130,13 @@ function expectedOf(subjects: TopicSubjects, messages: readonly ServedMessage[])
   };
 }
 
-function noneText({ isFiltered }: MessageQuery, { withoutLeader }: ListEnd): string {
-  if (withoutLeader.length > 0) return 'No message can be shown now.';
+function noneText(
+  { isFiltered }: MessageQuery,
+  { withoutLeader }: ListEnd,
+  heldBack: string | null | undefined,
+): string {
+  if (heldBack === undefined) return 'Loading…';
+  if (withoutLeader.length > 0 || heldBack !== null) return 'No message can be shown now.';
   return isFiltered ? 'No message matches.' : 'This topic has no messages.';
 }
 

@@ -1,12 +1,13 @@
 /** Writes one message to a topic, encoded for the topic's subjects or for others, or as it is typed. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { TracedMessage } from '../../../index.js';
+import type { PartitionOffsets, TracedMessage } from '../../../index.js';
 import type { ServedSubject, SubjectPage } from '../../../service/routes/schema-routes.js';
 import { useAbilities } from '../../abilities.js';
 import { ApiFailure, pathOf, read } from '../../api.js';
 import { useAction } from '../../components/action.js';
 import { Checkbox, NumberField, SelectField, TextField } from '../../components/fields.js';
+import { useKeptState } from '../../components/kept-state.js';
 import { usePolled } from '../../components/polling.js';
 import { readHeaders } from '../../state/message-text.js';
 import { whole } from '../../state/numbers.js';
@@ -15,10 +16,10 @@ import { MessagePath } from './message-path.js';
 import { useTopicSubjects, type TopicSubjects } from './topic-subjects.js';
 import type { ServedMessage } from '../../../service/results/served-messages.js';
 import { messageQuery } from '../../state/message-query.js';
-import { jsonForSchema } from '../../state/schema-text.js';
+import { jsonForSchema, messageTypesIn } from '../../state/schema-text.js';
 import { ActionNotes } from '../../components/action-notes.js';
 
-const EMPTY_DRAFT = { key: '', value: '', headers: '', partition: '', partitioner: 'java' };
+const EMPTY_DRAFT = { key: '', value: '', headers: '', partition: '', partitioner: 'java', messageType: '' };
 const PARTS = ['value', 'key'] as const;
 
 const PARTITIONERS = [
@@ -38,13 +39,14 @@ async function textFor(part: keyof TopicSubjects, typed: string, subject: string
 }
 
 async function bodyOf(
-  { key, value, headers, partition, partitioner }: typeof EMPTY_DRAFT,
+  { key, value, headers, partition, partitioner, messageType }: typeof EMPTY_DRAFT,
   subjects: TopicSubjects,
   isTombstone: boolean,
 ): Promise<object> {
   return {
     value: isTombstone ? null : await textFor('value', value, subjects.value),
-    ...(subjects.value !== '' && !isTombstone && { subject: subjects.value }),
+    ...(subjects.value !== '' &&
+      !isTombstone && { subject: subjects.value, ...(messageType !== '' && { messageType }) }),
     ...(key !== '' && { key: await textFor('key', key, subjects.key) }),
     ...(key !== '' && subjects.key !== '' && { keySubject: subjects.key }),
     ...(partition !== '' && { partition: Number(partition) }),
@@ -52,6 +54,29 @@ async function bodyOf(
     partitioner,
     mustExist: true,
   };
+}
+
+/** Like Kafka's producers, it gives a message without a key to the partitions with a leader in turn. */
+async function write(
+  { topic, partitions, turn }: { topic: string; partitions: number; turn: { current: number } },
+  body: object,
+): Promise<TracedMessage> {
+  const path = pathOf('topics', topic);
+  if ('key' in body || 'partition' in body) return read(`${path}/trace`, { body });
+  const led = await read<PartitionOffsets[]>(`${path}/offsets?partial=true`, {}).catch(() => []);
+  turn.current += 1;
+  const partition = led[turn.current % led.length]?.partition ?? turn.current % partitions;
+  return read(`${path}/trace`, { body: { ...body, partition } });
+}
+
+/** Empty unless the subject has a Protobuf schema. */
+function useMessageTypes(subject: string): string[] {
+  const { value: page } = usePolled<SubjectPage>(subject === '' ? null : `/v1/schemas${searchOf({ find: subject })}`, {
+    isPaused: true,
+  });
+  const isProtobuf = page?.rows.some((row) => row.subject === subject && row.schemaType === 'PROTOBUF') === true;
+  const { value, isCurrent } = usePolled<ServedSubject>(isProtobuf ? pathOf('schemas', subject) : null);
+  return isCurrent && value !== null ? messageTypesIn(value.shown.schema) : [];
 }
 
 interface Written extends TracedMessage {
@@ -62,24 +87,24 @@ interface Written extends TracedMessage {
 export function SendForm({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
   const action = useAction();
   const form = useRef<HTMLFormElement>(null);
-  const [draft, setDraft] = useState(EMPTY_DRAFT);
+  const [draft, setDraft] = useKeptState(`draft ${topic}`, EMPTY_DRAFT);
   const { key, partition } = draft;
   const field = (name: keyof typeof draft): { value: string; onValue: (text: string) => void } => ({
     value: draft[name],
     onValue: (text) => setDraft((was) => ({ ...was, [name]: text })),
   });
-  const [isTombstone, setTombstone] = useState(false);
+  const [isTombstone, setTombstone] = useKeptState(`tombstone ${topic}`, false);
   const usual = useTopicSubjects(topic);
-  const [chosen, setChosen] = useState<Partial<TopicSubjects>>({});
+  const [chosen, setChosen] = useKeptState<Partial<TopicSubjects>>(`subjects ${topic}`, {});
+  const types = useMessageTypes(chosen.value ?? usual.subjects.value);
+  const messageType = types.includes(draft.messageType) ? draft.messageType : '';
   const [traced, setTraced] = useState<Written | null>(null);
   const turn = useRef(Math.floor(Math.random() * partitions));
   useEffect(() => form.current?.querySelector('input')?.focus(), []);
   const send = async (): Promise<void> => {
     setTraced(null);
-    const body = await bodyOf(draft, { ...(await usual.read()), ...chosen }, isTombstone);
-    const inTurn = key === '' && { partition: turn.current++ % partitions };
-    const path = `${pathOf('topics', topic)}/trace`;
-    setTraced({ ...(await read<TracedMessage>(path, { body: { ...inTurn, ...body } })), key });
+    const body = await bodyOf({ ...draft, messageType }, { ...(await usual.read()), ...chosen }, isTombstone);
+    setTraced({ ...(await write({ topic, partitions, turn }, body)), key });
   };
   return (
     <form
@@ -114,20 +139,39 @@ export function SendForm({ topic, partitions }: { readonly topic: string; readon
           onChange={(change) => setChosen({ ...chosen, ...change })}
         />
       )}
+      <MessageTypeField types={types} {...field('messageType')} value={messageType} />
       <TextField name="Headers" kind="lines" example="trace: 1" {...field('headers')} />
       <div class="actions">
         <button type="submit" class="primary" aria-busy={action.isBusy()}>
           Write
         </button>
-        <span class="note" role="status">
-          {traced !== null && `Written to partition ${traced.partition} at offset ${whole(traced.offset)}.`}
-        </span>
+        <WrittenNote written={traced} />
       </div>
       <ActionNotes attempts={action.attempts} />
       {traced !== null && <KeyElsewhere topic={topic} written={traced} />}
       {traced !== null && <MessagePath copies={traced.copies} />}
     </form>
   );
+}
+
+function WrittenNote({ written }: { readonly written: Written | null }): JSX.Element {
+  return (
+    <span class="note" role="status">
+      {written !== null && `Written to partition ${written.partition} at offset ${whole(written.offset)}.`}
+    </span>
+  );
+}
+
+interface MessageTypeProps {
+  readonly types: readonly string[];
+  /** '' stands for the first type. */
+  readonly value: string;
+  readonly onValue: (type: string) => void;
+}
+
+function MessageTypeField({ types, ...field }: MessageTypeProps): JSX.Element | null {
+  if (types.length < 2) return null;
+  return <SelectField name="Message type" choices={types.map((type, at) => [at === 0 ? '' : type, type])} {...field} />;
 }
 
 /** Warns if the key has a value in another partition, which this message neither replaces nor deletes. */
