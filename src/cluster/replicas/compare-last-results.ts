@@ -2,8 +2,8 @@
  * The comparison of replicas when a cluster stops. Followers apply an entry after it was acknowledged, so without a
  * short wait the last writes of a test would never be compared.
  */
-import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { NodeHost } from '../hosts/node-host.js';
+import type { Divergence, DivergenceHost } from './divergence.js';
 import { deadlineIn, remainingMs } from '../../consensus/client/waiting.js';
 
 const TIMEOUT_MS = 1_000;
@@ -14,7 +14,10 @@ const ROUND_TRIPS = 4;
 const POLLS_PER_ROUND_TRIP = 20;
 
 /** `leaderId`: undefined if there is none. */
-export async function compareLastResults(host: ClusterHost, leaderId: number | undefined): Promise<void> {
+export async function compareLastResults(
+  host: DivergenceHost & { readonly divergence: Divergence },
+  leaderId: number | undefined,
+): Promise<void> {
   if (host.options.stateMachine === null) return;
   const leader = host.nodes.get(leaderId ?? 0);
   if (leader?.instance) await waitForFollowers(host, leader);
@@ -28,7 +31,7 @@ export async function compareLastResults(host: ClusterHost, leaderId: number | u
 }
 
 /** Does not wait for nodes that a fault keeps behind. */
-async function waitForFollowers(host: ClusterHost, leader: NodeHost): Promise<void> {
+async function waitForFollowers(host: DivergenceHost, leader: NodeHost): Promise<void> {
   const links = host.links.of(leader.id).filter(({ isDisturbed }) => !isDisturbed);
   const roundTripMs = Math.max(0, ...links.map((link) => link.roundTripMs));
   const deadline = deadlineIn(TIMEOUT_MS + ROUND_TRIPS * roundTripMs, null, 'the followers to apply the last entries');

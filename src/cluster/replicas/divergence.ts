@@ -5,17 +5,24 @@ import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import { deadlineIn, remainingMs, type Deadline } from '../../consensus/client/waiting.js';
 import { includesMember } from '../../consensus/raft/configuration.js';
 import { refuseDiverged, type ResultDifference } from '../../consensus/state-machine/result-difference.js';
-import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { EventFeed } from '../events.js';
 import { LAST_SNAPSHOT_TIMEOUT_MS } from '../hosts/last-snapshot.js';
 import type { NodeHost } from '../hosts/node-host.js';
+import type { LeadershipHost } from '../leadership/leadership-host.js';
 import { describeDivergedNodes, type NodeDivergence } from './divergence-report.js';
 
+export interface DivergenceHost extends Omit<LeadershipHost, 'divergence'> {
+  readonly events: EventFeed;
+  readonly keeper: { wake(): void };
+  noticeChange(): void;
+}
+
 export class Divergence {
-  readonly #host: ClusterHost;
+  readonly #host: DivergenceHost;
   /** By node id. A verdict lasts until its node starts again, or receives a snapshot. */
   readonly #verdicts = new Map<number, ResultDifference>();
 
-  constructor(host: ClusterHost) {
+  constructor(host: DivergenceHost) {
     this.#host = host;
   }
 

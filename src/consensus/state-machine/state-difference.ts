@@ -13,7 +13,7 @@ export const RECOVER_FROM_NODE =
   'Correct the cause, and copy the data folder while the cluster is stopped. Then run ' +
   'conclave recover --data FOLDER --from-node ID --accept-data-loss to give all nodes the state of the right one.';
 
-export function describeGroups(groups: StateDifference['groups']): string {
+function describeGroups(groups: StateDifference['groups']): string {
   return groups.map((nodes) => `${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(' and ')}`).join(' versus ');
 }
 

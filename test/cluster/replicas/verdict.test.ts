@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { restoreSnapshot, type Cluster, type ClusterOptions } from '../../../src/index.js';
-import { checkReadiness } from '../../../src/service/readiness.js';
 import { snapshotAll, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
 import orders, { ordersAt } from '../../support/machines/order-machine.js';
+import { ask, withService } from '../../support/service/service.js';
 import { rewriteSnapshot } from '../../support/storage/damaged-files.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
 import { warningsOf } from '../../support/warnings.js';
@@ -38,6 +38,11 @@ function untilDiverged(cluster: Cluster, nodes: number[]) {
   return eventually(hasThem, `the divergence of ${nodes.join()}`);
 }
 
+const checkReadiness = (runner: Cluster, expected: number) =>
+  withService({ name: 'orders', definition: orders, runner }, {}, async (service) =>
+    assert.is((await ask(service, 'GET /readyz')).status, expected),
+  );
+
 const idsOn = (cluster: Cluster, node: number) => cluster.client(orders, { node }).ids();
 
 test('a diverged minority serves only local reads, gets no lead, and is sound after its restart', async () => {
@@ -45,14 +50,13 @@ test('a diverged minority serves only local reads, gets no lead, and is sound af
     const client = cluster.client(orders);
     await client.placeOn([2]);
     await untilDiverged(cluster, [2]);
-    const status = await cluster.status();
-    const { index = 0, ...divergence } = status.divergence ?? {};
+    const { index = 0, ...divergence } = (await cluster.status()).divergence ?? {};
     await eventually(async () => (await cluster.status()).divergence?.soundNodes.length === 2, 'two sound nodes');
     assert.equal(
       { ...divergence, soundNodes: [] },
       { command: 'placeOn', nodes: [2], soundNodes: [], refusesCommands: false },
     );
-    assert.is(checkReadiness(status), null);
+    await checkReadiness(cluster, 200);
     const event = cluster.recentEvents().find(({ change }) => change === 'diverged');
     assert.equal([event?.['node'], event?.['command'], event?.['index']], [2, 'placeOn', index]);
     assert.match(String(event?.['message']), /node 2 has diverged: .*"placeOn".*; nodes? 1.* sound/);
@@ -86,7 +90,7 @@ test('with half of the voters diverged, commands are refused, and queries and ba
         /Node 2 has diverged.*"place" at log index \d+.*node 1 is sound; commands are refused/,
       );
       assert.equal(await client.ids(), [id]);
-      assert.match(checkReadiness(await cluster.status()) ?? '', 'diverged');
+      await checkReadiness(cluster, 503);
       await rejects(cluster.removeNode(1), /cannot be removed.*last sound node/);
       assert.is((await cluster.saveSnapshot(join(folder, 'backup'))).node, 1);
       await cluster.removeNode(2);
