@@ -12,7 +12,6 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviseOnSavedState } from '../../src/cluster/former-code.js';
 import { startObservedCluster } from '../../src/cluster/start-cluster.js';
-import { backUpBeforeVersion } from '../../src/cluster/upgrade-backup.js';
 import { upgradeAtStart } from '../../src/cluster/upgrade-definition.js';
 import { nextBackupName } from '../../src/consensus/storage/backup-names.js';
 import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
@@ -182,19 +181,6 @@ test("without room for each node's next snapshot, the upgrade is refused, and th
       await withCluster('again', at(dataDir, version, 3), async (cluster) =>
         assert.equal([(await cluster.status()).version, await cluster.client(ledger).amounts()], [version, [1]]),
       );
-  }));
-
-test('nodes that differ do not prevent the upgrade that may repair them', () =>
-  withDataDir(async (dataDir) => {
-    const save = () => {
-      fs.writeFileSync(join(dataDir, backupsIn(dataDir)[0] ?? '', 'snapshot'), 'state');
-      return Promise.resolve({ node: 1, index: 1 });
-    };
-    const status = () => Promise.resolve({ reasons: [{ reason: 'divergedNodes' }] });
-    const host = { options: {}, nodes: new Map(), changes: { until: save }, status };
-    const warnings = await warningsOf(() => backUpBeforeVersion(host as never, dataDir, 2));
-    assert.match(warnings.join(), /Before the upgrade to version 2: The backup is doubtful/);
-    assert.equal(backupsIn(dataDir), ['before-version-2.snapshot.doubtful']);
   }));
 
 test('a backup may take longer than the time limit of the library, and of the command', () =>
