@@ -9,7 +9,7 @@ import { crc32 } from 'node:zlib';
 const NATIVE_LENGTH = 128;
 const FNV_PRIME = 0x01000193;
 /** Keeps values of different types apart, such as `[]` and `{}`. */
-const Seed = { string: 1, number: 2, bytes: 3, array: 4, object: 5, boolean: 6, other: 7 } as const;
+export const Seed = { string: 1, number: 2, bytes: 3, array: 4, object: 5, boolean: 6, other: 7 } as const;
 
 const numberBits = new DataView(new ArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
 

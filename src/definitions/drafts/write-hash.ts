@@ -6,7 +6,7 @@
 import { hashResult, mix } from '../../consensus/state-machine/result-hash.js';
 import { findDifference } from '../values/difference.js';
 import { hashValue } from '../values/hash-value.js';
-import { hasItems } from '../values/items.js';
+import { compositeOf, hasItems } from '../values/items.js';
 import { isPrimitive } from '../values/values.js';
 import { ABSENT, ArrayContainer, isDraftable, Write, type Container } from './containers.js';
 
@@ -65,6 +65,8 @@ function isChange({ container, before, checked }: Write, containers: Containers)
   if (before === ABSENT || isPrimitive(before) || isPrimitive(checked)) return true;
   if (containers.has(before) || containers.has(checked) || isDraftable(checked)) return true;
   if (hasItems(before) !== hasItems(checked)) return true;
+  if (before instanceof Uint8Array && checked instanceof Uint8Array)
+    return compositeOf(before) !== compositeOf(checked) || Buffer.compare(before, checked) !== 0;
   return findDifference(before, checked, container) !== null;
 }
 

@@ -62,6 +62,7 @@ export async function checkTable(node: string, choice: 'locked' | 'newest', size
       const report = JSON.parse((await runProgram('.', 'env', words, TIMEOUT_MS)).stdout) as TableReport;
       const conditions = `${version.trim()}, ${system}, ${environment}`;
       console.log(`${conditions}: ${report.cells - report.problems.length} of ${report.cells} cells are right`);
+      assert.ok(report.completeQueries > 60, `Only ${report.completeQueries} queries have run to their end.`);
       problems.push(...report.problems.map((problem) => `${conditions}, ${problem}`));
     }
   assert.is(problems.join('\n'), '');

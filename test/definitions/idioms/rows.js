@@ -8,7 +8,8 @@
  * - `warning`: the command gets this one warning;
  * - `like`: the command acts as this function does on a plain state.
  *
- * A row with `fromFormat` is left out in the earlier formats.
+ * A row with `fromFormat` is left out in the earlier formats. Each row runs as a query too, unless it has
+ * `isOnlyForCommands`, since it needs the clock or the random numbers of an entry.
  */
 
 const ARE_NOT_STORED =
@@ -293,7 +294,7 @@ const READS_UNDEFINED = { error: /^Cannot read properties of undefined/ };
 
 const IMMER = {
   'isDraft()': {
-    run: (state, { immer }) => [state, state.map, state.set, state.list].every(immer.isDraft),
+    run: (state, { immer }) => [state.user, state.map, state.set, state.list].every(immer.isDraft),
     expects: () => ({ like: () => true }),
   },
   'current()': readByImmer('state.map', {
@@ -486,6 +487,7 @@ const LIBRARIES = {
 /** Each cache is cold, and `like` is what a replica with a warm one computes. */
 const CLOCK_AND_CHANCE = {
   'cron-parser behind a cache, and this.random()': {
+    isOnlyForCommands: true,
     fromFormat: 3,
     run(state, { cronParser, lodash }) {
       const parse = lodash.memoize((text) => cronParser.CronExpressionParser.parse(text, { tz: 'UTC' }));
@@ -498,6 +500,7 @@ const CLOCK_AND_CHANCE = {
     }),
   },
   'luxon: a cached calendar, and the present time': {
+    isOnlyForCommands: true,
     fromFormat: 4,
     run(state, { luxon: { DateTime }, lodash }) {
       const calendar = lodash.once(() => lodash.times(1_096, (day) => DateTime.utc(2030, 1, 1 + (day % 28))));
@@ -506,6 +509,7 @@ const CLOCK_AND_CHANCE = {
     expects: () => ({ like: () => ['2030-01-03', 0] }),
   },
   'lodash: shuffle(), sample(), random() and now()': {
+    isOnlyForCommands: true,
     fromFormat: 3,
     run(state, { lodash }) {
       state.list = lodash.shuffle(state.list);
@@ -513,6 +517,7 @@ const CLOCK_AND_CHANCE = {
     },
   },
   'nanoid: from this.random(), and the non-secure one': {
+    isOnlyForCommands: true,
     fromFormat: 3,
     run(state, { nanoid: { customRandom, urlAlphabet }, insecureNanoid }) {
       const bytes = (length) => Uint8Array.from({ length }, () => this.random() * 256);
@@ -526,6 +531,7 @@ const CLOCK_AND_CHANCE = {
     expects: () => ({ error: /^crypto\.randomUUID\(\) would give each replica another value/ }),
   },
   'uuid: v4() and v7() from this.random(), and v5()': {
+    isOnlyForCommands: true,
     fromFormat: 3,
     run({ user }, { uuid }) {
       const bytes = () => Uint8Array.from({ length: 16 }, () => this.random() * 256);

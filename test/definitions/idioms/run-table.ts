@@ -11,7 +11,7 @@ import { DEFINED, type DefinedMachine } from '../../../src/consensus/state-machi
 import { decodeValue, encodeCall, type FormatVersion, type Outcome } from '../../../src/definitions/format.js';
 import { runWithInputs, wrapGlobals } from '../../../src/definitions/entry-globals.js';
 import { inputsFor, withRandom } from '../../../src/definitions/entry-inputs.js';
-import { FORMAT_RULES } from '../../../src/definitions/format-rules.js';
+import { FORMAT_RULES, NEWEST_FORMAT } from '../../../src/definitions/format-rules.js';
 import type * as Conclave from '../../../src/definitions/state-machine.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { show } from '../random-commands.js';
@@ -41,10 +41,13 @@ interface Row {
   readonly expects?: (conditions: Conditions) => Expectation;
   readonly immer?: Conditions['immer'];
   readonly fromFormat?: FormatVersion;
+  readonly isOnlyForCommands?: boolean;
 }
 
 export interface TableReport {
   readonly cells: number;
+  /** How many queries have run to their end, and were compared with plain JavaScript. */
+  readonly completeQueries: number;
   readonly problems: readonly string[];
 }
 
@@ -153,6 +156,38 @@ function replicatedEffect(run: Run, used: Module, { format, size }: Conditions, 
   return { result: undefined, error: outcome.message, state: replica.state() };
 }
 
+/** A query may not write. So the row gets a plain top level and a plain archive, which count as its state. */
+function queryEffect(run: Run, used: Module, { size }: Conditions): Effect {
+  const queries = {
+    run(this: Conclave.QueryContext, state: object, names: string[]) {
+      const top = { ...state, archive: [] };
+      return { result: run.call(this as never, top, used, names), state: top };
+    },
+  };
+  const replica = defineStateMachine({ name: 'idioms', state: () => initialState(size), commands: {}, queries })();
+  const outcome = replica.query(encodeCall('run', [['ann', 'bob']], ENTRY.now)) as Outcome;
+  const changed = difference('stored state', replica.state(), initialState(size));
+  if (typeof outcome === 'string') return { ...(decodeValue(outcome) as Effect), error: changed };
+  return { result: undefined, error: changed ?? outcome.message, state: replica.state() };
+}
+
+/** A row that fails as a command, or that writes below the top level, must only leave the state as it is. */
+function findQueryProblem(row: Row, conditions: Conditions): string | null {
+  const used = { ...libraries, immer: immers[conditions.immer] };
+  const run = compile(row.run);
+  const { error, like = run } = row.expects?.(conditions) ?? {};
+  const actual = queryEffect(run, used, conditions);
+  if (String(actual.error).startsWith('stored state')) return String(actual.error);
+  if (error !== undefined || String(actual.error).includes('cannot be changed by a query')) return null;
+  completeQueries += 1;
+  const expected = plainEffect(like, used, conditions);
+  return (
+    difference('error', actual.error, expected.error) ??
+    difference('result', actual.result, expected.result) ??
+    difference('state', actual.state, expected.state)
+  );
+}
+
 function findProblem(row: Row, conditions: Conditions): string | null {
   const used = { ...libraries, immer: immers[conditions.immer] };
   const run = compile(row.run);
@@ -184,17 +219,19 @@ function difference(what: string, actual: unknown, expected: unknown): string | 
 const isMinified = isSloppy && process.env['NODE_ENV'] === 'production';
 const problems: string[] = [];
 let cells = 0;
+let completeQueries = 0;
 for (const size of sizes.split(',').map(Number))
-  for (const format of [1, 2, 3, 4] as const)
+  for (const kind of [1, 2, 3, 4, 'query'] as const)
     for (const [name, row] of Object.entries(ROWS)) {
-      if (format < (row.fromFormat ?? 1)) continue;
+      const [format, find] = kind === 'query' ? [NEWEST_FORMAT, findQueryProblem] : [kind, findProblem];
+      if (format < (row.fromFormat ?? 1) || (kind === 'query' && row.isOnlyForCommands === true)) continue;
       cells += 1;
       let problem: string | null;
       try {
-        problem = findProblem(row, { format, size, node, isSloppy, isMinified, immer: row.immer ?? 'immer' });
+        problem = find(row, { format, size, node, isSloppy, isMinified, immer: row.immer ?? 'immer' });
       } catch (error) {
         problem = `uncaught ${String(error)}`;
       }
-      if (problem !== null) problems.push(`${name}, format ${format}, size ${size}: ${problem}`);
+      if (problem !== null) problems.push(`${name}, format ${kind}, size ${size}: ${problem}`);
     }
-process.stdout.write(JSON.stringify({ cells, problems } satisfies TableReport));
+process.stdout.write(JSON.stringify({ cells, completeQueries, problems } satisfies TableReport));

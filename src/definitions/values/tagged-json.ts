@@ -1,0 +1,77 @@
+/** A query's result as JSON, with tags for dates and `undefined`. It is never stored, so its form may change. */
+import { isDate } from 'node:util/types';
+import { MAX_DEPTH } from './values.js';
+
+type Fields = Record<string, unknown>;
+
+const TAG = '$';
+const UNDEFINED = { [TAG]: null };
+const UNSUPPORTED = Symbol('unsupported');
+
+/** Copies only the parts that contain a tag, so the value may share its parts with the state. */
+export class TaggedJson {
+  #hasTags = false;
+  #hasTagKey = false;
+
+  /** Null if this form cannot keep the value, or if that is nested too deeply. */
+  static encode(value: unknown): { readonly text: string; readonly hasTags: boolean } | null {
+    const tagger = new TaggedJson();
+    const json = tagger.#tag(value, 0);
+    if (json === UNSUPPORTED || (tagger.#hasTags && tagger.#hasTagKey)) return null;
+    return { text: JSON.stringify(json), hasTags: tagger.#hasTags };
+  }
+
+  static decode(text: string): unknown {
+    return untag(JSON.parse(text));
+  }
+
+  #tag(value: unknown, depth: number): unknown {
+    if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
+    if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0) ? value : UNSUPPORTED;
+    if (typeof value !== 'object') return value === undefined ? this.#noteTag(UNDEFINED) : UNSUPPORTED;
+    return depth > MAX_DEPTH ? UNSUPPORTED : this.#tagObject(value, depth + 1);
+  }
+
+  #tagObject(value: object, depth: number): unknown {
+    if (Array.isArray(value)) return this.#tagElements(value, depth);
+    if (Object.getPrototypeOf(value) === Object.prototype) return this.#tagFields(value as Fields, depth);
+    const time = isDate(value) ? value.getTime() : Number.NaN;
+    return Number.isNaN(time) ? UNSUPPORTED : this.#noteTag({ [TAG]: time });
+  }
+
+  #tagElements(elements: readonly unknown[], depth: number): unknown {
+    let copy: unknown[] | null = null;
+    for (let index = 0; index < elements.length; index += 1) {
+      const json = this.#tag(elements[index], depth);
+      if (json === UNSUPPORTED) return json;
+      if (json !== elements[index]) (copy ??= elements.slice())[index] = json;
+    }
+    return copy ?? elements;
+  }
+
+  #tagFields(fields: Fields, depth: number): unknown {
+    let copy: Fields | null = null;
+    for (const name in fields) {
+      const json = this.#tag(fields[name], depth);
+      if (json === UNSUPPORTED) return json;
+      this.#hasTagKey ||= name === TAG;
+      if (json !== fields[name]) (copy ??= { ...fields })[name] = json;
+    }
+    return copy ?? fields;
+  }
+
+  #noteTag(tag: object): object {
+    this.#hasTags = true;
+    return tag;
+  }
+}
+
+/** Changes the parsed value in place. */
+function untag(json: unknown): unknown {
+  if (typeof json !== 'object' || json === null) return json;
+  const fields = json as Fields;
+  if (Array.isArray(json)) for (let index = 0; index < json.length; index += 1) json[index] = untag(json[index]);
+  else if (TAG in json) return fields[TAG] === null ? undefined : new Date(fields[TAG] as number);
+  else for (const name in fields) if (typeof fields[name] === 'object') fields[name] = untag(fields[name]);
+  return json;
+}

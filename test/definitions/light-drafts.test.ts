@@ -1,0 +1,103 @@
+/** A query reads through light drafts, and a user sees no difference from full ones. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { CollectionDrafts } from '../../src/definitions/drafts/collections.js';
+import { CollectionContainer, type Container } from '../../src/definitions/drafts/containers.js';
+import { withCloneableDrafts } from '../../src/definitions/drafts/libraries.js';
+import { createProxy } from '../../src/definitions/drafts/proxies.js';
+import { copyDrafts, Transaction } from '../../src/definitions/drafts/transaction.js';
+import { FORMAT_RULES, NEWEST_FORMAT } from '../../src/definitions/format-rules.js';
+import { defineStateMachine } from '../../src/definitions/state-machine.js';
+import { rootPath } from '../../src/definitions/values/values.js';
+import { show } from './random-commands.js';
+import { randomQuery, randomState } from './random-queries.js';
+import { command, query } from './replicas.js';
+
+const test = suite('light drafts');
+const SEEDS = 600;
+
+/** Its command and its query both run `work`. */
+function replicaOf(state: () => object, work: (state: any) => unknown) {
+  return defineStateMachine({ name: 'reader', state, commands: { asCommand: work }, queries: { asQuery: work } })();
+}
+
+/** Full drafts that refuse writes. They cannot give copies, such as dates. */
+function queryFullDrafts(state: object, work: (state: object) => unknown): unknown {
+  const collections = new CollectionDrafts(true);
+  const createDraft = (container: Container) =>
+    container instanceof CollectionContainer ? collections.create(container) : createProxy(container as never);
+  const rules = FORMAT_RULES[NEWEST_FORMAT];
+  const transaction = new Transaction(state, { rules, history: null, warn: () => undefined, createDraft });
+  try {
+    return withCloneableDrafts(() => copyDrafts(work(transaction.root), rootPath('result')));
+  } catch (error) {
+    return `threw: ${(error as Error).message}`;
+  } finally {
+    transaction.end();
+  }
+}
+
+test('generated queries that try writes get the results and errors of full drafts', () => {
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
+    const [state, work] = [() => randomState(seed, false), (root: object) => randomQuery(root, seed, true)];
+    const replica = replicaOf(state, work);
+    assert.is(show(query(replica, 'asQuery')), show(queryFullDrafts(state(), work)), `seed ${seed}`);
+    assert.is(show(replica.state()), show(state()), `seed ${seed}`);
+  }
+});
+
+test('generated queries that change their dates and bytes get the results of commands, and leave the state', () => {
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
+    const state = () => randomState(seed, true);
+    const replica = replicaOf(state, (root) => randomQuery(root, seed, false));
+    const result = show(query(replica, 'asQuery'));
+    assert.is(show(replica.state()), show(state()), `seed ${seed}`);
+    assert.is(result, show(command(replica, 'asCommand')), `seed ${seed}`);
+  }
+});
+
+test('a draft throws after its query, in the next one too', () => {
+  const kept: any[] = [];
+  const uses = [(draft: any) => draft.id, (draft: any) => 'id' in draft, (draft: any) => Object.keys(draft)];
+  const replica = replicaOf(
+    () => ({ jobs: new Map([[1, { id: 1, tags: ['a'] }]]) }),
+    ({ jobs }) => (kept.length > 0 ? kept[0] : void kept.push(...jobs.values(), jobs.get(1).tags)),
+  );
+  query(replica, 'asQuery');
+  for (const use of uses) {
+    assert.throws(() => use(kept[0]), /state\.jobs\.get\(1\) was used after/);
+    assert.throws(() => use(kept[1]), /state\.jobs\.get\(1\)\.tags was used after/);
+  }
+  assert.match(String(query(replica, 'asQuery')), /threw: state\.jobs\.get\(1\) was used after/);
+});
+
+test("a query's result has the limit of 200 levels, also where it shares them with the state", () => {
+  const wrap = (value: unknown, levels: number): unknown => (levels === 0 ? value : wrap([value], levels - 1));
+  for (const leaf of [1, new Date(1), new Set()])
+    for (let levels = 48; levels < 54; levels += 1) {
+      const replica = replicaOf(
+        () => ({ deep: wrap(leaf, 150) }),
+        ({ deep }) => wrap(deep, levels),
+      );
+      const result = query(replica, 'asQuery');
+      assert.is(show(result), show(command(replica, 'asCommand')));
+      assert.is(String(result).includes('nested more than 200 levels'), levels > (leaf === 1 ? 51 : 50));
+    }
+});
+
+test('a result keeps dates, undefined and fields that look like their tags, and has no shared parts', () => {
+  const record = { at: new Date(5), never: undefined, list: [undefined, new Date(-1)] };
+  for (const value of [record, { $: 5 }, [{ $: null }, record], { $: new Date(5) }, new Date(Number.NaN), undefined]) {
+    const result = query(
+      replicaOf(
+        () => ({ value, plain: {} }),
+        (state) => [state.value, state.plain, state.plain],
+      ),
+      'asQuery',
+    ) as unknown[];
+    assert.is(show(result[0]), show(value));
+    assert.is.not(result[1], result[2]);
+  }
+});
+
+test.run();

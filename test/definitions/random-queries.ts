@@ -1,0 +1,123 @@
+/** A query that reads its state in random ways, tries some writes, and returns what it has seen. */
+import { inspect, isDeepStrictEqual } from 'node:util';
+import { current, enableMapSet, isDraft, produce } from 'immer';
+import { createRandom, drawInteger } from '../../src/base/random/random.js';
+
+type Pick = <Value>(...values: Value[]) => Value;
+type Step = () => unknown;
+
+enableMapSet();
+const KEYS = ['a', 'b', '$', '0', '1', 'length', 'constructor', 'toString', '__proto__', 'missing'];
+const STEPS = 40;
+
+function pickerOf(seed: number): Pick {
+  const random = createRandom(seed);
+  return (...values) => values[drawInteger(random, 0, values.length)] as never;
+}
+
+/** `hasCopies`: whether it may contain the values that a call gets as copies, such as dates. */
+export function randomState(seed: number, hasCopies: boolean): object {
+  const pick = pickerOf(seed);
+  const fields = (depth: number) =>
+    ['a', 'b', pick('$', '1', 'constructor')].map((key) => [key, value(depth - 1)] as const);
+  const copies = [() => new Date(7), () => Uint8Array.of(1, 2), () => new Map([[{ a: 1 }, { b: 2 }]])];
+  function value(depth: number): unknown {
+    const leaves = [
+      () => pick<unknown>(1, 'text', null, true, 2, 'more', pick<unknown>(undefined, -0, 3n)),
+      ...(hasCopies ? copies : []),
+    ];
+    if (depth === 0) return pick<Step>(...leaves)();
+    return pick<Step>(
+      () => value(0),
+      () => Object.fromEntries(fields(depth)),
+      () => Object.assign(Object.create(pick(null, Object.prototype)), Object.fromEntries(fields(depth))),
+      () => fields(depth).map(([, child]) => child),
+      () => new Map(fields(depth)),
+      () =>
+        pick<Step>(
+          () => new Set([1, 'a']),
+          () => new Map(fields(depth)),
+        )(),
+    )();
+  }
+  return Object.fromEntries(fields(4));
+}
+
+function readsOf(target: any, other: unknown, pick: Pick): Step[] {
+  const key = pick(...KEYS);
+  if (target instanceof Date) return [() => target.setTime(target.getTime() + 1)];
+  if (target instanceof Uint8Array) return [() => target.fill(9, 1)[0]];
+  const common = [
+    () => target[key],
+    () => key in target,
+    () => Object.keys(target),
+    () => Object.hasOwn(target, key),
+    () => Object.getPrototypeOf(target) === null,
+    () => inspect(target, { depth: null }),
+    () => structuredClone(target),
+    () => isDeepStrictEqual(target, other),
+    () => isDraft(target) && current(target),
+  ];
+  if (target instanceof Map) {
+    const [started, visited] = [target.values(), [] as unknown[]];
+    return [
+      ...common,
+      () => target.get(key),
+      () => target.get(pick('a', 'b')),
+      () => pick(...target.values()),
+      () => pick(...target)?.[1],
+      () => [started.next().value, target.get('b'), ...target.values(), ...started],
+      () => (target.forEach((child) => visited.push(child)), visited),
+    ];
+  }
+  if (target instanceof Set) return [...common, () => [...target], () => target.has(key)];
+  const children = [() => pick(...Object.values(target)), () => pick(...Object.values(target)), () => ({ ...target })];
+  if (!Array.isArray(target))
+    return [
+      ...common,
+      ...children,
+      () => Object.create(target)[key],
+      () => Object.getOwnPropertyDescriptor(target, key)?.value,
+    ];
+  return [...common, ...children, () => target.indexOf(other), () => target.filter(Boolean), () => target.splice(0, 0)];
+}
+
+function writesOf(target: any, other: unknown, pick: Pick): Step[] {
+  const key = pick(...KEYS);
+  if (target instanceof Map) return [() => target.set(key, other), () => target.delete(key), () => target.clear()];
+  if (target instanceof Set) return [() => target.add(key), () => target.delete(1)];
+  return [
+    () => (target[key] = other),
+    () => delete target[key],
+    () => Object.freeze(target),
+    () => Object.setPrototypeOf(target, null),
+    () => Object.defineProperty(target, key, { value: 1 }),
+    () => produce({ target, count: 0 }, (draft) => void (draft.count += 1)).target,
+    () => produce(target, (draft: any) => void (draft[0] = 1)),
+    ...(Array.isArray(target) ? [() => target.push(1), () => target.shift(), () => target.reverse()] : []),
+  ];
+}
+
+/** Objects are noted by their position among those seen before, so that their identity is compared too. */
+export function randomQuery(state: object, seed: number, triesWrites: boolean): unknown {
+  const pick = pickerOf(seed);
+  const seen = [state];
+  const notes: unknown[] = [];
+  function note(value: unknown): void {
+    if (typeof value !== 'object' || value === null)
+      notes.push(typeof value === 'function' ? 'a function' : String(value));
+    else notes.push(seen.includes(value) ? seen.indexOf(value) : seen.push(value));
+  }
+  for (let step = 0; step < STEPS; step += 1) {
+    const [target, other] = [pick(...seen), pick(...seen)];
+    const stepsOf = triesWrites ? pick(readsOf, readsOf, readsOf, writesOf) : readsOf;
+    try {
+      const value = pick(...stepsOf(target, other, pick))();
+      note(value);
+      if (Array.isArray(value) && pick(true, false)) value.forEach((element) => note(element));
+    } catch (error) {
+      notes.push(String(error));
+    }
+  }
+  return { notes, parts: [pick(...seen), pick(...seen), pick<unknown>(state, 0)] };
+}
