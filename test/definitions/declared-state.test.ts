@@ -96,6 +96,15 @@ test('the refusal has the whole path, and a fixed date or an unused draw is none
   assert.is(command(define(() => ({ at: new Date(5), zero: Math.floor(Math.random()) }))(), 'assign', {}), undefined);
 });
 
+test('state() may read its definition from this', () => {
+  function state(this: { name: string }): State {
+    return { title: this.name };
+  }
+  const replica = define(state)();
+  command(replica, 'assign', {});
+  assert.equal(replica.state(), { title: 'fields' });
+});
+
 test('a cluster refuses such a start, and the corrected definition opens the folder', () =>
   withDataDir(async (folder) => {
     const optionsFor = (name: string, value: string) => {
