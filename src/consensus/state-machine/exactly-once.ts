@@ -101,7 +101,7 @@ class ExactlyOnceState implements ReplicatedState {
   }
 
   get takesTimes(): boolean {
-    return this.#requestIds.takesTimes || this.#machine.definition?.allowsRequestTimes?.() === true;
+    return this.#requestIds.takesTimes || this.#machine.definition?.allowsRequestTimes() === true;
   }
 
   applyRuns(runs: readonly EntryRun[], mustStop?: () => boolean): Result[] {
