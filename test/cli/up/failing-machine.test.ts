@@ -106,21 +106,21 @@ test('the limit counts only after the first readiness, and again after each reco
   assert.equal(leaders, [1]);
 });
 
-test('the limit never ends a diverged process on etcd, which may hold the only right state', async () => {
-  const stopping = new AbortController();
-  const diverged = {
-    engine: 'etcd',
-    divergence: { index: 7 },
-    reasons: [{ reason: 'diverged' }],
-    problems: ['it has diverged'],
-  };
-  const statuses = [{ leader: 1, reasons: [], problems: [] }, diverged, diverged, diverged, diverged];
-  const status = (): Promise<unknown> => {
-    if (statuses.length === 1) stopping.abort();
-    return Promise.resolve(statuses.shift());
-  };
-  await watchReadiness({ status } as ServedHandle, 1, stopping.signal);
-  assert.equal(statuses, []);
-});
+for (const [name, divergence] of Object.entries({
+  'a diverged process on etcd': { engine: 'etcd', divergence: { index: 7 }, reasons: [{ reason: 'diverged' }] },
+  'a cluster that refuses commands for a divergence': { leader: 1, divergence: { refusesCommands: true }, reasons: [] },
+})) {
+  test(`the limit never ends ${name}, which may hold the only right state`, async () => {
+    const stopping = new AbortController();
+    const diverged = { ...divergence, problems: ['it has diverged'] };
+    const statuses = [{ leader: 1, reasons: [], problems: [] }, diverged, diverged, diverged, diverged];
+    const status = (): Promise<unknown> => {
+      if (statuses.length === 1) stopping.abort();
+      return Promise.resolve(statuses.shift());
+    };
+    await watchReadiness({ status } as ServedHandle, 1, stopping.signal);
+    assert.equal(statuses, []);
+  });
+}
 
 test.run();

@@ -20,12 +20,14 @@ const ACKNOWLEDGED_INDEX = 7;
 
 interface Leader {
   readonly appliedIndex: number;
+  readonly comparedIndex?: number;
+  readonly isDiverged?: boolean;
   readonly paused?: boolean;
   /** How it ends after the first slice of its state. */
   readonly ends?: 'killed' | 'crashed';
 }
 
-function nodeOf(id: number, { appliedIndex: index, paused = false, ends }: Leader) {
+function nodeOf(id: number, { appliedIndex: index, comparedIndex = index, paused = false, ends }: Leader) {
   const member = { id, incarnation: 'a' };
   const slices = ['state', ` of node ${id}`].map((text) => Buffer.from(text));
   const captures = {
@@ -44,7 +46,7 @@ function nodeOf(id: number, { appliedIndex: index, paused = false, ends }: Leade
     },
   };
   const instance = { ended: Promise.resolve({ kind: ends }), store: { within: () => ({ captures }) } };
-  return { id, member, paused, instance, captures, running: () => instance };
+  return { id, member, comparedIndex, paused, instance, captures, running: () => instance };
 }
 
 /** Each attempt meets the next leader. */
@@ -62,8 +64,8 @@ async function backUp(file: string, ...leaders: Leader[]): Promise<unknown> {
     options: { proposalTimeoutMs: 60_000 },
     changes: { until },
     router: { currentIndex: () => Promise.resolve(ACKNOWLEDGED_INDEX), leader: () => ({ id }) },
-    divergence: new Set(),
-    application: { storeConfig: {} },
+    divergence: { has: (node: number) => leaders[node - 1]?.isDiverged === true },
+    application: { storeConfig: { hashes: new SharedArrayBuffer(0) } },
   };
   try {
     return await saveRunningCluster(host as never, file, deadlineIn(60_000, null, 'the backup'));
@@ -79,6 +81,8 @@ const withFile = (name: string, body: (file: string) => Promise<void>): void =>
 
 for (const [name, leader] of Object.entries<Leader>({
   'has not applied an acknowledged write': { appliedIndex: ACKNOWLEDGED_INDEX - 1 },
+  'has applied an entry that is not compared yet': { ...CURRENT, comparedIndex: ACKNOWLEDGED_INDEX - 1 },
+  'has diverged': { ...CURRENT, isDiverged: true },
   'is paused': { ...CURRENT, paused: true },
   'is killed halfway': { ...CURRENT, ends: 'killed' },
 })) {

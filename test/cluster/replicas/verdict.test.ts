@@ -221,4 +221,28 @@ test("verify() gives the verdict, and the leader's state wins although a diverge
     });
   }));
 
+test("a diverged node takes the leader's snapshot at an equal index, if no further entry can be committed", () =>
+  withDataDir(async (dataDir) => {
+    await run({ dataDir, stateMachine: ledgerAt(), nodes: 2 }, async (cluster) => {
+      const restart = async (beforeStart = (): void => undefined) => {
+        await cluster.node(2).kill();
+        beforeStart();
+        await cluster.node(2).restart();
+        return cluster.client(ledger, { node: 2, consistency: 'local' }).page(7);
+      };
+      await cluster.client(ledger).drift(0, 7);
+      await cluster.waitForHealthy();
+      await snapshotAll(cluster);
+      const spoil = () => rewriteSnapshot(dataDir, 2, (content) => content.replaceAll('usual', 'wrong'));
+      assert.is(await restart(spoil), 'wrong');
+      await cluster.waitForHealthy();
+      await snapshotAll(cluster);
+      await cluster.link(1, 2).cut();
+      // It waits for its no-op until the cluster stops.
+      cluster.verify().catch(() => undefined);
+      await untilDiverged(cluster, [2]);
+      assert.is(await restart(), 'usual');
+    });
+  }));
+
 test.run();

@@ -109,6 +109,14 @@ test('a hash that is no longer kept counts as equal, and a late leader overwrite
   assert.is(start().commit('+abcdefg', FOLLOWED).store.resultDifference(), null);
 });
 
+test('an upgrade differs if only the result of its migrate does', () => {
+  const hashes = new SharedHashes(createHashMemory());
+  const upgrade = { index: 2, session: sessionOf(1), sequence: 1, hash: 5, migrationHash: 7, isComplete: true };
+  hashes.publish(upgrade);
+  hashes.complete(upgrade.index);
+  assert.equal([hashes.agrees(upgrade), hashes.agrees({ ...upgrade, migrationHash: 8 })], [true, false]);
+});
+
 test('a follower keeps its snapshot only once its entries are compared, and drops it if they differ', () => {
   for (const suffix of ['', '!']) {
     const start = createCluster();
