@@ -1,6 +1,8 @@
 /** `simulate()` with a definition. With a given list of actions, a failure is not reduced, which saves time. */
 import { ok } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { mock } from 'node:test';
+import { isProxy } from 'node:util/types';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { z } from 'zod';
@@ -83,6 +85,35 @@ test('references to Math.random() and Date.now() that were taken after the impor
   });
   assert.is(failure?.message, undefined);
   assert.is.not(random(), random());
+});
+
+test('a command draws from this.random() under fake timers, which keep working', () => {
+  assert.not.ok(isProxy(Date), 'fake timers would put back the class that they found at their own load');
+  const stateMachine = defineStateMachine({
+    name: 'dice',
+    state: () => ({ rolls: [] as number[][] }),
+    commands: {
+      roll({ rolls }) {
+        rolls.push([this.random(), Date.now() - Math.trunc(this.now), new Date().getTime() - Math.trunc(this.now)]);
+      },
+    },
+  });
+  let rolled = 0;
+  const invariants = {
+    "the entry's clock": ({ rolls }: { rolls: number[][] }) => {
+      rolled = Math.max(rolled, rolls.length);
+      return rolls.every(([, byFunction, byClass]) => byFunction === 0 && byClass === 0);
+    },
+  };
+  mock.timers.enable({ apis: ['Date'], now: 1_000 });
+  try {
+    const { failure } = simulate({ ...short, stateMachine, invariants, operations: (_, calls) => calls.roll() });
+    mock.timers.tick(5);
+    assert.equal([failure?.message, rolled > 0, Date.now(), new Date().getTime()], [undefined, true, 1_005, 1_005]);
+  } finally {
+    mock.timers.reset();
+  }
+  assert.ok(Date.now() > 1e12);
 });
 
 test('a random source that simulate() cannot replace is found, with advice on kept references', () => {
