@@ -8,9 +8,12 @@ import * as assert from 'uvu/assert';
 import { describeOlderFormat } from '../../src/cli/output/engine-text.js';
 import { must } from '../../src/base/errors/assert.js';
 import { resolveAccess } from '../../src/etcd/connect-options.js';
+import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
+import { encodeBatch, encodeHead, headAfter, keys, logKey } from '../../src/etcd/log/layout.js';
 import { get, put, unconditional } from '../../src/etcd/log/kv.js';
 import { afterAll, keys } from '../../src/etcd/log/layout.js';
 import {
+  connectStateMachine,
   connectStore,
   migrateFromEtcd,
   migrateToEtcd,
@@ -23,8 +26,10 @@ import { withEtcdKeys, type EtcdKeys } from '../../src/etcd/migration/etcd-keys.
 import { METADATA, readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.js';
 import { NEWEST_RULES } from '../../src/base/versions/rules.js';
 import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
+import { name as scripted, scriptedMachine } from '../cluster/replicas/scripted-machine.js';
 import { codeOf, withCluster } from '../support/clusters.js';
 import { runCommand } from '../support/cli/command.js';
+import { withUp } from '../support/cli/up.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { withDeadline } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
@@ -76,6 +81,33 @@ async function hashes(stores: readonly ConnectedStore[]): Promise<string[]> {
   const dumps = await Promise.all(stores.map((store) => store.dump({ state: false })));
   return dumps.map(({ appliedIndex, stateHash }) => `${appliedIndex} ${stateHash}`);
 }
+
+withEtcd('up names the step for a log with older rules', async (etcd) => {
+  const place = at(etcd, '/shown');
+  await restoreLog(place);
+  await withUp(['--engine=etcd', '--endpoints', etcd.endpoints.join(), '--prefix=/shown'], (up) =>
+    up.waitForOutput('the step', (_, stderr) => /run: conclave upgrade --endpoints \S+ --prefix \/shown/.test(stderr)),
+  );
+});
+
+withEtcd('with bytes, only a prefix of an earlier release has an older format, until upgrade()', async (etcd) => {
+  const location = { firstIndex: 1, term: 0, batch: 'first', previous: '', writer: 'earlier', changesRules: false };
+  const batch = { ...packPayloads([Uint8Array.of(EntryKind.noOp)]), ...location };
+  const head = put(keys.head, must(encodeHead(headAfter(batch), scripted), 'a head'));
+  await onKeys(at(etcd, '/old-bytes'), (old) =>
+    old.txn(unconditional(head, put(logKey(1), encodeBatch(batch, scripted)))),
+  );
+  for (const [prefix, expected] of Object.entries({ '/old-bytes': true, '/new-bytes': undefined })) {
+    await using replica = await connectStateMachine({
+      engine: 'etcd',
+      ...at(etcd, prefix),
+      stateMachine: scriptedMachine,
+    });
+    assert.is((await replica.status()).hasOlderFormat, expected);
+    await replica.upgrade();
+    assert.is((await replica.status()).hasOlderFormat, undefined);
+  }
+});
 
 withEtcd('an existing log keeps its rules until it is upgraded, which can happen while it is in use', async (etcd) => {
   const place = at(etcd, '/upgraded');
