@@ -9,9 +9,8 @@ import { describeOlderFormat } from '../../src/cli/output/engine-text.js';
 import { must } from '../../src/base/errors/assert.js';
 import { resolveAccess } from '../../src/etcd/connect-options.js';
 import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
-import { encodeBatch, encodeHead, headAfter, keys, logKey } from '../../src/etcd/log/layout.js';
+import { afterAll, encodeBatch, encodeHead, headAfter, keys, logKey } from '../../src/etcd/log/layout.js';
 import { get, put, unconditional } from '../../src/etcd/log/kv.js';
-import { afterAll, keys } from '../../src/etcd/log/layout.js';
 import {
   connectStateMachine,
   connectStore,
