@@ -264,12 +264,12 @@ test('the JAAS options name the stores for the key server, whose redirects are f
 test('a JAAS option without effect gets a warning', () =>
   withDataDir(async (folder) => {
     const warnings: string[] = [];
-    const options = 'clientId="a" oauth.check.audience="true" user_eve="" ssl.truststore.location="ca.pem"';
+    const options = 'clientId="a" oauth.check.audience="true" ssl.truststore.location="ca.pem"';
     const login = { [`${OF_LISTENER}.sasl.jaas.config`]: `${PACKAGE}.OAuthBearerLoginModule required ${options};` };
     const { nodes, brokers } = optionsFor({ ...settingsFor(writeKeys(folder)), ...login });
     const onWarning = (warning: string): void => void warnings.push(warning);
     await (await startTestCluster({ nodes, brokers: { ...brokers, onWarning } })).stop();
-    assert.match(warnings.join('\n'), /no effect here: oauth.check.audience, user_eve, ssl.truststore.location$/m);
+    assert.match(warnings.join('\n'), /no effect here: oauth.check.audience, ssl.truststore.location$/m);
   }));
 
 test('a session ends when the cluster is aged past its token, and only the same subject can renew it', () =>

@@ -8,6 +8,7 @@ import { MachineCalls } from '../../src/service/routes/machine-calls.js';
 import { MachineClients } from '../../src/definitions/client/machine-clients.js';
 import type { StateMachine } from '../../src/consensus/state-machine/state-machine.js';
 import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.js';
+import { UnknownOutcomes } from '../../src/consensus/client/unknown-outcomes.js';
 import { must } from '../../src/base/errors/assert.js';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 
@@ -40,7 +41,7 @@ function start() {
   const append = (entry: Uint8Array): unknown => replica.apply(entry, { index: log.push(entry), term: 1 });
   const query = (request: Uint8Array) => Promise.resolve(replica.query(request));
   const propose = (entry: Uint8Array) => Promise.resolve({ result: append(entry), index: log.length });
-  const clients = new MachineClients({ query, propose } as never);
+  const clients = new MachineClients({ query, propose, router: { unknownOutcomes: new UnknownOutcomes() } } as never);
   const runner = { query, client: clients.create.bind(clients) };
   const definition = Reflect.get(replica, DEFINED) as DefinedMachine;
   return {

@@ -8,7 +8,11 @@ type Step = () => unknown;
 
 enableMapSet();
 const KEYS = ['a', 'b', '$', '0', '1', 'length', 'constructor', 'toString', '__proto__', 'missing'];
+/** A write to these would outlast the query. */
+const PROTOTYPES = new Set<object>([Object, Array, Map, Set].map(({ prototype }) => prototype));
 const STEPS = 40;
+
+const valueIn = (descriptor?: PropertyDescriptor): unknown => descriptor?.get?.() ?? descriptor?.value;
 
 function pickerOf(seed: number): Pick {
   const random = createRandom(seed);
@@ -77,7 +81,7 @@ function readsOf(target: any, other: unknown, pick: Pick): Step[] {
       ...common,
       ...children,
       () => Object.create(target)[key],
-      () => Object.getOwnPropertyDescriptor(target, key)?.value,
+      () => valueIn(Object.getOwnPropertyDescriptor(target, key)),
     ];
   return [...common, ...children, () => target.indexOf(other), () => target.filter(Boolean), () => target.splice(0, 0)];
 }
@@ -90,8 +94,8 @@ function writesOf(target: any, other: unknown, pick: Pick): Step[] {
     () => (target[key] = other),
     () => delete target[key],
     () => Object.freeze(target),
-    () => Object.setPrototypeOf(target, null),
-    () => Object.defineProperty(target, key, { value: 1 }),
+    () => Reflect.setPrototypeOf(target, null),
+    () => Reflect.defineProperty(target, key, { value: 1 }),
     () => produce({ target, count: 0 }, (draft) => void (draft.count += 1)).target,
     () => produce(target, (draft: any) => void (draft[0] = 1)),
     ...(Array.isArray(target) ? [() => target.push(1), () => target.shift(), () => target.reverse()] : []),
@@ -106,6 +110,7 @@ export function randomQuery(state: object, seed: number, triesWrites: boolean): 
   function note(value: unknown): void {
     if (typeof value !== 'object' || value === null)
       notes.push(typeof value === 'function' ? 'a function' : String(value));
+    else if (PROTOTYPES.has(value)) notes.push('a prototype');
     else notes.push(seen.includes(value) ? seen.indexOf(value) : seen.push(value));
   }
   for (let step = 0; step < STEPS; step += 1) {

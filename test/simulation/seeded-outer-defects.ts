@@ -15,9 +15,10 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
     row: 48,
     name: 'a snapshot is restored without the request ids',
     file: 'consensus/state-machine/exactly-once',
-    text: `            this.#requestIds.replaceAll(snapshot.requestIds);
+    text: `            this.#sessions.replaceAll(snapshot.sessions);
+            this.#requestIds = requestIds;
 `,
-    replacement: '',
+    replacement: 'this.#sessions.replaceAll(snapshot.sessions);',
     detector: 'exactly once',
   },
   {
