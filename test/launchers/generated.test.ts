@@ -15,4 +15,8 @@ for (const [path, text] of Object.entries(generatedFiles())) {
   });
 }
 
+test('Go tells a transaction that is open from offset 0 from none', () => {
+  assert.match(generatedFiles()[GO_FILE] ?? '', 'LastStable *int64');
+});
+
 test.run();

@@ -52,7 +52,7 @@ function parameters(fields: Fields): string[] {
 function struct({ name, fields: members }: RecordShape, about: string, tag: string): string {
   const fields = Object.entries(members).flatMap(([field, shape]) => [
     ...(shape.about === undefined ? [] : [`// ${shape.about}`]),
-    `${exported(field)} ${typeOf(shape, tag !== '')} \`json:"${field}${tag}"\``,
+    `${exported(field)} ${typeOf(shape, tag !== '' || shape.isOptional)} \`json:"${field}${tag}"\``,
   ]);
   return [`// ${name} ${about}.`, `type ${name} struct {`, ...fields, '}'].join('\n');
 }

@@ -277,7 +277,7 @@ type PartitionOffsets struct {
 	Start     int64 `json:"start"`
 	End       int64 `json:"end"`
 	// From this offset on, an open transaction holds messages back.
-	LastStable int64 `json:"lastStable"`
+	LastStable *int64 `json:"lastStable"`
 }
 
 // BrokerSetting is a result of a call.
