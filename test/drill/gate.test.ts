@@ -2,6 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createHider, hiddenIn, secretsOf } from '../../src/cli/run/secrets.js';
+import { writeJaas } from '../../src/kafka/client/jaas-config.js';
 import { fails, gated } from '../../src/drill/verdicts/gate.js';
 import { checkKnown, KnownFailures } from '../../src/drill/verdicts/known.js';
 import { failureLines, reportText, resultLine } from '../../src/drill/output/report-text.js';
@@ -313,6 +314,12 @@ test('tokens of logins are hidden without a name', () => {
     createHider([])(`sent ${signed} and ${ofMsk}, with X-Amz-Signature=${'ab'.repeat(32)}`),
     'sent [hidden] and [hidden], with X-Amz-Signature=[hidden]',
   );
+});
+
+test("the password in a container's JAAS file is a secret, like those of its users", () => {
+  const jaas = writeJaas(Object.entries({ username: 'admin', password: 'between-brokers', user_shop: 'of-shop' }));
+  const input = { config: { settings: [{ 'sasl.jaas.config': jaas }] }, security: {} };
+  assert.equal(secretsOf(input, null, {}), ['between-brokers', 'of-shop']);
 });
 
 test('a variable such as DB_PASS is a password', () => {

@@ -84,7 +84,7 @@ export function secretsOf(
     ...((SECRET_NAME.test(name) || name.endsWith('_PASS')) && !/^(\d{1,4}|true|false)$/i.test(value) ? [value] : []),
     ...(/jaas/i.test(name)
       ? Array.from(
-          value.matchAll(/(?:password|user_\S+?)\s*=\s*(?:"([^"]*)"|([^\s;]+))/gi),
+          value.matchAll(/(?:password"?|user_\S+?)\s*=\s*(?:"([^"]*)"|([^\s;]+))/gi),
           (match) => match[1] ?? match[2] ?? '',
         )
       : []),
