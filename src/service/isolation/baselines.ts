@@ -23,7 +23,8 @@ interface Scope {
   /** The baseline that was in force when the scope was opened. */
   before: Baseline | null;
   readonly nodeIds: readonly number[];
-  readonly brokers: Registrations | null;
+  /** Null if they were not known yet, until a set-up begins. */
+  brokers: Registrations | null;
 }
 
 interface State {
@@ -120,6 +121,7 @@ class Baselines {
     if (this.#setUps.size >= serviceLimits.setUps) this.#setUps.delete(oldest);
     this.#original ??= partsIn(this.baseline);
     this.#brokers ??= state.brokers;
+    for (const scope of this.#scopes) scope.brokers ??= this.#brokers;
     this.#lastId += 1;
     this.#setUps.set(this.#lastId, { ...state, faults });
     return this.#lastId;
