@@ -18,11 +18,11 @@ function hideValues(
   message: string,
   fields: Readonly<Record<string, unknown>>,
 ): { message: string; thrown: object } | null {
-  const { name, code, syscall, generatedMessage } = fields;
+  const { name, code, syscall, generatedMessage, operator } = fields;
   const thrown = { name, code };
   if (code === 'ERR_ASSERTION' || name === 'AssertionError') {
-    // Newer versions of Node append the values to the user's own message.
-    const own = generatedMessage === false ? message.replace(/\n.*/s, '') : null;
+    // Newer versions of Node append the values to the user's own message. That of `ifError()` is never the user's.
+    const own = generatedMessage === false && operator !== 'ifError' ? message.replace(/\n.*/s, '') : null;
     return { message: own ?? 'An assertion in the handler has failed.', thrown };
   }
   if (typeof code !== 'string' || (typeof syscall !== 'string' && !CODES_WITH_PATHS.test(code))) return null;

@@ -1,5 +1,6 @@
 /** The routes of brokers: their records, and the actions on those that run. */
 import { ClusterError, type BrokerInfo, type MetadataStore, type NewBroker, type Wait } from '../../index.js';
+import { refusePrecondition } from '../api/parameters.js';
 import { readInteger, waitOf } from '../requests/body.js';
 import { describeBroker } from '../results/brokers.js';
 import type { Parts } from '../parts.js';
@@ -16,6 +17,8 @@ export function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }:
   });
   app.post('/v1/brokers', async (context) => {
     const broker = context.var.body;
+    // An incarnation may update or replace a registered broker.
+    refusePrecondition(context.req, (broker['incarnationId'] ?? null) === null);
     return context.json(await store.registerBroker(broker as unknown as NewBroker, waitOf(context)), 201);
   });
   app.get('/v1/brokers/:id', async (context) => {

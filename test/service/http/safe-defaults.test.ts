@@ -81,6 +81,9 @@ test('a change refuses a precondition, and Idempotency-Key if its repeat would t
       ),
       ['POST /v1/topics', none, 201, { name: 'u' }],
       ['POST /v1/topic-batches', none, 200, { topics: [{ name: 'v' }] }],
+      ['POST /v1/brokers', none, 201, { id: 2, addr: 'two:9092' }],
+      ['POST /v1/brokers', {}, 201, { id: 3, addr: 'three:9092', incarnationId: 'a' }],
+      ['POST /v1/brokers', none, 412, { id: 3, addr: 'other:9092', incarnationId: 'a' }],
       ['PATCH /v1/brokers/1', none, 412, { addr: 'other:9092' }],
       ['PATCH /v1/brokers/1', { 'If-None-Match': '"1"' }, 200, { addr: 'other:9092' }],
       ['DELETE /v1/topics/t', none, 412],
@@ -100,6 +103,7 @@ test('the call token sees no values of a failed assertion, and no path of a syst
       for (const [name, shown] of [
         ['compare', 'An assertion'],
         ['explain', 'The PIN is wrong.'],
+        ['pass', 'An assertion'],
         ['read', 'ENOENT'],
       ] as const) {
         assert.match((await ask(service, `POST /v1/calls/${name}`, as('all'))).text, 'secret');

@@ -8,6 +8,7 @@ export default defineStateMachine({
   state: () => ({ pin: 'secret' }),
   commands: {
     compare: ({ pin }) => assert.equal(pin, 'guess'),
+    pass: ({ pin }) => assert.ifError(pin),
     explain: ({ pin }) => assert.deepEqual([pin], ['guess'], 'The PIN is wrong.'),
   },
   queries: { read: ({ pin }) => readFileSync(`/missing/${pin}`, 'utf8') },
