@@ -90,7 +90,7 @@ export class CallInjector implements CallInterceptor {
       [...map].filter(([, id]) => id === (faultId ?? id)).map(([key]) => key);
     for (let pending = ofFault(this.#pending); pending.length > 0; pending = ofFault(this.#pending)) {
       for (const sendNow of ofFault(this.#lateWrites)) sendNow();
-      await Promise.race(pending);
+      await Promise.all(pending);
     }
   }
 

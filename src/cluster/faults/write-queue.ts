@@ -9,6 +9,8 @@ export interface QueuedWrite {
 
 export class WriteQueue {
   readonly #writes = new Set<QueuedWrite>();
+  /** Only the newest write can be late and not ready. */
+  #late: QueuedWrite | null = null;
 
   get isEmpty(): boolean {
     return this.#writes.size === 0;
@@ -17,6 +19,7 @@ export class WriteQueue {
   add(write: QueuedWrite): void {
     this.releaseLate();
     this.#writes.add(write);
+    if (write.isLate) this.#late = write;
     this.#sendReady();
   }
 
@@ -26,8 +29,9 @@ export class WriteQueue {
   }
 
   releaseLate(): void {
-    for (const write of this.#writes) write.isReady ||= write.isLate;
-    this.#sendReady();
+    const late = this.#late;
+    this.#late = null;
+    if (late !== null) this.release(late);
   }
 
   /** Returns false if the write was already sent. */
