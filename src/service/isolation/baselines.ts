@@ -83,10 +83,19 @@ class Baselines {
     this.#brokers = await readRegistrations(this.#cluster, this.#store);
   }
 
-  /** Undoes what a test has registered or unregistered. Call it after the emptying, which brings Raft's nodes back. */
-  async restoreBrokers(): Promise<void> {
-    if (this.#brokers === null) this.#brokers = await readRegistrations(this.#cluster, this.#store);
-    else await restoreRegistrations(this.#cluster, this.#store, this.#brokers);
+  /**
+   * Undoes what a test has registered or unregistered. Call it after the emptying, which brings Raft's nodes back. That
+   * cannot place the baseline's topics on missing brokers, so they are deleted. Resolves with true if another emptying
+   * must restore them.
+   */
+  async restoreBrokers(): Promise<boolean> {
+    this.#brokers ??= await readRegistrations(this.#cluster, this.#store);
+    const missing = await restoreRegistrations(this.#cluster, this.#store, this.#brokers);
+    if (missing.length === 0 || this.baseline === null) return false;
+    const { topics } = contentOf(this.baseline).metadata;
+    const misplaced = topics.filter(({ replicas }) => replicas?.flat().some((id) => missing.includes(id)) === true);
+    await Promise.all(misplaced.map(({ name }) => this.#store.deleteTopic(name)));
+    return misplaced.length > 0;
   }
 
   /** Undoes the membership changes of a test, in a cluster that has only Raft nodes. */

@@ -17,7 +17,12 @@ export function withChanges(kept: Registrations, before: Registrations, after: R
   return changed;
 }
 
-export async function restoreRegistrations(cluster: Cluster, store: MetadataStore, kept: Registrations): Promise<void> {
+/** Resolves with the ids of the brokers that were missing. */
+export async function restoreRegistrations(
+  cluster: Cluster,
+  store: MetadataStore,
+  kept: Registrations,
+): Promise<number[]> {
   const present = await readRegistrations(cluster, store);
   const added = [...present.keys()].filter((id) => !kept.has(id));
   const changed = [...kept.values()].filter(
@@ -29,6 +34,7 @@ export async function restoreRegistrations(cluster: Cluster, store: MetadataStor
       present.has(id) ? store.updateBroker(id, fields) : store.registerBroker({ id, ...fields }),
     ),
   ]);
+  return changed.map(({ id }) => id).filter((id) => !present.has(id));
 }
 
 /** Heartbeats change the resources, so those do not count. */

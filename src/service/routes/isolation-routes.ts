@@ -57,7 +57,7 @@ function addEmptyingRoutes(app: RouteTable, parts: Parts): void {
       throw invalid("betweenTests must be 'reset', 'clear' or 'keep'.");
     const ofFaults = await baselinesOf(own).faults.takeNotes(eachTestHook(clearOption));
     const ofEmptying = await empty(own, betweenTests, clearOption);
-    await baselinesOf(own).restoreBrokers();
+    if (await baselinesOf(own).restoreBrokers()) await empty(own, betweenTests, clearOption);
     return [...ofFaults, ...ofEmptying];
   };
   const empty = async (own: Cluster, betweenTests: 'clear' | 'reset', clearOption: string): Promise<string[]> => {

@@ -112,4 +112,23 @@ test('a test of testCluster() begins with the registered brokers of its set-up, 
   }
 });
 
+test("a set-up's topic returns on its brokers, after a test has removed both", async () => {
+  const fixture = new Fixture({ brokers: 0 }, () => undefined);
+  try {
+    const store = (await fixture.cluster).inProcess.store();
+    await store.registerBroker(BROKER);
+    await store.createTopic('orders', { partitions: 1, replicationFactor: 1 });
+    for (let turn = 0; turn < 2; turn += 1)
+      await runAsTest(fixture, async () => {
+        const { replicas, leader } = (await store.getPartition('orders', 0)) ?? {};
+        assert.equal([replicas, leader], [[1], 1]);
+        await store.deleteTopic('orders');
+        await store.unregisterBroker(1);
+        await store.registerBroker({ id: 2, addr: 'test:9092' });
+      });
+  } finally {
+    await fixture.stop();
+  }
+});
+
 test.run();
