@@ -245,6 +245,9 @@ test('--against refuses a workspace package that both sides would share, unless 
     };
     assert.match(await run('package.mjs'), /^2 .*Both sides would run \S+rules.machine\.js, although .*before/);
     assert.match(await run('import.mjs'), /^2 .*Both sides would run \S+rules.age\.js, although .*before/);
+    save('before/packages/rules/age.js', "export const age = 'new';");
+    assert.match(await run('import.mjs'), /^0 new\nnew\n/);
+    save('before/packages/rules/age.js', "export const age = 'old';");
     link('before');
     assert.match(await run('package.mjs'), /^0 new\nold\n/);
     for (const path of ['before/node_modules', 'before/packages']) rmSync(join(folder, path), { recursive: true });

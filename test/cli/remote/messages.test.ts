@@ -125,4 +125,16 @@ test('offsets and consume say from which offset an open transaction holds messag
   }
 });
 
+test('--follow prints the messages that a transaction has held back, once it commits', async () => {
+  await topic(['produce', 'released'], 'first');
+  const transaction = await openTransaction(cluster, 'released');
+  const following = startCommand(['topic', 'consume', 'released', '--follow', '--url', service.url]);
+  await following.waitForOutput('the note', (_, stderr) => stderr.includes('holds back'));
+  await transaction.commit();
+  await cluster.topic('released').send({ partition: 0, value: 'last' });
+  await following.waitForOutput('the last message', (stdout) => stdout.endsWith('last\n'));
+  following.child.kill('SIGINT');
+  assert.is((await following.ended).stdout, 'first\nin a transaction\nlast\n');
+});
+
 test.run();

@@ -138,4 +138,19 @@ test('it rejects if the first run fails, if it hits nothing, and for wrong optio
     await rejects(drillCalls(options as { run: () => void }), { code: 'InvalidArgument', message });
 });
 
+test('a fault that run has not reached spares check', async () => {
+  let runs = 0;
+  const { notReached } = await drillCalls({
+    async run(cluster) {
+      await retry((options) => cluster.store().listTopics(options));
+      if ((runs += 1) === 1) await cluster.store().getTopic('a');
+    },
+    check: (cluster) => cluster.store().getTopic('a'),
+  });
+  assert.equal(
+    notReached.map(({ calls }) => calls),
+    Array(4).fill(['getTopic']),
+  );
+});
+
 test.run();
