@@ -9,6 +9,7 @@ export interface ClusterInternals extends Pick<Router, 'advice'> {
     TestFaults,
     'endChaos' | 'endAll' | 'settleCalls' | 'beginTest' | 'takeUnusedFaults' | 'report'
   >;
+  readonly electionTimeoutMs: number;
   readonly preferredLeaders: readonly number[];
   /** Makes `ids` the members again. A removed node returns like a wiped one: with its id, as a new member. */
   restoreMembers(ids: readonly number[]): Promise<void>;

@@ -22,6 +22,11 @@ export class Crashes {
     this.#process.emit = this.#emit;
   }
 
+  /** The `fail` of the run that has started the calling code. */
+  get current(): ((error: unknown) => void) | undefined {
+    return this.#run.getStore();
+  }
+
   during<Result>(fail: (error: unknown) => void, work: () => Result): Result {
     return this.#run.run(fail, work);
   }

@@ -17,7 +17,15 @@ export interface RunFailure {
   /** A sentence without its period, such as "check() has thrown". */
   readonly what: string;
   readonly error?: unknown;
+  /** Whether the run had already waited for its late writes and slow calls. */
+  readonly isInCheck: boolean;
 }
+
+/** The runs that have made a call through the cluster of a run that has ended, each known by its function `crash`. */
+const callersOfEndedRuns = new WeakSet<object>();
+
+const KEPT_CLIENT =
+  'It has used a client or a store of an earlier run, whose calls never settle. Create them from the cluster of each run';
 
 /** Resolves with null if the run has passed. The caller stops the cluster. */
 export async function runSteps(
@@ -28,9 +36,12 @@ export async function runSteps(
 ): Promise<RunFailure | null> {
   const ending = new AbortController();
   const { signal } = ending;
-  const handle = createRunHandle(cluster, () => signal.aborted);
+  const handle = createRunHandle(cluster, () => {
+    if (signal.aborted && crashes.current !== undefined) callersOfEndedRuns.add(crashes.current);
+    return signal.aborted;
+  });
   let step = 'setUp()';
-  const perform = async (): Promise<void> => {
+  const perform = async (): Promise<unknown> => {
     const prepared = await setUp?.(handle, { signal, prepared: undefined, result: undefined });
     signal.throwIfAborted();
     step = 'run()';
@@ -40,18 +51,23 @@ export async function runSteps(
     await clusterInternals.get(cluster)?.testFaults.settleCalls();
     signal.throwIfAborted();
     step = 'check()';
-    await check?.(handle, { signal, prepared, result });
+    const verdict = await check?.(handle, { signal, prepared, result });
     // Node reports an unhandled rejection only after the present turn.
     await new Promise((resolve) => setImmediate(resolve));
+    return verdict;
   };
   let timer: NodeJS.Timeout | undefined;
   const failure = await new Promise<RunFailure | null>((resolve) => {
-    const what = (): string => `${step} had not ended after ${runTimeoutMs} ms, which is the runTimeoutMs`;
-    timer = setTimeout(() => resolve({ what: what() }), runTimeoutMs);
-    const crash = (error: unknown): void => resolve({ what: 'An error was not caught', error });
+    const fail = (what: string, thrown?: { error: unknown }): void =>
+      resolve({ what, ...thrown, isInCheck: step === 'check()' });
+    const crash = (error: unknown): void => fail('An error was not caught', { error });
+    timer = setTimeout(() => {
+      const advice = callersOfEndedRuns.has(crash) ? KEPT_CLIENT : 'If it only needs more time, raise runTimeoutMs';
+      fail(`${step} had not ended after ${runTimeoutMs} ms. ${advice}`);
+    }, runTimeoutMs);
     crashes.during(crash, perform).then(
-      () => resolve(null),
-      (error: unknown) => resolve({ what: `${step} has thrown`, error }),
+      (verdict) => (verdict === false ? fail('check() has returned false') : resolve(null)),
+      (error: unknown) => fail(`${step} has thrown`, { error }),
     );
   });
   clearTimeout(timer);

@@ -7,6 +7,7 @@ import { isObject } from '../../base/input/objects.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { CALL_ERRORS, ERRORS_OF } from '../../cluster/faults/call-faults.js';
 import type { CallFault, DisturbedCalls, SelectableCall } from '../../cluster/faults/disturbed-calls.js';
+import { clusterInternals } from '../../cluster/internals.js';
 import { CLUSTER_OPTION_NAMES, type ClusterOptions } from '../../cluster/options/options.js';
 import { startCluster } from '../../cluster/start-cluster.js';
 import { integer, MAX_DELAY_MS } from '../../consensus/client/start-options.js';
@@ -18,6 +19,8 @@ import type { CallDrillOptions, CallDrillReport } from './options.js';
 const OWN_NAMES = ['setUp', 'run', 'check', 'calls', 'runTimeoutMs', 'betweenTests'];
 const DEFAULT_RUN_TIMEOUT_MS = 30_000;
 const SHOWN_FRAMES = 4;
+/** The time that a repeated run allows a late write or a slow call to end, after its delay. */
+const LANDING_MS = 1_000;
 
 interface Drill {
   readonly steps: Steps;
@@ -29,6 +32,8 @@ interface Drill {
 interface FailedTrial extends RunFailure {
   readonly fault: CallFault;
   readonly hasHit: boolean;
+  /** For how long the call that the fault has hit may outlast `run`. */
+  readonly pendingMs: number;
 }
 
 export async function runCallDrill(given: unknown): Promise<CallDrillReport> {
@@ -43,6 +48,10 @@ export async function runCallDrill(given: unknown): Promise<CallDrillReport> {
 function readOptions(given: unknown): Omit<Drill, 'crashes'> {
   if (!isObject(given) || typeof given['run'] !== 'function')
     throw invalid('drillCalls() takes an object with the function run, such as { async run(cluster) { … } }.');
+  if (given['engine'] !== undefined)
+    throw invalid(
+      "drillCalls() takes no engine: it runs on Conclave's own Raft nodes, and not on etcd. Remove engine and its options; your stores and typed clients have the same methods.",
+    );
   refuseUnknown(given, [...OWN_NAMES, ...CLUSTER_OPTION_NAMES], 'option');
   for (const name of ['setUp', 'check'])
     if (given[name] !== undefined && typeof given[name] !== 'function') throw invalid(`${name} must be a function.`);
@@ -100,9 +109,9 @@ async function tryFaults(drill: Drill, methods: Map<string, CallCounts>): Promis
   for (const [name, counts] of methods) {
     if (counts.size === 0) report.notReached.push({ calls: [name] });
     for (const fault of planFaults(name, counts)) {
-      const { failure, hasHit } = await tryFault(drill, fault);
+      const { failure, hasHit, pendingMs } = await tryFault(drill, fault);
       if (failure !== null) {
-        failures.push({ ...failure, fault, hasHit });
+        failures.push({ ...failure, fault, hasHit, pendingMs });
         break;
       }
       (hasHit ? report.tried : report.notReached).push(fault);
@@ -120,22 +129,30 @@ async function tryFaults(drill: Drill, methods: Map<string, CallCounts>): Promis
   );
 }
 
-async function tryFault(drill: Drill, fault: CallFault): Promise<{ failure: RunFailure | null; hasHit: boolean }> {
-  const begun: DisturbedCalls[] = [];
-  const failure = await onFreshCluster(drill, (cluster) => {
+function tryFault(
+  drill: Drill,
+  fault: CallFault,
+): Promise<{ failure: RunFailure | null; hasHit: boolean; pendingMs: number }> {
+  return onFreshCluster(drill, async (cluster) => {
+    const begun: DisturbedCalls[] = [];
     const begin = async (): Promise<DisturbedCalls[]> => {
       begun.push(await cluster.disturbCalls(fault));
       return begun;
     };
-    return runSteps(cluster, drill.steps, begin, drill.crashes);
+    const failure = await runSteps(cluster, drill.steps, begin, drill.crashes);
+    const pendingMs = fault.afterEffect === 'late' ? clusterInternals.get(cluster)?.electionTimeoutMs : fault.delayMs;
+    return { failure, hasHit: begun.some(({ hits }) => hits > 0), pendingMs: pendingMs ?? 0 };
   });
-  return { failure, hasHit: begun.some(({ hits }) => hits > 0) };
 }
 
 function describeTrial(trial: FailedTrial): string {
   const line = `await cluster.disturbCalls(${inspect(trial.fault, { breakLength: Infinity }).replace(/\[ (.*) \]/, '[$1]')});`;
   const note = trial.hasHit ? '' : '\n  The fault had hit no call yet, so this run may also fail without it.';
-  return `${line}\n${describe(trial)}${note}`;
+  const wait =
+    trial.isInCheck && trial.pendingMs > 0
+      ? `\n  The drill waits for late writes and slow calls, so put this line before the code of check():\n  await new Promise((resolve) => setTimeout(resolve, ${trial.pendingMs + LANDING_MS}));`
+      : '';
+  return `${line}\n${describe(trial)}${note}${wait}`;
 }
 
 function describe(failure: RunFailure): string {

@@ -21,7 +21,7 @@ export interface CallDrillOptions<Prepared = unknown, Result = unknown> extends 
   setUp?: (cluster: Cluster, context: CallDrillContext<undefined, undefined>) => Prepared | PromiseLike<Prepared>;
   /** The calls of every client can be hit until it returns. */
   run: (cluster: Cluster, context: CallDrillContext<Prepared, undefined>) => Result | PromiseLike<Result>;
-  /** Runs once the fault has ended, slow calls have ended, and late writes have landed. */
+  /** Runs once slow calls have ended, and late writes have landed. The run fails if it throws or returns `false`. */
   check?: (cluster: Cluster, context: CallDrillContext<Prepared, Result>) => unknown;
   /** The names of the methods to hit. Default: all that `run` calls. */
   calls?: string | readonly string[];
