@@ -10,6 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { sendRequest } from '../../base/platform/http-client.js';
 import { causeOf, codeOf } from '../../base/errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
+import { MAX_TIMEOUT_MS } from '../options.js';
 import { formatDuration } from '../output/tables.js';
 import { asSentence } from '../../base/text/words.js';
 import { inCommandTerms } from '../rewording.js';
@@ -50,6 +51,8 @@ const CALL_TIMEOUT_MS = 60_000;
 const SILENCE_MS = 300_000;
 /** Time allowed for the response to arrive. */
 const RESPONSE_MS = 200;
+/** A busy cluster gets this much more time than the limit, since its response says what it was waiting for. */
+const GRACE_MS = 1_000;
 
 /** Nothing has responded, as happens before a cluster has started. */
 export class Unreachable extends CommandError {
@@ -93,6 +96,7 @@ class Client implements Remote {
   isForeign = false;
   readonly #target: RemoteTarget;
   readonly #limit: AbortSignal | null;
+  readonly #limitWithGrace: AbortSignal | null;
   readonly #limitAtMs: number | null;
   #hasResponded = false;
 
@@ -100,6 +104,8 @@ class Client implements Remote {
     this.url = target.url;
     this.#target = target;
     this.#limit = target.timeoutMs === null ? null : AbortSignal.timeout(target.timeoutMs);
+    this.#limitWithGrace =
+      target.timeoutMs === null ? null : AbortSignal.timeout(Math.min(target.timeoutMs + GRACE_MS, MAX_TIMEOUT_MS));
     this.#limitAtMs = target.timeoutMs === null ? null : performance.now() + target.timeoutMs;
   }
 
@@ -162,7 +168,9 @@ class Client implements Remote {
     base: string,
   ): Promise<ReceivedResponse> {
     const { url, token, interrupt, timeoutMs } = this.#target;
-    const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
+    const hasGrace = this.#hasResponded && !endless && this.#limit?.aborted === false;
+    const limit =
+      (hasGrace ? this.#limitWithGrace : this.#limit) ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
     // A file is downloaded with POST.
     const onlyReads = method === 'GET' || accept !== 'application/json';
     const explained = async <T>(promise: Promise<T>): Promise<T> => {

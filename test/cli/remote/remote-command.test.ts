@@ -118,6 +118,16 @@ test('another version and another program each cause a single line', async () =>
   }
 });
 
+test('a busy cluster that responds shortly after --timeout still names the cause', async () => {
+  await using service = await fakeService(cannedAnswers, (call, response) => {
+    if (call !== 'POST /groups/g/wait') return false;
+    setTimeout(() => tellError(response, 504, { code: 'Timeout', message: 'an open transaction' }), 1_000);
+    return true;
+  });
+  const result = await runInProcess(['group', 'wait', 'g', '--timeout', '1s'], at(service));
+  assertFailure(result, 124, /an open transaction/);
+});
+
 test('an answer that does not come: 124 with --timeout, and 130 with Ctrl-C', async () => {
   await using service = await fakeService({}, () => true);
   const words = ['topic', 'list', '--timeout', '100ms'];
