@@ -168,9 +168,7 @@ class Client implements Remote {
     base: string,
   ): Promise<ReceivedResponse> {
     const { url, token, interrupt, timeoutMs } = this.#target;
-    const hasGrace = this.#hasResponded && !endless && this.#limit?.aborted === false;
-    const limit =
-      (hasGrace ? this.#limitWithGrace : this.#limit) ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
+    const limit = endless ? this.#limit : this.#limitOfCall();
     // A file is downloaded with POST.
     const onlyReads = method === 'GET' || accept !== 'application/json';
     const explained = async <T>(promise: Promise<T>): Promise<T> => {
@@ -193,6 +191,11 @@ class Client implements Remote {
     this.#hasResponded = true;
     this.#checkVersion(response);
     return { response, explained };
+  }
+
+  #limitOfCall(): AbortSignal {
+    const hasGrace = this.#hasResponded && this.#limit?.aborted === false;
+    return (hasGrace ? this.#limitWithGrace : this.#limit) ?? AbortSignal.timeout(CALL_TIMEOUT_MS);
   }
 
   #checkVersion(response: IncomingMessage): void {

@@ -121,7 +121,7 @@ test('another version and another program each cause a single line', async () =>
 test('a busy cluster that responds shortly after --timeout still names the cause', async () => {
   await using service = await fakeService(cannedAnswers, (call, response) => {
     if (call !== 'POST /groups/g/wait') return false;
-    setTimeout(() => tellError(response, 504, { code: 'Timeout', message: 'an open transaction' }), 1_000);
+    response.setTimeout(1_100, () => tellError(response, 504, { code: 'Timeout', message: 'an open transaction' }));
     return true;
   });
   const result = await runInProcess(['group', 'wait', 'g', '--timeout', '1s'], at(service));

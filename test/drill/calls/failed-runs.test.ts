@@ -35,11 +35,15 @@ test('the lines of the report repeat a failure that needs the late write to land
   await withCluster('pasted', options, (cluster) => rejects(pasted(cluster, run, check), /It has landed/));
 });
 
-test('a run that takes too long advises a larger limit, also beside a worker of an earlier run', () =>
-  rejects(
+test('a run that takes too long advises a larger limit, also beside a worker of an earlier run', async () => {
+  let wakeWorker = (): void => undefined;
+  await rejects(
     drillCalls({
       runTimeoutMs: 1_000,
-      setUp: (cluster, { signal }) => signal.addEventListener('abort', () => setTimeout(() => cluster.status(), 800)),
+      setUp(cluster) {
+        wakeWorker();
+        void new Promise<void>((resolve) => (wakeWorker = resolve)).then(() => cluster.status());
+      },
       run: (cluster) =>
         cluster
           .store()
@@ -47,7 +51,8 @@ test('a run that takes too long advises a larger limit, also beside a worker of 
           .catch(() => new Promise(() => undefined)),
     }),
     /after 1000 ms\. If it only needs more time, raise runTimeoutMs\.$/,
-  ));
+  );
+});
 
 test('a run that takes too long names a store of an earlier run', async () => {
   let kept: MetadataStore | undefined;
