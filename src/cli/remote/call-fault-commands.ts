@@ -2,8 +2,9 @@
 import { Option, type Command } from 'commander';
 import { printableJson } from '../../base/text/printable.js';
 import { packageVersion } from '../../base/versions/package-version.js';
+import { describeCallFault } from '../../cluster/faults/call-fault-text.js';
 import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
-import type { ChaosStep } from '../../index.js';
+import type { CallFault, ChaosStep } from '../../index.js';
 import type { ChaosState } from '../../service/routes/call-fault-routes.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import { parseDuration } from '../options.js';
@@ -114,7 +115,7 @@ function disturbCallsCommand(ask: AskRemote): Command {
     .option('--skip <count>', 'let this many calls pass first', parseWholeNumber)
     .option('--count <count>', 'how many calls, or all (default: 1, or all with --rate)', parseCount)
     .option('--rate <share>', 'hit only this share of the calls, such as 0.1 or 10%', parseRate)
-    .addOption(new Option('--end', 'end all faults of calls').conflicts(faultFlags))
+    .addOption(new Option('--end', "end all faults of calls, except a chaos's").conflicts(faultFlags))
     .action((names: string[], flags: DisturbFlags) => {
       if (flags.end === true && names.length > 0)
         throw usageError('--end ends all faults of calls, and takes no names.');
@@ -127,8 +128,9 @@ async function disturbCalls(remote: Remote, names: string[], flags: DisturbFlags
   const afterEffect = flags.late === true ? 'late' : flags.afterEffect;
   const calls = names.length === 0 ? undefined : names.flatMap(parseNames);
   const fault = { calls, error, delayMs, afterEffect, skip, count, rate };
-  const begun = (await remote.send('POST', '/call-disturbances', fault)) as { id: number };
-  return done(begun, `disturbance ${begun.id} begun`);
+  const begun = (await remote.send('POST', '/call-disturbances', fault)) as { id: number; left: number | 'all' };
+  const left = begun.left === 'all' ? Number.POSITIVE_INFINITY : begun.left;
+  return done(begun, `disturbance ${begun.id} begun: ${describeCallFault({ fault: fault as CallFault, left })}`);
 }
 
 async function endDisturbances(remote: Remote): Promise<VerbResult> {

@@ -8,7 +8,7 @@ export function errorOfFault({ error, afterEffect = false, delayMs }: CallFault)
   return delayMs === undefined ? 'drawn' : null;
 }
 
-export function describeCallFault({ fault, left }: DisturbedCalls): string {
+export function describeCallFault({ fault, left }: Pick<DisturbedCalls, 'fault' | 'left'>): string {
   const { calls, rate = 1, when, skip = 0 } = fault;
   const share = rate === 1 ? '' : `${Number((100 * rate).toPrecision(3))} % of the `;
   const names = calls === undefined ? '' : ` of ${[calls].flat().join(', ')}`;

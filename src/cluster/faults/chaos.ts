@@ -1,4 +1,5 @@
 /** Causes the faults of `chaos-plan.ts`, one at a time, through the cluster's public methods. */
+import { randomInt } from 'node:crypto';
 import { ClusterError } from '../../base/errors/errors.js';
 import { throwAtCaller } from '../../base/errors/user-frames.js';
 import { createRandom } from '../../base/random/random.js';
@@ -25,7 +26,7 @@ interface Surroundings {
 const UNDONE = "the chaos's restarts, slow calls and late writes";
 
 export class RunningChaos implements NumberedChaos {
-  readonly id: number;
+  readonly id = randomInt(1, 2 ** 31);
   readonly seed: number;
   readonly faults: readonly ChaosFault[];
   readonly history: ChaosStep[] = [];
@@ -38,8 +39,7 @@ export class RunningChaos implements NumberedChaos {
   /** Resolves once the last fault of nodes or links is undone. Never rejects. */
   readonly #finished: Promise<void>;
 
-  constructor(id: number, { seed, faults }: Required<ChaosOptions>, surroundings: Surroundings) {
-    this.id = id;
+  constructor({ seed, faults }: Required<ChaosOptions>, surroundings: Surroundings) {
     this.seed = seed;
     this.faults = faults;
     this.#surroundings = surroundings;
@@ -48,6 +48,10 @@ export class RunningChaos implements NumberedChaos {
       void this.#undo();
     });
     void surroundings.cluster.ended.then(() => this.#undo());
+  }
+
+  get calls(): DisturbedCalls | null {
+    return this.#surroundings.calls;
   }
 
   get hasEnded(): boolean {

@@ -79,8 +79,10 @@ export interface Chaos extends AsyncDisposable {
 
 /** A chaos as the service sees it. */
 export interface NumberedChaos extends Chaos {
-  /** Counts the calls of `chaos()` on one cluster. */
+  /** Random, so that a client of an earlier process cannot end this chaos by the id of its own. */
   readonly id: number;
+  /** Its own fault of calls, if it has one. */
+  readonly calls: DisturbedCalls | null;
   readonly hasEnded: boolean;
   /** The error that has ended it early, if any. */
   readonly failure: { readonly error: unknown } | null;

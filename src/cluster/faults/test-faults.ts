@@ -19,7 +19,6 @@ export class TestFaults {
   readonly #host: ClusterHost;
   #injector: CallInjector | null = null;
   #chaos: RunningChaos | null = null;
-  #lastChaosId = 0;
   /** The counted faults of the running test, each with the user's frames of the call that began it. */
   readonly #counted = new Map<DisturbedCalls, readonly string[]>();
 
@@ -60,7 +59,7 @@ export class TestFaults {
     host.checkRuns();
     if (this.#chaos?.hasEnded === false) throw invalid('A chaos is already running. Await its stop() first.');
     const calls = injector?.selector.add(CHAOS_CALLS, () => options.seed, CHAOS_SLOW_CALLS) ?? null;
-    const chaos = new RunningChaos((this.#lastChaosId += 1), options, {
+    const chaos = new RunningChaos(options, {
       cluster: this.#cluster,
       electionTimeoutMs: host.options.electionTimeoutMs,
       hasStopped: () => host.stopped,

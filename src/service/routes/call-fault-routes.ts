@@ -40,7 +40,8 @@ function addDisturbanceRoutes(app: RouteTable, parts: CommonParts): void {
     return context.json({ id: fault.id, ...body, left: Number.isFinite(fault.left) ? fault.left : 'all' }, 201);
   });
   app.delete('/v1/call-disturbances', (context) => {
-    for (const fault of inForce()) fault.end();
+    const chaos = served.cluster && lastChaosOf(served.cluster);
+    for (const fault of inForce()) if (fault.id !== chaos?.calls?.id) fault.end();
     return context.noContent();
   });
   app.delete('/v1/call-disturbances/:id', (context) => {
@@ -79,8 +80,7 @@ function addChaosRoutes(app: RouteTable, parts: CommonParts): void {
     const id = idOf(context);
     const offset = readInteger(context.req.query('offset') ?? '0', 'offset');
     const chaos = lastChaosOf(clusterOf(parts));
-    if (id < 1 || id > (chaos?.id ?? 0)) throw invalid(`Chaos ${id} does not exist.`);
-    // Only the last one is kept.
+    // Only the last one is kept. Any other id may be that of an earlier one, also of an earlier process.
     return context.json(chaos?.id === id ? stateOf(chaos, offset) : { id, hasEnded: true, history: [] });
   });
   app.delete('/v1/chaos/:id', async (context) => {

@@ -66,6 +66,39 @@ test('disturb-calls passes each flag on', () =>
     assert.match((await runInProcess(['chaos', '--url', url])).stderr, 'or pass --faults calls');
   }));
 
+test('disturb-calls prints what has begun, and its --end spares the calls of a chaos', () =>
+  withCluster('spared', { ...BANK, nodes: 1 }, async (cluster) => {
+    const { url } = await serve(cluster);
+    await cluster.chaos({ faults: ['calls'] });
+    const printed = await printedInProcess('disturb-calls', 'deposit', '--delay', '500', '--url', url);
+    await printedInProcess('disturb-calls', '--end', '--url', url);
+    assert.equal(optionsIn(cluster), [{ rate: 0.1 }]);
+    assert.is(printed, 'disturbance 2 begun: calls of deposit wait 500000 ms (1 left)\n');
+  }));
+
+test('a chaos whose fault of calls was ended by its id is no longer listed with it', () =>
+  withCluster('ended by id', { ...BANK, nodes: 1 }, async (cluster) => {
+    const { url } = await serve(cluster);
+    await cluster.chaos({ faults: ['calls'] });
+    await ask({ url }, 'DELETE /v1/call-disturbances/1');
+    assert.match(await faultsAt(url), 'causes faults: none');
+  }));
+
+test('the id of a chaos does not end the chaos of a later cluster', async () => {
+  let path: string | undefined;
+  for (const name of ['earlier', 'later'])
+    await withCluster(name, { ...BANK, nodes: 1 }, async (cluster) => {
+      const service = await serve(cluster);
+      const { text } = await ask(service, 'POST /v1/chaos', { body: { faults: ['calls'] } });
+      if (path !== undefined) {
+        await ask(service, `DELETE ${path}`);
+        assert.match(await faultsAt(service.url), 'chaos with seed');
+        assert.match((await ask(service, `GET ${path}`)).text, '"hasEnded":true');
+      }
+      path = `/v1/chaos/${(JSON.parse(text) as { id: number }).id}`;
+    });
+});
+
 test("both need the operators' token and a service that may change, and faults of calls need calls", async () => {
   await withCluster('guarded', BANK, async (cluster) => {
     const guarded = await serve(cluster, { token: 'all', callToken: 'calls' });

@@ -122,7 +122,8 @@ function ofRequests({ id, fault, left, hits }: DisturbedRequests): FaultInForce 
 function ofChaos(cluster: Cluster): FaultInForce[] {
   const chaos = lastChaosOf(cluster);
   if (chaos === null || chaos.hasEnded) return [];
-  const text = `chaos with seed ${chaos.seed} causes faults: ${chaos.faults.join(', ')}`;
+  const faults = chaos.faults.filter((fault) => fault !== 'calls' || chaos.calls?.left !== 0);
+  const text = `chaos with seed ${chaos.seed} causes faults: ${faults.join(', ') || 'none'}`;
   return [{ text, path: `/v1/chaos/${chaos.id}`, remedy: 'end' }];
 }
 
