@@ -130,6 +130,8 @@ async function sendSnapshot(cluster: Cluster): Promise<number> {
   await cluster.partition([[behind], cluster.nodeIds.filter((id) => id !== behind)]);
   await Promise.all(Array.from({ length: 3_000 }, (_, value) => cluster.propose(add(value % 7))));
   await cluster.propose(Uint8Array.of(2, 0));
+  const isMissed = async () => (await cluster.node(leader).status()).followers.some(({ connected }) => !connected);
+  await eventually(isMissed, 'the leader keeps no entries for the follower');
   await cluster.node(leader).takeSnapshot();
   await eventually(async () => (await cluster.node(leader).status()).firstLogIndex > 100, 'the log is truncated');
   await cluster.heal();

@@ -13,7 +13,7 @@ import {
   type StateAccess,
 } from './containers.js';
 import { containerOf, LIGHT_DRAFT } from './draft-containers.js';
-import { constructorWith, createHandler, inspectable, isSplicingMethod } from './proxies.js';
+import { createHandler, inspectable, isSplicingMethod } from './proxies.js';
 import { copyValue, isPrimitive, rootPath, type Copy, type Path } from '../values/values.js';
 
 type Key = string | symbol;
@@ -44,7 +44,9 @@ const HAS_COPIES = Symbol('has copies');
 
 /** What the query has got for each key that holds an object. No stored key is a symbol. */
 type Children = Fields & { [FULL]?: FullDraft; [HAS_COPIES]?: true };
-const Children = constructorWith(Object.create(null) as object) as new () => Children;
+/** Its instances inherit no key. Unlike those of `Object.create(null)`, they are no slow dictionaries. */
+const Children = function () {} as unknown as { new (): Children; prototype: object };
+Children.prototype = Object.create(null) as object;
 /** Unlike `[]`, it has room for further fields. */
 class ArrayTarget extends Array {}
 

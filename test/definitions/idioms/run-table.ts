@@ -223,7 +223,8 @@ let completeQueries = 0;
 for (const size of sizes.split(',').map(Number))
   for (const kind of [1, 2, 3, 4, 'query'] as const)
     for (const [name, row] of Object.entries(ROWS)) {
-      const [format, find] = kind === 'query' ? [NEWEST_FORMAT, findQueryProblem] : [kind, findProblem];
+      const format: FormatVersion = kind === 'query' ? NEWEST_FORMAT : kind;
+      const find = kind === 'query' ? findQueryProblem : findProblem;
       if (format < (row.fromFormat ?? 1) || (kind === 'query' && row.isOnlyForCommands === true)) continue;
       cells += 1;
       let problem: string | null;
