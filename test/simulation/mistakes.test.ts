@@ -126,12 +126,12 @@ async function sendSnapshot(cluster: Cluster): Promise<number> {
     first.flatMap(({ result }) => result),
     [1, 2, 3],
   );
-  // A restarted node would take the newest snapshot at its start.
-  await cluster.partition([[behind], cluster.nodeIds.filter((id) => id !== behind)]);
+  await cluster.node(behind).kill();
   await Promise.all(Array.from({ length: 3_000 }, (_, value) => cluster.propose(add(value % 7))));
   await cluster.propose(Uint8Array.of(2, 0));
-  const isMissed = async () => (await cluster.node(leader).status()).followers.some(({ connected }) => !connected);
-  await eventually(isMissed, 'the leader keeps no entries for the follower');
+  // After the snapshot, the node would take it at its start instead of over its link.
+  await cluster.partition([[behind], cluster.nodeIds.filter((id) => id !== behind)]);
+  await cluster.node(behind).restart();
   await cluster.node(leader).takeSnapshot();
   await eventually(async () => (await cluster.node(leader).status()).firstLogIndex > 100, 'the log is truncated');
   await cluster.heal();

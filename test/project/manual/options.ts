@@ -24,6 +24,7 @@ export function rowsOf(fields: Fields, required: readonly string[] = []): Option
 function typeOf(shape: Shape): string {
   if (shape.kind === 'enum') return shape.words.map((word) => `\`${word}\``).join(', ');
   if (shape.kind === 'either') return shape.choices.map(typeOf).join(' or ');
+  if (shape.kind === 'list' && shape.of.kind === 'enum') return `list of ${typeOf(shape.of)}`;
   if (shape.kind === 'list') return `list of ${shape.of.kind === 'list' ? 'lists' : `${typeOf(shape.of)}s`}`;
   return shape.kind in TYPES ? TYPES[shape.kind as keyof typeof TYPES] : shape.kind;
 }
