@@ -100,4 +100,14 @@ test('a result keeps dates, undefined and fields that look like their tags, and 
   }
 });
 
+test("a query may return the user's own proxy that has a default for every key", () => {
+  for (const fallback of [0, null, []]) {
+    const replica = replicaOf(
+      () => ({}),
+      () => new Proxy({ done: 1 }, { get: (counts, name) => Reflect.get(counts, name) ?? fallback }),
+    );
+    assert.equal(query(replica, 'asQuery'), { done: 1 });
+  }
+});
+
 test.run();

@@ -115,8 +115,9 @@ class LightDraft extends Target {
   /** Like `copyDrafts`, but shares with the state whatever the query cannot have changed. */
   static share(this: void, value: unknown, path: Path): unknown {
     if (isPrimitive(value)) return value;
-    const light = (value as { [LIGHT_DRAFT]?: LightDraft })[LIGHT_DRAFT];
-    if (light === undefined || light.#draft !== value) {
+    // The user's own proxy may answer any key with any value.
+    const light = (value as Fields)[LIGHT_DRAFT];
+    if (typeof light !== 'object' || light === null || !(#draft in light) || light.#draft !== value) {
       const container = containerOf(value);
       return container?.isPristine === true ? container.content : copyValue(value, path, LightDraft.share);
     }
