@@ -50,4 +50,17 @@ test('a command with more writes than a Map has entries stays refused in format 
   assert.equal([apply(2 ** 24, 1), apply(2 ** 24 + 1, 2)], ['-1', '-1']);
 });
 
+test("a text that a query's result repeats beside a date counts once towards the limit", () => {
+  const replica = defineStateMachine({
+    name: 'orders',
+    state: () => ({ terms: 'x'.repeat(2 ** 20) }),
+    commands: { reset() {} },
+    queries: { list: ({ terms }) => Array.from({ length: 520 }, (_, time) => ({ at: new Date(time), terms })) },
+  })();
+  const orders = query(replica, 'list') as { at: Date; terms: string }[];
+  assert.is(orders.length, 520);
+  assert.is(orders[519]?.at.getTime(), 519);
+  assert.is(orders[519]?.terms.length, 2 ** 20);
+});
+
 test.run();

@@ -14,11 +14,11 @@ export class TaggedJson {
   #hasTagKey = false;
 
   /** Null if this form cannot keep the value, or if that is nested too deeply. */
-  static encode(value: unknown): { readonly text: string; readonly hasTags: boolean } | null {
+  static from(value: unknown): { readonly json: unknown; readonly hasTags: boolean } | null {
     const tagger = new TaggedJson();
     const json = tagger.#tag(value, 0);
     if (json === UNSUPPORTED || (tagger.#hasTags && tagger.#hasTagKey)) return null;
-    return { text: JSON.stringify(json), hasTags: tagger.#hasTags };
+    return { json, hasTags: tagger.#hasTags };
   }
 
   static decode(text: string): unknown {
