@@ -104,7 +104,7 @@ test("a query may return the user's own proxy that has a default for every key",
   for (const fallback of [0, null, []]) {
     const replica = replicaOf(
       () => ({}),
-      () => new Proxy({ done: 1 }, { get: (counts, name) => Reflect.get(counts, name) ?? fallback }),
+      () => new Proxy({ done: 1 }, { get: (counts, name) => (Reflect.get(counts, name) as unknown) ?? fallback }),
     );
     assert.equal(query(replica, 'asQuery'), { done: 1 });
   }
