@@ -1,6 +1,7 @@
 /** A query reads through light drafts, and a user sees no difference from full ones. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { must } from '../../src/base/errors/assert.js';
 import { CollectionDrafts } from '../../src/definitions/drafts/collections.js';
 import { CollectionContainer, type Container } from '../../src/definitions/drafts/containers.js';
 import { withCloneableDrafts } from '../../src/definitions/drafts/libraries.js';
@@ -17,8 +18,14 @@ const test = suite('light drafts');
 const SEEDS = 600;
 
 /** Its command and its query both run `work`. */
-function replicaOf(state: () => object, work: (state: any) => unknown) {
-  return defineStateMachine({ name: 'reader', state, commands: { asCommand: work }, queries: { asQuery: work } })();
+function replicaOf<State extends object>(state: () => State, work: (state: State) => unknown) {
+  const run = (root: object) => work(root as State);
+  return defineStateMachine({
+    name: 'reader',
+    state: (): object => state(),
+    commands: { asCommand: run },
+    queries: { asQuery: run },
+  })();
 }
 
 /** Full drafts that refuse writes. They cannot give copies, such as dates. */
@@ -39,7 +46,8 @@ function queryFullDrafts(state: object, work: (state: object) => unknown): unkno
 
 test('generated queries that try writes get the results and errors of full drafts', () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) {
-    const [state, work] = [() => randomState(seed, false), (root: object) => randomQuery(root, seed, true)];
+    const state = () => randomState(seed, false);
+    const work = (root: object) => randomQuery(root, seed, true);
     const replica = replicaOf(state, work);
     assert.is(show(query(replica, 'asQuery')), show(queryFullDrafts(state(), work)), `seed ${seed}`);
     assert.is(show(replica.state()), show(state()), `seed ${seed}`);
@@ -57,16 +65,16 @@ test('generated queries that change their dates and bytes get the results of com
 });
 
 test('a draft throws after its query, in the next one too', () => {
-  const kept: any[] = [];
-  const uses = [(draft: any) => draft.id, (draft: any) => 'id' in draft, (draft: any) => Object.keys(draft)];
+  const kept: object[] = [];
+  const uses = [(draft: { id?: number }) => draft.id, (draft: object) => 'id' in draft, Object.keys];
   const replica = replicaOf(
     () => ({ jobs: new Map([[1, { id: 1, tags: ['a'] }]]) }),
-    ({ jobs }) => (kept.length > 0 ? kept[0] : void kept.push(...jobs.values(), jobs.get(1).tags)),
+    ({ jobs }) => (kept.length > 0 ? kept[0] : void kept.push(...jobs.values(), must(jobs.get(1), 'the job').tags)),
   );
   query(replica, 'asQuery');
   for (const use of uses) {
-    assert.throws(() => use(kept[0]), /state\.jobs\.get\(1\) was used after/);
-    assert.throws(() => use(kept[1]), /state\.jobs\.get\(1\)\.tags was used after/);
+    assert.throws(() => use(must(kept[0], 'the draft')), /state\.jobs\.get\(1\) was used after/);
+    assert.throws(() => use(must(kept[1], 'the draft')), /state\.jobs\.get\(1\)\.tags was used after/);
   }
   assert.match(String(query(replica, 'asQuery')), /threw: state\.jobs\.get\(1\) was used after/);
 });

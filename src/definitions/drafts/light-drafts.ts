@@ -14,7 +14,7 @@ import {
 } from './containers.js';
 import { containerOf, LIGHT_DRAFT } from './draft-containers.js';
 import { createHandler, inspectable, isSplicingMethod } from './proxies.js';
-import { copyValue, isPrimitive, rootPath, type Copy, type Path } from '../values/values.js';
+import { copyValue, isPrimitive, rootPath, type Copy } from '../values/values.js';
 
 type Key = string | symbol;
 type Fields = Record<Key, unknown>;
@@ -104,7 +104,10 @@ class LightDraft extends Target {
   }
 
   static noteCopy(parent: Parent): void {
-    if (!(#draft in parent)) return parent.noteDifference();
+    if (!(#draft in parent)) {
+      parent.noteDifference();
+      return;
+    }
     const children = (parent.#children ??= new Children());
     if (children[HAS_COPIES] === true) return;
     children[HAS_COPIES] = true;
@@ -113,7 +116,7 @@ class LightDraft extends Target {
   }
 
   /** Like `copyDrafts`, but shares with the state whatever the query cannot have changed. */
-  static share(this: void, value: unknown, path: Path): unknown {
+  static readonly share: Copy = (value, path) => {
     if (isPrimitive(value)) return value;
     // The user's own proxy may answer any key with any value.
     const light = (value as Fields)[LIGHT_DRAFT];
@@ -127,7 +130,7 @@ class LightDraft extends Target {
       const child = children[place.key as Key];
       return child === undefined ? stored : LightDraft.share(child, place);
     });
-  }
+  };
 
   static #read(light: LightDraft, key: Key): unknown {
     const stored = light.#content[key];
