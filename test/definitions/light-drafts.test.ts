@@ -93,8 +93,12 @@ test("a query's result has the limit of 200 levels, also where it shares them wi
     }
 });
 
-test('a result keeps dates, undefined and fields that look like their tags, and has no shared parts', () => {
-  const record = { at: new Date(5), never: undefined, list: [undefined, new Date(-1)] };
+test('a result keeps dates, bytes, undefined and fields that look like their tags, and has no shared parts', () => {
+  const record = {
+    at: new Date(5),
+    never: undefined,
+    list: [undefined, new Date(-1), Buffer.of(1, 255), new Uint8Array(3)],
+  };
   for (const value of [record, { $: 5 }, [{ $: null }, record], { $: new Date(5) }, new Date(Number.NaN), undefined]) {
     const result = query(
       replicaOf(

@@ -1,4 +1,4 @@
-/** A query's result as JSON, with tags for dates and `undefined`. It is never stored, so its form may change. */
+/** A query's result as JSON, with tags for dates, bytes and `undefined`. It is never stored, so it may change. */
 import { isDate } from 'node:util/types';
 import { MAX_DEPTH } from './values.js';
 
@@ -35,6 +35,7 @@ export class TaggedJson {
   #tagObject(value: object, depth: number): unknown {
     if (Array.isArray(value)) return this.#tagElements(value, depth);
     if (Object.getPrototypeOf(value) === Object.prototype) return this.#tagFields(value as Fields, depth);
+    if (value instanceof Uint8Array) return this.#noteTag(tagBytes(value));
     const time = isDate(value) ? value.getTime() : Number.NaN;
     return Number.isNaN(time) ? UNSUPPORTED : this.#noteTag({ [TAG]: time });
   }
@@ -66,12 +67,24 @@ export class TaggedJson {
   }
 }
 
+function tagBytes(bytes: Uint8Array): object {
+  const base64 = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
+  return { [TAG]: base64, isBuffer: Buffer.isBuffer(bytes) };
+}
+
+function valueOfTag({ [TAG]: content, isBuffer }: Fields): unknown {
+  if (typeof content !== 'string') return content === null ? undefined : new Date(content as number);
+  // The copy is outside Node's pool, and so has a buffer of its own.
+  const bytes = new Uint8Array(Buffer.from(content, 'base64'));
+  return isBuffer === true ? Buffer.from(bytes.buffer) : bytes;
+}
+
 /** Changes the parsed value in place. */
 function untag(json: unknown): unknown {
   if (typeof json !== 'object' || json === null) return json;
   const fields = json as Fields;
   if (Array.isArray(json)) for (let index = 0; index < json.length; index += 1) json[index] = untag(json[index]);
-  else if (TAG in json) return fields[TAG] === null ? undefined : new Date(fields[TAG] as number);
+  else if (TAG in json) return valueOfTag(fields);
   else for (const name in fields) if (typeof fields[name] === 'object') fields[name] = untag(fields[name]);
   return json;
 }
