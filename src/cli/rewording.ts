@@ -34,7 +34,7 @@ const MAJORITY_REMEDIES = {
 };
 
 const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
-  ['diverged', ['compareResults']],
+  ['diverged', ['compareResults', 'forceMethod']],
   ['forcedSnapshot', ['forceMethod']],
   ['notInVersion', ['upgrade', 'upgradeForCommand']],
   ['replayDiffers', ['startUncompared', 'forceMethod']],

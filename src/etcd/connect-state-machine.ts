@@ -50,7 +50,7 @@ export interface ConnectedStateMachine extends EngineHandle<EtcdStatus> {
   upgrade(options?: CallOptions): Promise<{ version: number }>;
   /** Saves a snapshot in etcd, and resolves with the `index` that it covers. A start replays no entry up to it. */
   takeSnapshot(options?: TakeSnapshotOptions): Promise<{ index: number }>;
-  /** Saves a snapshot of a definition's last writes, and ends this replica's threads. The state stays in etcd. */
+  /** Saves a snapshot of the last writes, and ends this replica's threads. The state stays in etcd. */
   close(): Promise<void>;
 }
 

@@ -52,7 +52,8 @@ onCluster('a process notices a differing result, live and in a replay, and saves
     await eventually(async () => !(await live.status()).healthy, 'the live process to notice');
     await rejects(connect(etcd, '/differs', 'fixed'), {
       code: 'InvalidArgument',
-      message: /start is refused.*"pay" at log index \d+.*former code.*compareResults: false.*force: true/,
+      message:
+        /start is refused.*"pay" at log index \d+.*former code.*not deterministic.*compareResults: false.*force: true/,
     });
     assert.equal((await live.status()).divergence, divergence);
     assert.is(await live.client(till, { consistency: 'local' }).balance(), 70);

@@ -6,6 +6,7 @@ import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine, type ConnectedStateMachine, type ConnectStateMachineOptions } from '../../src/index.js';
+import { entryOf, scriptedMachine } from '../cluster/replicas/scripted-machine.js';
 import { eventually } from '../support/deadline.js';
 import { score } from '../support/machines/drifting-machine.js';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
@@ -85,7 +86,10 @@ onCluster("force makes a diverged replica's state the prefix's own, once the oth
     {
       await using wrong = await connect(etcd, '/force', 'step=100');
       await diverge(right, wrong);
-      await rejects(right.takeSnapshot(), { code: 'InvalidArgument', message: /No snapshot was saved.*diverged/ });
+      await rejects(right.takeSnapshot(), {
+        code: 'InvalidArgument',
+        message: /No snapshot was saved.*diverged.*force: true/,
+      });
       await rejects(right.takeSnapshot({ force: true }), { code: 'InvalidArgument', message: /another process/ });
     }
     await rejects(right.takeSnapshot({ force: 1 as never }), /force must be true or false/);
@@ -130,9 +134,34 @@ onCluster("a migration that differs from the upgrader's is a divergence", async 
     await using unchecked = await connect(etcd, '/migrates', 'id=b', { compareResults: false });
     await upgrader.upgrade();
     assert.is((await diverges(different))?.command, 'migrate');
+    assert.match((await different.status()).problems.join(), /calls: migrate\(\) at log index/);
     await same.takeSnapshot();
     for (const replica of [upgrader, same, unchecked]) assert.is((await replica.status()).divergence, undefined);
   });
+});
+
+for (const step of ['takeSnapshot', 'close'] as const)
+  onCluster(`with bytes, a restart keeps the acknowledged state after ${step}() in the sound process`, async (etcd) => {
+    const start = () => connect(etcd, `/bytes-${step}`, '', { stateMachine: scriptedMachine });
+    const warnings = await warningsOf(async () => {
+      await using sound = await start();
+      await using other = await start();
+      await sound.propose(entryOf('threadId'));
+      await diverges(other);
+      await other.close();
+      await sound[step]();
+      await using restarted = await start();
+      assert.is((await restarted.propose(entryOf('count'))).result, 2);
+    });
+    assert.is(warnings.length, 1);
+  });
+
+onCluster('with bytes, a process that has only replayed the log saves nothing at its stop', async (etcd) => {
+  const start = () => connect(etcd, '/bytes-replay', '', { stateMachine: scriptedMachine });
+  await using writer = await start();
+  await writer.propose(entryOf('count'));
+  await (await start()).close();
+  assert.equal(await keysInEtcd(etcd.endpoints[0] ?? '', '/bytes-replay/snapshots/'), []);
 });
 
 test.run();

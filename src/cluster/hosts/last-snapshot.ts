@@ -1,4 +1,4 @@
-/** The snapshot of a definition at a clean stop, in a data folder or on etcd. */
+/** The snapshot at a clean stop: of a definition in a data folder, and of any user's state machine on etcd. */
 import { isRefusedReplay } from '../../consensus/state-machine/result-difference.js';
 import { FAILED_SNAPSHOT } from '../../consensus/state-machine/snapshot-not-saved.js';
 import { isUnsupportedVersion } from '../../consensus/state-machine/state-machine.js';

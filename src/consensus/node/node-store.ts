@@ -319,8 +319,13 @@ export class NodeStore {
     this.#pullAgain(bytesOf(runs));
     this.snapshots.suspend(this.#checks.isReplayInDoubt);
     // A replay is no write, so that a start with the wrong code does not make its state permanent.
-    const writeIndex = this.#machine.definition?.lastWriteIndex() ?? 0;
-    if (writeIndex > Math.max(before, replayEnd)) this.snapshots.written(writeIndex, answer);
+    const { definition } = this.#machine;
+    const isNew = (index: number): boolean => index > Math.max(before, replayEnd);
+    const writeIndex = definition?.lastWriteIndex() ?? results.findLast(({ index }) => isNew(index))?.index ?? 0;
+    if (isNew(writeIndex)) {
+      if (definition === undefined) this.snapshots.saveAtStop(writeIndex);
+      else this.snapshots.written(writeIndex, answer);
+    }
     for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();
   }

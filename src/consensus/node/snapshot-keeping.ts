@@ -96,6 +96,7 @@ export class SnapshotKeeping {
   #keepingMs = 0;
   #appliedAtSlice = 0;
   readonly #pacer: SnapshotPacer;
+  #indexDueAtStop = 0;
   #isStopped = false;
   #isSuspended = false;
   #refusal: ClusterError | null = null;
@@ -118,6 +119,11 @@ export class SnapshotKeeping {
     if (!this.#target.outlivesProcess || !this.#savesWrites) return;
     this.#pacer.written(index, isAnswered || !this.#target.isShared, shell.now());
     this.#schedule();
+  }
+
+  /** The same without a definition. Such a snapshot blocks the calls, so only `saveWrites()` takes it. */
+  saveAtStop(index: number): void {
+    this.#indexDueAtStop = index;
   }
 
   /** `refusal`: for the callers of a store whose state differs from the acknowledged one. Null: it does not. */
@@ -156,7 +162,7 @@ export class SnapshotKeeping {
   /** Resolves once a saved snapshot covers the writes so far. If the disk fails, it only warns. */
   async saveWrites(): Promise<void> {
     const { store } = this.#options;
-    const wanted = this.#pacer.lastUnsavedIndex;
+    const wanted = Math.max(this.#pacer.lastUnsavedIndex, this.#indexDueAtStop);
     // The hashes of a follower's last entries may never come, and its leader saves those that it has acknowledged.
     if (!this.#savesWrites || wanted === 0 || this.#options.comparedIndex() < wanted) return;
     if (this.#target.isShared) {

@@ -26,8 +26,8 @@ export function adviseOnDivergence(reasons: readonly { readonly reason: string }
 
 export function describeDifference({ index, command, path }: ResultDifference): string {
   if (path !== undefined) return `${path} differs from the leader's at log index ${index}`;
-  const what = command === null ? 'the entry' : `the command "${command}"`;
-  return `${what} at log index ${index} has another result or other writes than where it was acknowledged`;
+  const name = command === 'migrate' ? 'migrate()' : `the command "${command}"`;
+  return `${command === null ? 'the entry' : name} at log index ${index} has another result or other writes than where it was acknowledged`;
 }
 
 /** For a process on etcd that has diverged while it ran. It knows nothing of the others. */
@@ -36,18 +36,29 @@ export function describeDivergedProcess(difference: ResultDifference): string {
   return `this process has diverged, and refuses calls: ${describeDifference(difference)}; ${sound}`;
 }
 
+/** The advice on etcd, with its override. */
+export const ETCD_DIVERGENCE_ADVICE =
+  `${DIVERGENCE_ADVICE} Only if wrong code has acknowledged that entry, and this process has the right state: ` +
+  `stop all others, and run ${ADVICE.forceMethod} here. That discards results that callers have seen.`;
+
 /** `description`: what has diverged, as in the status. */
-export function refuseDiverged(description: string, { index }: ResultDifference): ClusterError {
-  return invalid(`${capitalized(description)}. ${DIVERGENCE_ADVICE}`, { reason: 'diverged', index });
+export function refuseDiverged(
+  description: string,
+  { index }: ResultDifference,
+  advice = DIVERGENCE_ADVICE,
+): ClusterError {
+  return invalid(`${capitalized(description)}. ${advice}`, { reason: 'diverged', index });
 }
 
 export function refuseReplay(difference: ResultDifference, source: 'folder' | 'etcd'): ClusterError {
   const save = source === 'folder' ? 'send a command' : `run ${ADVICE.forceMethod} while no other process runs`;
   return invalid(
     `The start is refused, since its replay of the log differs: ${describeDifference(difference)}. Nothing was saved. ` +
-      'To keep the acknowledged state, start the former code with its libraries and environment, such as the time zone, and stop it cleanly. ' +
+      'If the code, a library or the environment has changed, such as the time zone, keep the acknowledged state: start the former code as it was, and stop it cleanly. ' +
       `If this error returns afterwards, start the former code again, ${save}, and then stop it. ` +
-      `To accept the state that this code computes instead, ${ADVICE.startUncompared}, ${save}, and stop cleanly.`,
+      "If nothing has changed, the code is not deterministic, as with a library that makes ids or a module's variable, and no start may be able to repeat that run. " +
+      `To go on without the acknowledged state, correct the code, ${ADVICE.startUncompared}, ${save}, and stop cleanly. ` +
+      `That recomputes the state from the log, which can lose or change acknowledged results, so first copy the ${source === 'folder' ? 'data folder' : 'data of etcd'}.`,
     { reason: 'replayDiffers', method: 'apply', index: difference.index },
   );
 }

@@ -24,7 +24,7 @@ export function reviveSnapshotError(error: unknown): unknown {
   return code === undefined ? error : new ClusterError(code, (error as Error).message);
 }
 
-export function refuseSnapshot(difference: ResultDifference): ClusterError {
+export function refuseSnapshot(difference: ResultDifference, advice?: string): ClusterError {
   const description = `no snapshot was saved, since this replica has diverged: ${describeDifference(difference)}`;
-  return refuseDiverged(description, difference);
+  return refuseDiverged(description, difference, advice);
 }

@@ -41,7 +41,9 @@ const refuses = (options: ClusterOptions, call: string) =>
   warningsOf(() =>
     rejects(
       run(options),
-      new RegExp(`start is refused.*"${call}" at log index \\d+.*former code.*compareResults: false`),
+      new RegExp(
+        `start is refused.*${call}\\W+ at log index \\d+.*former code.*not deterministic.*compareResults: false.*can lose or change`,
+      ),
     ),
   );
 
