@@ -134,6 +134,14 @@ test('a kill within a partition can lose the majority', () => {
   );
 });
 
+test('"any node" is a diverged one only if no other runs', () => {
+  const reasons = (...names: string[]) => [{ reason: 'divergedNodes', count: names.length, names, detail: '' }];
+  assert.is(nodeToRead(dashboard({ reasons: reasons('2') })), 3);
+  assert.is(nodeToRead(dashboard({ reasons: reasons('2', '3') })), 1);
+  assert.is(nodeToRead(dashboard({ reasons: reasons('1', '2'), links: [] })), 3);
+  assert.is(nodeToRead(dashboard({ reasons: reasons('1', '2', '3') })), 2);
+});
+
 test('"any node" is never a follower that gets no messages', () => {
   const deaf = { faults: { dropRate: 1 } };
   assert.is(nodeToRead(dashboard()), 2);

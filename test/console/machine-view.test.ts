@@ -151,6 +151,10 @@ inBrowser('a diverged node is shown with the step', () =>
           .getByText(/node 2 has diverged: the command "drift" at log index \d+.*node 1 is sound/)
           .waitFor();
         await problems.getByText('restart all replicas').waitFor();
+        await page.getByRole('link', { name: 'node 2 has diverged; node 1 is sound' }).waitFor();
+        const choices = await page.getByLabel('Read from').locator('option').allTextContents();
+        assert.equal(choices, ['any node (now 1)', 'node 1', 'node 2 (diverged)']);
+        await page.getByRole('region', { name: 'Log' }).getByText('no-op').first().waitFor();
       }),
     ),
   ),

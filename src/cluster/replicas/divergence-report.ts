@@ -11,14 +11,31 @@ export interface NodeDivergence extends ResultDifference {
   readonly refusesCommands: boolean;
 }
 
-export function describeDivergedNodes(divergence: NodeDivergence): string {
+type IsStopped = (id: number) => boolean;
+
+export function describeDivergedNodes(divergence: NodeDivergence, isStopped: IsStopped): string {
   const { nodes, soundNodes, refusesCommands } = divergence;
   const clauses = [
     `${nameNodes(nodes, 'has', 'have')} diverged: ${describeDifference(divergence)}`,
-    soundNodes.length === 0 ? 'no node is known to be sound' : `${nameNodes(soundNodes, 'is', 'are')} sound`,
+    describeSoundNodes(soundNodes, isStopped),
   ];
   if (refusesCommands) clauses.push('commands are refused, since at least half of the voters have diverged');
   return clauses.join('; ');
+}
+
+/** Only the nodes, for a place with little room. */
+export function summarizeDivergedNodes({ nodes, soundNodes }: NodeDivergence, isStopped: IsStopped): string {
+  return `${nameNodes(nodes, 'has', 'have')} diverged; ${describeSoundNodes(soundNodes, isStopped)}`;
+}
+
+function describeSoundNodes(ids: readonly number[], isStopped: IsStopped): string {
+  if (ids.length === 0) return 'no node is known to be sound';
+  const sound = `${nameNodes(ids, 'is', 'are')} sound`;
+  const stopped = ids.filter(isStopped);
+  if (stopped.length === 0) return sound;
+  return stopped.length === ids.length
+    ? `${sound}, but stopped`
+    : `${sound}, but ${nameNodes(stopped, 'is', 'are')} stopped`;
 }
 
 function nameNodes(ids: readonly number[], singularVerb: string, pluralVerb: string): string {

@@ -53,7 +53,7 @@ export class Divergence {
   refusal(refused?: string): ClusterError | null {
     const report = this.report();
     if (report === null) return null;
-    const description = describeDivergedNodes(report);
+    const description = this.#describe(report);
     return refuseDiverged(refused === undefined ? description : `${refused}, since ${description}`, report);
   }
 
@@ -68,7 +68,7 @@ export class Divergence {
     const report = this.report();
     if (report === null || this.has(id) || this.#runningSoundNodes().some((node) => node.id !== id)) return;
     throw invalid(
-      `Node ${id} cannot be ${action}, since it may be the last sound node: ${describeDivergedNodes(report)}. ` +
+      `Node ${id} cannot be ${action}, since it may be the last sound node: ${this.#describe(report)}. ` +
         'First restart the other nodes, so that they take its snapshot.',
       { reason: 'diverged', index: report.index },
     );
@@ -99,7 +99,7 @@ export class Divergence {
     for (const id of added) this.#verdicts.set(id, difference);
     const soundNodes = this.#soundNodes().map(({ id }) => id);
     for (const node of added) {
-      const message = describeDivergedNodes({ ...difference, nodes: [node], soundNodes, refusesCommands: false });
+      const message = this.#describe({ ...difference, nodes: [node], soundNodes, refusesCommands: false });
       events.emit('node', { node, change: 'diverged', ...difference, soundNodes, message });
     }
     const refusal = isFirst ? this.refusal() : null;
@@ -120,7 +120,7 @@ export class Divergence {
     const report = this.report();
     if (report === null || this.#host.stopped) return;
     const { nodes: nodeIds, refusesCommands } = report;
-    const toError = (): ClusterError => refuseCall(this.report() ?? report);
+    const toError = (): ClusterError => this.#refuseCall(this.report() ?? report);
     this.#host.router.setDivergence({ nodeIds, refusesCommands, toError });
     this.#host.keeper.wake();
     for (const node of this.#host.nodes.values()) if (!this.has(node.id)) void saveLog(node);
@@ -130,6 +130,16 @@ export class Divergence {
   async save(): Promise<void> {
     const stores = this.#runningSoundNodes().flatMap(({ paused, instance }) => (paused ? [] : (instance?.store ?? [])));
     await Promise.allSettled(stores.map((store) => store.within(LAST_SNAPSHOT_TIMEOUT_MS).takeSnapshot()));
+  }
+
+  #describe(report: NodeDivergence): string {
+    return describeDivergedNodes(report, (id) => this.#host.nodes.get(id)?.instance === null);
+  }
+
+  /** A path can contain keys of the state, which a caller must not see. */
+  #refuseCall(report: NodeDivergence): ClusterError {
+    const shown = report.path === undefined ? report : { ...report, path: 'the state' };
+    return refuseDiverged(this.#describe(shown), report);
   }
 
   #soundNodes(): NodeHost[] {
@@ -150,12 +160,6 @@ export class Divergence {
     const refusal = 2 * working.length > voters.length ? this.refusal(`node ${id} cannot trim its log`) : null;
     if (refusal !== null) void this.#host.nodes.get(id)?.endWith(refusal);
   }
-}
-
-/** A path can contain keys of the state, which a caller must not see. */
-function refuseCall(report: NodeDivergence): ClusterError {
-  const shown = report.path === undefined ? report : { ...report, path: 'the state' };
-  return refuseDiverged(describeDivergedNodes(shown), report);
 }
 
 /**

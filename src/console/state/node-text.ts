@@ -44,7 +44,9 @@ export function transferNote({ nodes, preferredLeaders }: DashboardState, to: nu
 /** Prefers a follower that keeps up with the leader, since a read there delays no command. Null on etcd. */
 export function nodeToRead(dashboard: DashboardState): number | null {
   const { nodes, links, leader, reasons } = dashboard;
-  const running = nodes.filter(isRunning);
+  const alive = nodes.filter(isRunning);
+  const sound = alive.filter(({ id }) => !hasDiverged(dashboard, id));
+  const running = sound.length > 0 ? sound : alive;
   const behind = reasons
     .filter(({ reason }) => ['laggingNodes', 'unreachableNodes'].includes(reason))
     .flatMap(({ names }) => names);
@@ -53,5 +55,10 @@ export function nodeToRead(dashboard: DashboardState): number | null {
     const isClear = link?.state === 'connected' && !link.directions.some((each) => each.cut || isFaulty(each));
     return voter && answers && isClear && !behind.includes(String(id));
   };
-  return running.find(keepsUp)?.id ?? leader ?? running[0]?.id ?? null;
+  const soundLeader = leader !== null && hasDiverged(dashboard, leader) ? null : leader;
+  return running.find(keepsUp)?.id ?? soundLeader ?? running[0]?.id ?? null;
+}
+
+export function hasDiverged({ reasons }: DashboardState, id: number): boolean {
+  return reasons.some(({ reason, names }) => reason === 'divergedNodes' && names.includes(String(id)));
 }

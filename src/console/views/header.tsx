@@ -82,7 +82,7 @@ function FirstProblem({ dashboard }: { readonly dashboard: DashboardState }): JS
   if (first === undefined) return null;
   return (
     <a class="first-problem" {...toBanners()}>
-      {first}
+      {dashboard.divergenceSummary ?? first}
       {others.length > 0 && ', and more'} ↓
     </a>
   );

@@ -23,6 +23,8 @@ import type {
   DashboardState,
 } from './dashboard-state.js';
 import { adviseOnDivergence } from '../../consensus/state-machine/result-difference.js';
+import { summarizeDivergedNodes } from '../../cluster/replicas/divergence-report.js';
+import { isStoppedIn } from '../../cluster/status.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
 import type { Served, ServedStatus } from '../served.js';
 import { clusterInternals } from '../../cluster/internals.js';
@@ -67,6 +69,7 @@ export class DashboardBuilder {
       upMs: Math.round(performance.now() - startedAtMs),
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
       ...(advice !== undefined && { advice }),
+      ...divergenceSummaryOf(status),
       stateMachine: served.machine && { name: served.machine.name, version: status.version ?? null },
       partition: partitionIn(metrics),
       healthy,
@@ -216,4 +219,9 @@ function describeLink(checked: ClusterStatus['links'][number], { links }: Cluste
     ...(lastError === undefined ? {} : { lastError }),
     directions: reported?.directions ?? [],
   };
+}
+
+function divergenceSummaryOf(status: ServedStatus): Pick<DashboardState, 'divergenceSummary'> {
+  if (isEtcd(status) || status.divergence === undefined) return {};
+  return { divergenceSummary: summarizeDivergedNodes(status.divergence, (id) => isStoppedIn(status.nodes, id)) };
 }

@@ -50,6 +50,8 @@ export interface DashboardState {
   readonly metadata: MetadataHealth | null;
   /** What to do about a divergence among the `reasons`. */
   readonly advice?: string;
+  /** Which Raft nodes have diverged, and which are sound. */
+  readonly divergenceSummary?: string;
   readonly nodes: readonly DashboardNode[];
   readonly links: readonly DashboardLink[];
   /** The groups of nodes that cannot reach each other. Null if the network is not partitioned. */

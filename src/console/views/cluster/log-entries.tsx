@@ -18,7 +18,7 @@ interface NodeLog {
 
 const ROWS = 15;
 const KINDS = {
-  noOp: 'new leader',
+  noOp: 'no-op',
   configuration: 'members',
   rules: 'rules',
   openSession: 'new client',

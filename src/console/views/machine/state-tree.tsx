@@ -8,7 +8,7 @@ import { SelectField } from '../../components/fields.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled, type Polled } from '../../components/polling.js';
 import { useSlashKey } from '../../components/search.js';
-import { nodeToRead } from '../../state/node-text.js';
+import { hasDiverged, nodeToRead } from '../../state/node-text.js';
 import { whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
 
@@ -30,7 +30,8 @@ export function StatePanel({ dashboard }: { readonly dashboard: DashboardState }
   const node = ids.includes(chosen) ? chosen : usual;
   const { paused = false, role } = dashboard.nodes.find(({ id }) => String(id) === node) ?? {};
   const obstacle = role === 'stopped' ? 'stopped' : paused ? 'paused' : null;
-  const choices = [['', `any node (now ${usual})`] as const, ...ids.map((id) => [id, `node ${id}`] as const)];
+  const labelOf = (id: string): string => (hasDiverged(dashboard, Number(id)) ? `node ${id} (diverged)` : `node ${id}`);
+  const choices = [['', `any node (now ${usual})`] as const, ...ids.map((id) => [id, labelOf(id)] as const)];
   return (
     <Panel title="State">
       {ids.length > 1 && (
