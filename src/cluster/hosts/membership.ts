@@ -30,7 +30,7 @@ export interface MembershipHost {
   readonly changes: Changes;
   /** The leader's raft-node. Null while there is no leader. */
   leader(): Actor<ClusterActors['raft-node']> | null;
-  readonly divergence: Pick<Divergence, 'awaitVerdict' | 'checkSound'>;
+  readonly divergence: Pick<Divergence, 'awaitVerdict' | 'checkSound' | 'has'>;
   /** What is wrong with the nodes and links now. */
   status(withMetadata: false, timeoutMs: 0): Promise<Problems>;
 }
@@ -165,7 +165,14 @@ const SPAN_MS = 60_000;
  * Continues until this member votes. For members that lost their log, and for interrupted joins.
  */
 export function keepAddingVoter(host: MembershipHost, member: Member, wanted: () => boolean): Promise<void> {
-  return retryInBackground(wanted, (deadline) => addVoter(host, member, deadline, wanted));
+  const attempt = (deadline: Deadline): Promise<void> =>
+    addVoter(host, member, deadline, wanted).catch(async (error: unknown) => {
+      if (!host.divergence.has(member.id)) throw error;
+      // The leader's snapshot can make a diverged learner sound.
+      await host.changes.until(() => !wanted() || !host.divergence.has(member.id) || null, deadline);
+      return attempt(deadline);
+    });
+  return retryInBackground(wanted, attempt);
 }
 
 /** Continues until no member has this id. For members whose node no longer exists. */

@@ -2,7 +2,7 @@
 import { AgreedIndex } from '../../consensus/state-machine/agreed-index.js';
 import type { StateDifference } from '../../consensus/state-machine/state-difference.js';
 import { ClusterError } from '../../base/errors/errors.js';
-import { checkDeadline, type Deadline } from '../../consensus/client/waiting.js';
+import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
 import { performance, setImmediate } from '../../base/time/real-time.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import { LAST_SNAPSHOT_TIMEOUT_MS } from '../hosts/last-snapshot.js';
@@ -29,7 +29,8 @@ export async function verifyCluster(host: ClusterHost, deadline: Deadline): Prom
   const leader = host.router.leader();
   const report = await new Verification(host, { nodes: [...host.nodes.values()], deadline, mayCatchUp }).run();
   if (report.difference !== null && leader !== null && leader.term === host.router.leader()?.term)
-    await markDiverged(host, leader.id, report.difference);
+    // The verdict is recorded at once, and its snapshot may outlast the caller.
+    await endsBy(markDiverged(host, leader.id, report.difference), deadline).catch(() => undefined);
   return report;
 }
 

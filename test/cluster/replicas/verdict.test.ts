@@ -111,6 +111,8 @@ test('a diverged leader serves nothing, and hands the lead to a sound node that 
     await cluster.node(1).stop();
     await cluster.waitForLeader();
     await rejects(client.ids(), DIVERGED);
+    await rejects(client.hit(), /node 1 is sound, but stopped/);
+    assert.match((await cluster.status()).problems.join(), 'node 1 is sound, but stopped');
     await rejects(watched.next(), DIVERGED);
     await rejects(cluster.node(1).restart({ wipe: true }), /cannot be wiped.*last sound node/);
     await cluster.node(1).restart();
@@ -154,6 +156,24 @@ test('a learner whose replay differs is not promoted', () =>
     await cluster.client(orders).placeOn([2]);
     await rejects(cluster.addNode(), /Node 2 cannot become a voter.*"placeOn"/);
     assert.equal([cluster.nodeIds, (await cluster.waitForHealthy()).divergence], [[1], undefined]);
+  }).then(() => undefined));
+
+test("a diverged learner is promoted once the leader's snapshot has made it sound", () =>
+  run({ trailingEntries: 0 }, async (cluster) => {
+    const client = cluster.client(orders);
+    await cluster.node(2).kill();
+    await client.placeOn([2]);
+    await cluster.node(2).restart({ wipe: true });
+    await untilDiverged(cluster, [2]);
+    await cluster.link(1, 2).cut();
+    await client.hit();
+    // A leader keeps the entries that node 2 lacks, but a follower trims them.
+    await idsOn(cluster, 3);
+    await cluster.node(3).takeSnapshot();
+    await cluster.transferLeadership(3);
+    await eventually(async () => (await cluster.status()).divergence === undefined, 'the snapshot');
+    await eventually(async () => (await cluster.node(2).status()).voter, 'the promotion', 30_000);
+    assert.equal(await idsOn(cluster, 2), ['usual']);
   }).then(() => undefined));
 
 test('a node that is removed while it compares its replay is not added again', () =>
@@ -242,9 +262,12 @@ test("a diverged node takes the leader's snapshot at an equal index, if no furth
       await cluster.waitForHealthy();
       await snapshotAll(cluster);
       await cluster.link(1, 2).cut();
-      // It waits for its no-op until the cluster stops.
-      cluster.verify().catch(() => undefined);
+      // It waits for its no-op, but only for as long as its caller does.
+      const caller = new AbortController();
+      const verifying = cluster.verify({ signal: caller.signal });
       await untilDiverged(cluster, [2]);
+      caller.abort();
+      assert.is((await Promise.race([verifying, cluster.metrics().then(() => null)]))?.equal, false);
       assert.is(await restart(), 'usual');
     });
   }));
