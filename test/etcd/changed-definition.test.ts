@@ -78,14 +78,15 @@ onCluster('etcd has the hash of each command before it is acknowledged, so that 
 
 onCluster('a process that closes at once has published its results, which are trimmed with the log', async (etcd) => {
   const stateMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
-  const options = { ...optionsAt(etcd, 0, { prefix: '/closes', trailingEntries: 0 }), stateMachine };
+  const options = { ...optionsAt(etcd, 0, { prefix: '/closes' }), stateMachine };
   const countHashes = async () => (await keysInEtcd(etcd.endpoints[0] ?? '', '/closes/result-hashes/')).length;
   {
     await using brief = await connectStateMachine(options);
     await brief.propose(Uint8Array.of(1), { timeoutMs: 60_000 });
   }
   assert.is(await countHashes(), 1);
-  await using later = await connectStateMachine(options);
+  await using later = await connectStateMachine({ ...options, trailingEntries: 0 });
+  await later.propose(Uint8Array.of(1), { timeoutMs: 60_000 });
   await later.takeSnapshot({ timeoutMs: 60_000 });
   assert.is(await countHashes(), 0);
 });

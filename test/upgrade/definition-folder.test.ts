@@ -45,7 +45,7 @@ for (const commit of [WITH_HASHES, FORMAT_3, FORMAT_4]) {
   test(`the hashes of ${commit} still expose a changed command, and a changed migration`, async () => {
     const replay = (change: string) => open(commit, `version=2&${change}`, (cluster) => cluster.waitForHealthy());
     await rejects(replay('refused=2'), /"add" at log index \d+ has another result/);
-    await rejects(replay('skewed'), /"migrate"/);
+    await rejects(replay('skewed'), /migrate\(\) at log index/);
   });
 }
 
