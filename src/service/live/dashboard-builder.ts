@@ -23,8 +23,7 @@ import type {
   DashboardState,
 } from './dashboard-state.js';
 import { adviseOnDivergence } from '../../consensus/state-machine/result-difference.js';
-import { summarizeDivergedNodes } from '../../cluster/replicas/divergence-report.js';
-import { isStoppedIn } from '../../cluster/status.js';
+import { summarizeDivergence } from '../../cluster/status.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
 import type { Served, ServedStatus } from '../served.js';
 import { clusterInternals } from '../../cluster/internals.js';
@@ -57,6 +56,7 @@ export class DashboardBuilder {
     const status = await this.#judgement(metrics);
     const { healthy, reasons, metadata } = status;
     const advice = adviseOnDivergence(reasons);
+    const divergenceSummary = isEtcd(status) ? undefined : summarizeDivergence(status);
     const faults = withPartitionAsOne(faultsInForce(served, status, metrics), metrics);
     return {
       at: Date.now(),
@@ -69,7 +69,7 @@ export class DashboardBuilder {
       upMs: Math.round(performance.now() - startedAtMs),
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
       ...(advice !== undefined && { advice }),
-      ...divergenceSummaryOf(status),
+      ...(divergenceSummary !== undefined && { divergenceSummary }),
       stateMachine: served.machine && { name: served.machine.name, version: status.version ?? null },
       partition: partitionIn(metrics),
       healthy,
@@ -219,9 +219,4 @@ function describeLink(checked: ClusterStatus['links'][number], { links }: Cluste
     ...(lastError === undefined ? {} : { lastError }),
     directions: reported?.directions ?? [],
   };
-}
-
-function divergenceSummaryOf(status: ServedStatus): Pick<DashboardState, 'divergenceSummary'> {
-  if (isEtcd(status) || status.divergence === undefined) return {};
-  return { divergenceSummary: summarizeDivergedNodes(status.divergence, (id) => isStoppedIn(status.nodes, id)) };
 }
