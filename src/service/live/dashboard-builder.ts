@@ -23,6 +23,7 @@ import type {
   DashboardState,
 } from './dashboard-state.js';
 import { adviseOnDivergence } from '../../consensus/state-machine/result-difference.js';
+import { summarizeDivergence } from '../../cluster/status.js';
 import { isEtcd } from '../../etcd/is-etcd.js';
 import type { Served, ServedStatus } from '../served.js';
 import { clusterInternals } from '../../cluster/internals.js';
@@ -55,6 +56,7 @@ export class DashboardBuilder {
     const status = await this.#judgement(metrics);
     const { healthy, reasons, metadata } = status;
     const advice = adviseOnDivergence(reasons);
+    const divergenceSummary = isEtcd(status) ? undefined : summarizeDivergence(status);
     const faults = withPartitionAsOne(faultsInForce(served, status, metrics), metrics);
     return {
       at: Date.now(),
@@ -67,6 +69,7 @@ export class DashboardBuilder {
       upMs: Math.round(performance.now() - startedAtMs),
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
       ...(advice !== undefined && { advice }),
+      ...(divergenceSummary !== undefined && { divergenceSummary }),
       stateMachine: served.machine && { name: served.machine.name, version: status.version ?? null },
       partition: partitionIn(metrics),
       healthy,
