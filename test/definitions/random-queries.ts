@@ -4,12 +4,13 @@ import { current, enableMapSet, isDraft, produce } from 'immer';
 import { createRandom, drawInteger } from '../../src/base/random/random.js';
 
 type Pick = <Value>(...values: Value[]) => Value;
+type Fields = Record<string, unknown>;
 type Step = () => unknown;
 
 enableMapSet();
 const KEYS = ['a', 'b', '$', '0', '1', 'length', 'constructor', 'toString', '__proto__', 'missing'];
 /** A write to these would outlast the query. */
-const PROTOTYPES = new Set<object>([Object, Array, Map, Set].map(({ prototype }) => prototype));
+const PROTOTYPES = new Set<object>([Object.prototype, Array.prototype, Map.prototype, Set.prototype]);
 const STEPS = 40;
 
 const valueIn = (descriptor?: PropertyDescriptor): unknown => descriptor?.get?.() ?? descriptor?.value;
@@ -34,7 +35,7 @@ export function randomState(seed: number, hasCopies: boolean): object {
     return pick<Step>(
       () => value(0),
       () => Object.fromEntries(fields(depth)),
-      () => Object.assign(Object.create(pick(null, Object.prototype)), Object.fromEntries(fields(depth))),
+      () => Object.assign(Object.create(pick(null, Object.prototype)) as object, Object.fromEntries(fields(depth))),
       () => fields(depth).map(([, child]) => child),
       () => new Map(fields(depth)),
       () =>
@@ -47,12 +48,30 @@ export function randomState(seed: number, hasCopies: boolean): object {
   return Object.fromEntries(fields(4));
 }
 
-function readsOf(target: any, other: unknown, pick: Pick): Step[] {
+function readsOfMap(target: Map<unknown, unknown>, key: string, pick: Pick): Step[] {
+  const started = target.values();
+  const visit = (): unknown[] => {
+    const visited: unknown[] = [];
+    target.forEach((child) => visited.push(child));
+    return visited;
+  };
+  return [
+    () => target.get(key),
+    () => target.get(pick('a', 'b')),
+    () => pick(...target.values()),
+    () => pick(...target)[1],
+    () => [started.next().value, target.get('b'), ...target.values(), ...started],
+    visit,
+  ];
+}
+
+function readsOf(target: object, other: unknown, pick: Pick): Step[] {
   const key = pick(...KEYS);
+  const fields = target as Fields;
   if (target instanceof Date) return [() => target.setTime(target.getTime() + 1)];
   if (target instanceof Uint8Array) return [() => target.fill(9, 1)[0]];
   const common = [
-    () => target[key],
+    () => fields[key],
     () => key in target,
     () => Object.keys(target),
     () => Object.hasOwn(target, key),
@@ -62,43 +81,35 @@ function readsOf(target: any, other: unknown, pick: Pick): Step[] {
     () => isDeepStrictEqual(target, other),
     () => isDraft(target) && current(target),
   ];
-  if (target instanceof Map) {
-    const [started, visited] = [target.values(), [] as unknown[]];
-    return [
-      ...common,
-      () => target.get(key),
-      () => target.get(pick('a', 'b')),
-      () => pick(...target.values()),
-      () => pick(...target)?.[1],
-      () => [started.next().value, target.get('b'), ...target.values(), ...started],
-      () => (target.forEach((child) => visited.push(child)), visited),
-    ];
-  }
-  if (target instanceof Set) return [...common, () => [...target], () => target.has(key)];
-  const children = [() => pick(...Object.values(target)), () => pick(...Object.values(target)), () => ({ ...target })];
+  if (target instanceof Map) return [...common, ...readsOfMap(target as Map<unknown, unknown>, key, pick)];
+  if (target instanceof Set) return [...common, () => [...(target as Set<unknown>)], () => target.has(key)];
+  const children = [() => pick(...Object.values(fields)), () => pick(...Object.values(fields)), () => ({ ...fields })];
   if (!Array.isArray(target))
     return [
       ...common,
       ...children,
-      () => Object.create(target)[key],
+      () => (Object.create(target) as Fields)[key],
       () => valueIn(Object.getOwnPropertyDescriptor(target, key)),
     ];
-  return [...common, ...children, () => target.indexOf(other), () => target.filter(Boolean), () => target.splice(0, 0)];
+  const list = target as unknown[];
+  return [...common, ...children, () => list.indexOf(other), () => list.filter(Boolean), () => list.splice(0, 0)];
 }
 
-function writesOf(target: any, other: unknown, pick: Pick): Step[] {
+function writesOf(target: object, other: unknown, pick: Pick): Step[] {
   const key = pick(...KEYS);
-  if (target instanceof Map) return [() => target.set(key, other), () => target.delete(key), () => target.clear()];
-  if (target instanceof Set) return [() => target.add(key), () => target.delete(1)];
+  const fields = target as Fields;
+  const list = target as unknown[];
+  if (target instanceof Map) return [() => void target.set(key, other), () => target.delete(key), () => target.clear()];
+  if (target instanceof Set) return [() => void target.add(key), () => target.delete(1)];
   return [
-    () => (target[key] = other),
-    () => delete target[key],
+    () => (fields[key] = other),
+    () => Reflect.deleteProperty(target, key),
     () => Object.freeze(target),
     () => Reflect.setPrototypeOf(target, null),
     () => Reflect.defineProperty(target, key, { value: 1 }),
     () => produce({ target, count: 0 }, (draft) => void (draft.count += 1)).target,
-    () => produce(target, (draft: any) => void (draft[0] = 1)),
-    ...(Array.isArray(target) ? [() => target.push(1), () => target.shift(), () => target.reverse()] : []),
+    () => produce(fields, (draft) => void (draft[0] = 1)),
+    ...(Array.isArray(target) ? [() => list.push(1), () => list.shift(), () => list.reverse()] : []),
   ];
 }
 
@@ -114,12 +125,13 @@ export function randomQuery(state: object, seed: number, triesWrites: boolean): 
     else notes.push(seen.includes(value) ? seen.indexOf(value) : seen.push(value));
   }
   for (let step = 0; step < STEPS; step += 1) {
-    const [target, other] = [pick(...seen), pick(...seen)];
+    const target = pick(...seen);
+    const other = pick(...seen);
     const stepsOf = triesWrites ? pick(readsOf, readsOf, readsOf, writesOf) : readsOf;
     try {
       const value = pick(...stepsOf(target, other, pick))();
       note(value);
-      if (Array.isArray(value) && pick(true, false)) value.forEach((element) => note(element));
+      if (Array.isArray(value) && pick(true, false)) for (const element of value) note(element);
     } catch (error) {
       notes.push(String(error));
     }

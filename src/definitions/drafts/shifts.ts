@@ -1,6 +1,6 @@
 /** The splices of one command that have moved the elements of an array, and where an element was before them. */
 
-/** The elements from `start` on had an index that was higher by `distance`. The other fields cover earlier shifts too. */
+/** The elements from `start` on had an index that was higher by `distance`. The rest covers earlier shifts too. */
 export interface Shift {
   readonly start: number;
   readonly distance: number;
