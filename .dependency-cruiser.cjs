@@ -134,6 +134,7 @@ const parts = {
   cli: {
     may: [
       'cluster/kafka/faults/faults-in-force',
+      'cluster/faults/call-fault-text',
       'cluster/faults/link-fault-text',
       'cluster/leadership/transfer-reason',
       'cluster/options/regions',

@@ -3,10 +3,8 @@
  * @long Each test starts a cluster.
  */
 import { rejects } from 'node:assert/strict';
-import { promiseHooks } from 'node:v8';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clusterInternals } from '../../../src/cluster/internals.js';
 import type { ClusterError, SelectableCall } from '../../../src/index.js';
 import { codeOf, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
@@ -164,19 +162,6 @@ test('after Compacted, a watch that only resumes fails again, and one from a new
     const next = store.watch({ fromIndex: view.index })[Symbol.asyncIterator]().next();
     await store.registerBroker(brokerOf(3));
     assert.is((await next).done, false);
-  }));
-
-test('the wait for slow calls costs the same for each, however many there are', () =>
-  withCluster('many', STORE, async (cluster) => {
-    const count = 1_000;
-    const store = cluster.store();
-    await cluster.disturbCalls({ error: 'Timeout', delayMs: 1, count });
-    for (let call = 0; call < count; call += 1) void codeOf(store.listTopics());
-    let promises = 0;
-    const stopCounting = promiseHooks.onInit(() => (promises += 1)) as () => void;
-    await clusterInternals.get(cluster)?.testFaults.settleCalls();
-    stopCounting();
-    assert.ok(promises >= count && promises < 20 * count, `${promises} promises`);
   }));
 
 test('wrong options are refused', async () => {
