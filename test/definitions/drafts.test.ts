@@ -1,4 +1,7 @@
-/** Ordinary code gives the results of plain JavaScript on drafts, and costs what it touches. */
+/**
+ * Ordinary code gives the results of plain JavaScript on drafts, and costs what it touches.
+ * @alone The steps of code that another file has already run are not all counted.
+ */
 import { deepStrictEqual } from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
 import { serialize } from 'node:v8';

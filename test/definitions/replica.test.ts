@@ -1,4 +1,7 @@
-/** What a defined state machine accepts, refuses and costs, and how it opens the data of an earlier definition. */
+/**
+ * What a defined state machine accepts, refuses and costs, and how it opens the data of an earlier definition.
+ * @alone The steps of code that another file has already run are not all counted.
+ */
 import { deepStrictEqual } from 'node:assert';
 import { inspect } from 'node:util';
 import { current, isDraft } from 'immer';

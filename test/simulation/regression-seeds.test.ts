@@ -22,6 +22,14 @@ const SLOW_STORE_SEED = 429_000_187;
 
 const REGRESSIONS: readonly Regression[] = [
   {
+    name: "the metadata's snapshots are equal although a restore has reordered the fields of a result",
+    seed: 4101,
+    check: 'equal states',
+    file: 'consensus/state-machine/exactly-once',
+    text: 'isMetadata ? outcomeToSortedSnapshot : outcomeToSnapshot',
+    replacement: 'outcomeToSnapshot',
+  },
+  {
     name: 'a share group loses nothing when a leader hears of its settings late',
     seed: 4050,
     check: 'shared message is not lost',

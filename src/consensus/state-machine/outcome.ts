@@ -22,6 +22,11 @@ export function outcomeToSnapshot(outcome: Outcome): string {
   return JSON.stringify(outcomeToJson(outcome));
 }
 
+/** The form in the metadata's snapshots, whose records have another order of fields after a restore. */
+export function outcomeToSortedSnapshot(outcome: Outcome): string {
+  return canonicalJson(outcomeToJson(outcome));
+}
+
 function outcomeToJson(outcome: Outcome): unknown {
   const { fingerprint, index, refusal } = outcome;
   return refusal === undefined
