@@ -2,7 +2,7 @@
 
 package conclavetest
 
-const majorVersion = "2"
+const majorVersion = "3"
 
 // NodeStatus is a result of a call.
 type NodeStatus struct {
