@@ -1,4 +1,5 @@
 /** A query reads through light drafts, and a user sees no difference from full ones. */
+import { setImmediate } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
@@ -10,6 +11,7 @@ import { copyDrafts, Transaction } from '../../src/definitions/drafts/transactio
 import { FORMAT_RULES, NEWEST_FORMAT } from '../../src/definitions/format-rules.js';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 import { rootPath } from '../../src/definitions/values/values.js';
+import { collectGarbage } from '../support/runtime/memory.js';
 import { show } from './random-commands.js';
 import { randomQuery, randomState } from './random-queries.js';
 import { command, query } from './replicas.js';
@@ -120,6 +122,28 @@ test("a query may return the user's own proxy that has a default for every key",
     );
     assert.equal(query(replica, 'asQuery'), { done: 1 });
   }
+});
+
+test('a draft that a query has kept lets the drafts of its siblings be collected', async () => {
+  const records = () => [{ id: 0 }, { id: 1 }];
+  const state = () => ({ list: records(), fields: { ...records() }, map: new Map(records().entries()) });
+  const kept: unknown[] = [];
+  const siblings: WeakRef<object>[] = [];
+  const replica = replicaOf(state, ({ list, fields, map }) => {
+    for (const [first, second] of [list, Object.values(fields), map.values()] as Iterable<object>[]) {
+      kept.push(first);
+      siblings.push(new WeakRef(must(second, 'each has two records')));
+    }
+  });
+  assert.is(query(replica, 'asQuery'), undefined);
+  // A new `WeakRef` keeps its target until the end of the task.
+  await setImmediate();
+  collectGarbage();
+  assert.equal(
+    siblings.map((sibling) => sibling.deref() === undefined),
+    [true, true, true],
+  );
+  for (const draft of kept) assert.throws(() => (draft as { id: number }).id, /after its command or query/);
 });
 
 test.run();

@@ -4,7 +4,7 @@ import { getHeapCodeStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 setFlagsFromString('--expose-gc');
-const collectGarbage = runInNewContext('gc') as () => void;
+export const collectGarbage = runInNewContext('gc') as () => void;
 
 /** Reachable bytes of this thread, without the code that the engine compiles for frequent functions. */
 export async function heldBytes(): Promise<number> {
