@@ -1,5 +1,4 @@
 /** A query reads through light drafts, and a user sees no difference from full ones. */
-import { setImmediate } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
@@ -126,7 +125,11 @@ test("a query may return the user's own proxy that has a default for every key",
 
 test('a draft that a query has kept lets the drafts of its siblings be collected', async () => {
   const records = () => [{ id: 0 }, { id: 1 }];
-  const state = () => ({ list: records(), fields: { ...records() }, map: new Map(records().entries()) });
+  const state = () => ({
+    list: records(),
+    fields: Object.fromEntries(records().entries()),
+    map: new Map(records().entries()),
+  });
   const kept: unknown[] = [];
   const siblings: WeakRef<object>[] = [];
   const replica = replicaOf(state, ({ list, fields, map }) => {
@@ -137,7 +140,7 @@ test('a draft that a query has kept lets the drafts of its siblings be collected
   });
   assert.is(query(replica, 'asQuery'), undefined);
   // A new `WeakRef` keeps its target until the end of the task.
-  await setImmediate();
+  await new Promise(setImmediate);
   collectGarbage();
   assert.equal(
     siblings.map((sibling) => sibling.deref() === undefined),
