@@ -1,4 +1,7 @@
-/** A definition's snapshot is captured at no cost, and encoded in slices that all show the state at one index. */
+/**
+ * A definition's snapshot is captured at no cost, and encoded in slices that all show the state at one index.
+ * @alone The steps of code that another file has already run are not all counted.
+ */
 import { deepStrictEqual } from 'node:assert';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,6 +1,7 @@
 /**
  * Bytes are copied and encoded by built-in functions, and not one at a time.
  * @long It counts steps with the profiler, which would slow other files down.
+ * @alone The steps of code that another file has already run are not all counted.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

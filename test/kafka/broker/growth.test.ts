@@ -1,4 +1,7 @@
-/** Ten times the partitions, segments or aborted transactions cost at most twelve times the work. */
+/**
+ * Ten times the partitions, segments or aborted transactions cost at most twelve times the work.
+ * @alone The steps of code that another file has already run are not all counted.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { PartitionLog } from '../../../src/kafka/broker/log/partition-log.js';

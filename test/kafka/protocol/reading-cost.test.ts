@@ -1,4 +1,7 @@
-/** Reading a few messages costs about the same, however many others there are. */
+/**
+ * Reading a few messages costs about the same, however many others there are.
+ * @alone The steps of code that another file has already run are not all counted.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { APIS } from '../../../src/kafka/broker/apis/handlers.js';

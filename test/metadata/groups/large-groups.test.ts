@@ -2,6 +2,7 @@
  * The cost of a large group. The test does everything that a node does for it: the metadata, the delayed answers and
  * the controller.
  * @proof It builds large states.
+ * @alone The steps of code that another file has already run are not all counted.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
