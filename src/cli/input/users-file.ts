@@ -17,7 +17,7 @@ const OTHER_FORMATS =
 
 const JSON_STRING = /"(?:[^"\\\0-\x1f]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"/.source;
 const JSON_VALUE = String.raw`(?:${JSON_STRING}|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)`;
-/** The longest start of a text that a JSON map of users may have. The errors of `JSON.parse` often lack a position. */
+/** Matches the longest prefix that can begin a JSON map of users. The errors of `JSON.parse` often lack a position. */
 const VALID_JSON_START = new RegExp(
   String.raw`^\s*(?:\{\s*(?:${JSON_STRING}\s*:\s*${JSON_VALUE}\s*,\s*)*(?:${JSON_STRING}\s*(?::\s*(?:${JSON_VALUE}\s*(?:\}\s*)?)?)?)?)?`,
 );

@@ -1,5 +1,5 @@
 /**
- * Reads JAAS, the form in which Kafka's files and settings contain user names and passwords. A text that Java accepts
+ * Reads JAAS, the form in which Kafka's files and settings contain user names and passwords. Input that Java accepts
  * has the same options here, or is refused. Some forms that Java refuses are read too: single quotes, lines that begin
  * with `#` or end with a backslash, missing semicolons at the end, and options without a section or a login module.
  */
