@@ -83,6 +83,8 @@ export function restoreSnapshot(machine: Machine, { description, bytes }: Snapsh
 /** Runs commands without their numbers, and requires that each operation runs only once. */
 function watched(hosted: HostedStateMachine, { executions }: Outcomes, changedKeys: Set<string>): HostedStateMachine {
   return {
+    // The checks compare snapshots, in which the order of fields must not count.
+    sortsKeptResults: true,
     begin: () => hosted.begin(),
     end() {
       hosted.end();

@@ -26,7 +26,7 @@ const REGRESSIONS: readonly Regression[] = [
     seed: 4101,
     check: 'equal states',
     file: 'consensus/state-machine/exactly-once',
-    text: 'isMetadata ? outcomeToSortedSnapshot : outcomeToSnapshot',
+    text: 'this.#machine.sortsKeptResults === true ? outcomeToSortedSnapshot : outcomeToSnapshot',
     replacement: 'outcomeToSnapshot',
   },
   {

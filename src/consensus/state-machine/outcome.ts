@@ -22,7 +22,7 @@ export function outcomeToSnapshot(outcome: Outcome): string {
   return JSON.stringify(outcomeToJson(outcome));
 }
 
-/** The form in the metadata's snapshots, whose records have another order of fields after a restore. */
+/** The form in the snapshots of a state machine with `sortsKeptResults`. */
 export function outcomeToSortedSnapshot(outcome: Outcome): string {
   return canonicalJson(outcomeToJson(outcome));
 }
