@@ -13,6 +13,7 @@ import {
   type Hook,
   type Work,
 } from './runners/jest-state.js';
+import type { MachineCluster } from '../../index.js';
 import type {
   FixtureName,
   MachineTestCluster,
@@ -44,7 +45,7 @@ interface EnclosedTests {
 const globals = globalThis as unknown as Globals;
 
 /** Gives each test new Raft nodes that run your own state machine. */
-export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
+export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster<MachineCluster>;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options?: TestClusterOptions): StartingCluster;
 export function testCluster(options: object = {}): PromiseLike<object> {

@@ -4,6 +4,7 @@ import { relative } from 'node:path';
 import { after, afterEach, before, beforeEach, type TestContext } from 'node:test';
 import { setImmediate } from '../../base/time/real-time.js';
 import { Fixture } from './fixture.js';
+import type { MachineCluster } from '../../index.js';
 import type {
   FixtureName,
   MachineTestCluster,
@@ -40,7 +41,7 @@ const ENDED_EARLY =
   ' node:test ends a file once its declared tests have ended, so await other work in a hook, not between tests.';
 
 /** Gives each test new Raft nodes that run your own state machine. */
-export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
+export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster<MachineCluster>;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options?: TestClusterOptions): StartingCluster;
 export function testCluster(options: object = {}): PromiseLike<object> {

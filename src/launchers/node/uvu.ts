@@ -3,6 +3,7 @@ import { relative } from 'node:path';
 import { invalid } from '../../base/errors/errors.js';
 import { warn } from '../../base/errors/warn.js';
 import { Fixture } from './fixture.js';
+import type { MachineCluster } from '../../index.js';
 import type {
   FixtureName,
   MachineTestCluster,
@@ -45,7 +46,7 @@ const queued = new WeakSet<Fixture>();
 export function testCluster(
   suites: UvuSuite | readonly UvuSuite[],
   options: MachineTestClusterOptions,
-): StartingMachineCluster;
+): StartingMachineCluster<MachineCluster>;
 /**
  * Gives the tests of these suites one cluster, which is emptied between them. Call it before `run()`.
  *

@@ -4,6 +4,7 @@
  */
 import * as vitest from 'vitest';
 import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
+import type { MachineCluster } from '../../index.js';
 import type {
   FixtureName,
   MachineTestCluster,
@@ -52,7 +53,7 @@ const heard = new WeakSet<Runner>();
 listen(prototype, 'onBeforeRunSuite', beginSuite);
 
 /** Gives each test new Raft nodes that run your own state machine. */
-export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
+export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster<MachineCluster>;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options?: TestClusterOptions): StartingCluster;
 export function testCluster(options: object = {}): PromiseLike<object> {
