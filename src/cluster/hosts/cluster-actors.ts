@@ -17,7 +17,7 @@ import type { ClusterPlace, FolderRequest } from '../../consensus/storage/node-f
 
 /** What the metadata state machine needs, besides what every store does. */
 export interface MetadataStoreConfig extends StateStoreConfig {
-  readonly brokerSessionTimeoutMs: number;
+  readonly brokerSessionTimeoutMs?: number;
   /** The brokers that the cluster has started with. */
   readonly initialBrokerIds?: Uint32Array;
   /** The memory of the cluster's `OffsetVersions`. */

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { clusterOptions } from '../../../src/cli/up/start-nodes.js';
 import type { NodesRequest } from '../../../src/cli/up/up-command.js';
-import { resolveOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
+import { resolveKafkaOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
 import type { ResolvedOptions } from '../../../src/cluster/options/options.js';
 
 const test = suite('up --election-timeout');
@@ -17,7 +17,7 @@ function requestOf(line: string): NodesRequest {
 
 function optionsOf(line: string): ResolvedOptions {
   const wait = { timeoutMs: 1_000, signal: new AbortController().signal };
-  return resolveOptions(clusterOptions(requestOf(line), () => undefined, wait));
+  return resolveKafkaOptions(clusterOptions(requestOf(line), () => undefined, wait));
 }
 
 /** The election timeout, the heartbeat interval and the deadline of calls. */

@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { clusterText } from '../../../src/cli/output/event-lines.js';
-import { resolveOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
+import { resolveKafkaOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
 import { resolveConnectOptions } from '../../../src/etcd/connect-options.js';
 import type { Cluster, ClusterEvent } from '../../../src/index.js';
 import { withUp } from '../../support/cli/up.js';
@@ -39,7 +39,7 @@ async function waitForChecks(durationMs: number): Promise<void> {
 
 test('wrong lists are refused, and so is any list on etcd', () => {
   for (const preferredLeaders of [3, ['3'], [0], [1.5], new Array(1)])
-    assert.throws(() => resolveOptions({ preferredLeaders }), /preferredLeaders must be an array of node ids/);
+    assert.throws(() => resolveKafkaOptions({ preferredLeaders }), /preferredLeaders must be an array of node ids/);
   assert.throws(() => resolveConnectOptions({ engine: 'etcd', preferredLeaders: [1] }), /etcd elects its own leader/);
   const parse = (...flags: string[]) => parseCommandLine(['up', ...flags], { stdout: () => undefined, columns: 80 });
   assert.throws(() => parse('--engine=etcd', '--preferred-leaders=1'), /--preferred-leaders applies to Raft nodes/);

@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { listFaults } from '../../../src/cluster/kafka/faults/faults-in-force.js';
 import { LinkHost } from '../../../src/cluster/hosts/link-host.js';
-import { resolveOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
+import { resolveKafkaOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
 import { describeDoubtfulRegions } from '../../../src/cluster/options/regions.js';
 import type { Cluster, ClusterOptions } from '../../../src/index.js';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
@@ -33,12 +33,12 @@ test('wrong regions and delays are refused', () => {
     [{ regions: [['1']], linkDelayMs: 1 }, /arrays of node ids/],
     [{ linkDelayMs: 5_001 }, /from 0 to 5000/],
   ];
-  for (const [options, message] of refusals) assert.throws(() => resolveOptions(options), message);
+  for (const [options, message] of refusals) assert.throws(() => resolveKafkaOptions(options), message);
 });
 
 test('the default timeouts grow to fit the delay, and given ones win', () => {
   const timeoutsOf = (options: ClusterOptions): number[] => {
-    const { electionTimeoutMs, proposalTimeoutMs, brokerSessionTimeoutMs } = resolveOptions(options);
+    const { electionTimeoutMs, proposalTimeoutMs, brokerSessionTimeoutMs } = resolveKafkaOptions(options);
     return [electionTimeoutMs, proposalTimeoutMs, brokerSessionTimeoutMs];
   };
   assert.equal(timeoutsOf({ linkDelayMs: 5 }), [300, 5_000, 9_000]);
@@ -114,7 +114,7 @@ test('a link that has crashed gets its delay again', async () => {
 });
 
 test('one region for all nodes gets a warning, and so does an election timeout below the round trip', () => {
-  const doubtsOf = (options: ClusterOptions) => describeDoubtfulRegions(resolveOptions(options), [1, 2, 3]).join();
+  const doubtsOf = (options: ClusterOptions) => describeDoubtfulRegions(resolveKafkaOptions(options), [1, 2, 3]).join();
   assert.match(doubtsOf({ regions: [[1, 2, 3]], linkDelayMs: 70 }), 'no link is delayed');
   assert.match(doubtsOf({ linkDelayMs: 200, electionTimeoutMs: 300 }), 'takes 400 ms');
   assert.is(doubtsOf({}) + doubtsOf({ regions: [[1, 2]], linkDelayMs: 5_000 }), '');

@@ -48,7 +48,8 @@ export class KafkaApplication implements Application {
     const offsetVersions = new OffsetVersions().memory;
     this.#host = host;
     this.options = options;
-    this.storeConfig = { initialBrokerIds: options.brokers.initialIds, offsetVersions };
+    const { brokerSessionTimeoutMs } = options;
+    this.storeConfig = { brokerSessionTimeoutMs, initialBrokerIds: options.brokers.initialIds, offsetVersions };
     this.registry = new RegistryHost(system, options, this.#reservedPorts, {
       attachRegistry: () => this.brokers.attachRegistry(),
       addFinding: (finding) => this.brokers.addFinding({ ...finding, clientId: null }),

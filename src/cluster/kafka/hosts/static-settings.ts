@@ -19,7 +19,7 @@ export async function storeStaticSettings(
   isNew: boolean,
 ): Promise<void> {
   const wanted = options.brokers.forMetadata;
-  if (options.stateMachine !== null || (isNew && Object.keys(wanted).length === 0)) return;
+  if (isNew && Object.keys(wanted).length === 0) return;
   const store = createHostStore(router);
   try {
     // An empty change returns the stored settings.

@@ -1,24 +1,37 @@
-/** Resolves all options of `startCluster`: those of the Raft cluster, and those of its brokers and schema registry. */
-import { invalid } from '../../../base/errors/errors.js';
-import { readGivenOptions, resolveRaftOptions, type ResolvedOptions } from '../../options/options.js';
-import { brokerOptions, type ResolvedBrokerOptions } from './broker-options.js';
+/** Resolves the options of a cluster that runs Kafka's metadata, with those of its brokers and schema registry. */
+import { fitTimeoutMs } from '../../../base/time/default-timeouts.js';
+import {
+  brokerSessionOption,
+  resolveRaftOptions,
+  type GivenOptions,
+  type ResolvedOptions,
+} from '../../options/options.js';
+import { brokerOptions, type BrokerOptions, type ResolvedBrokerOptions } from './broker-options.js';
 import { registryOptions, type SchemaRegistryOptions } from './registry-options.js';
 
 export interface ResolvedKafkaOptions extends ResolvedOptions {
+  readonly stateMachine: null;
+  readonly brokerSessionTimeoutMs: number;
   readonly brokers: ResolvedBrokerOptions;
   /** Null if not set. */
   readonly schemaRegistry: Required<SchemaRegistryOptions> | null;
 }
 
-export function resolveOptions(given: unknown): ResolvedKafkaOptions {
-  const options = readGivenOptions(given);
+export function resolveKafkaOptions(options: GivenOptions): ResolvedKafkaOptions {
   const brokers = brokerOptions(options.brokers, options.dataDir);
-  const resolved = resolveRaftOptions(options, brokers);
-  if (resolved.stateMachine !== null && brokers.initial.length > 0)
-    throw invalid(
-      "Brokers need Kafka's metadata, which your stateMachine replaces. Remove brokers, or start a second cluster for them.",
-    );
+  const resolved = resolveRaftOptions(options, brokers.dataDir);
+  const defaultSessionMs = brokers.sessionTimeoutMs ?? fitTimeoutMs(9_000, resolved.linkDelayMs);
+  const brokerSessionTimeoutMs = brokerSessionOption(options, defaultSessionMs);
   const { schemaRegistry: registry = false } = options;
   const schemaRegistry = registry === false ? null : registryOptions(registry, brokers.initial.length);
-  return { ...resolved, brokers, schemaRegistry };
+  return { ...resolved, stateMachine: null, brokerSessionTimeoutMs, brokers, schemaRegistry };
+}
+
+/** Replaces `brokers: { count: 0 }` by its count. Its other fields are checked, and may name the data folder. */
+export function withoutEmptyBrokers(options: GivenOptions): GivenOptions {
+  if ((options.brokers as BrokerOptions | null | undefined)?.count !== 0) return options;
+  const brokers = brokerOptions(options.brokers, options.dataDir);
+  const { dataDir = brokers.dataDir } = options;
+  brokers.warn();
+  return { ...options, dataDir, brokers: brokers.initial.length };
 }
