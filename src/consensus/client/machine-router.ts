@@ -9,7 +9,7 @@ function unexpected(): never {
 
 const NO_EXTENSION: RouterExtension = {
   isControllerRequest: () => false,
-  mayWrite: () => false,
+  findUnknownOutcome: () => null,
   collectResult: unexpected,
   unpack: unexpected,
   received: unexpected,

@@ -1,6 +1,9 @@
 /** A router for the metadata: it also has watches, views, packed results, and requests to the controller. */
-import type { ClusterError } from '../../base/errors/errors.js';
+import type { ClusterError, ErrorValue } from '../../base/errors/errors.js';
+import { randomUuid } from '../../base/random/random-uuid.js';
 import type { Clock } from '../../base/time/clock.js';
+import type { Interruption } from '../../consensus/client/call.js';
+import type { Read } from '../../consensus/client/reads.js';
 import type { ExtensionHost, RouterExtension } from '../../consensus/client/router-extension.js';
 import { Router, type RouterOptions } from '../../consensus/client/router.js';
 import type { ListedResults } from '../../consensus/ports/messages.js';
@@ -38,6 +41,13 @@ class MetadataExtension implements RouterExtension {
   /** A broker's heartbeat can fence or unfence it. Those of groups only renew a timer in the leader's memory. */
   mayWrite(request: unknown): boolean {
     return isControllerRequest(request) && request.type === 'broker_heartbeat';
+  }
+
+  /** A repeated heartbeat needs no request id, but it gets one so that a caller can retry it like any write. */
+  findUnknownOutcome({ request, requestId, number }: Read, cause: Interruption): ErrorValue | null {
+    if (cause !== 'Timeout' || number === 0 || !this.mayWrite(request)) return null;
+    const message = 'The heartbeat was sent, but no response arrived (Timeout). It is safe to send it again.';
+    return { code: 'OutcomeUnknown', message, details: { requestId: requestId ?? randomUuid(), cause } };
   }
 
   collectResult(): CollectedResult {

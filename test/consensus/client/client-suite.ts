@@ -4,6 +4,7 @@ import { createMetadataStore } from '../../../src/metadata/store/routed-store.js
 import type { MetadataStore } from '../../../src/metadata/store/metadata-store.js';
 import type { CallOptions, ReadOptions } from '../../../src/consensus/client/options.js';
 import { createProposer } from '../../../src/consensus/client/proposer.js';
+import type { EngineClient } from '../../../src/consensus/client/router-extension.js';
 import { createMetadataRouter, type MetadataRouter } from '../../../src/metadata/store/metadata-router.js';
 import type { ErrorCode } from '../../../src/base/errors/errors.js';
 import { ClusterError } from '../../../src/base/errors/errors.js';
@@ -22,10 +23,10 @@ export class Bench {
   readonly #nodes: FakeNode[] = [];
   readonly #proposer: ReturnType<typeof createProposer>;
 
-  constructor(clock?: Clock) {
+  constructor(clock?: Clock, engine?: EngineClient) {
     // Calls without a deadline of their own outlast a test, so that no test passes only because of a default deadline.
     this.router = createMetadataRouter(
-      { proposalTimeoutMs: 10 * settleDeadlineMs, random: createRandom(1), refuseMalformed },
+      { proposalTimeoutMs: 10 * settleDeadlineMs, random: createRandom(1), refuseMalformed, ...(engine && { engine }) },
       clock,
     );
     this.#proposer = createProposer(this.router);
@@ -61,9 +62,13 @@ export class Bench {
 }
 
 /** Runs the test with its own bench, which is always ended. */
-export function withBench(test: (bench: Bench) => Promise<void>, clock?: Clock): () => Promise<void> {
+export function withBench(
+  test: (bench: Bench) => Promise<void>,
+  clock?: Clock,
+  engine?: EngineClient,
+): () => Promise<void> {
   return async () => {
-    const bench = new Bench(clock);
+    const bench = new Bench(clock, engine);
     try {
       await test(bench);
     } finally {

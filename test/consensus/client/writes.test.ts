@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert';
 import { encodeOperation } from '../../../src/metadata/store/encode-operation.js';
 import { clientLimits } from '../../../src/consensus/client/limits.js';
 import { readCallArguments } from '../../../src/consensus/client/options.js';
+import { SharedLogClient } from '../../../src/etcd/shared-log-client.js';
 import { eventually } from '../../support/deadline.js';
 import { rejection, withBench } from './client-suite.js';
 import { ManualClock } from './manual-clock.js';
@@ -273,21 +274,25 @@ test(
 
 test(
   'a refusal fails a write only if no earlier send of it can have taken effect',
-  withBench(async (bench) => {
-    const node = bench.node(1);
-    await node.lead(1);
-    const resent = bench.write('a');
-    await node.receives(1);
-    await node.lead(1, null);
-    const sentOnce = bench.write('b');
-    await node.lead(2);
-    await node.receives(3);
-    assert.equal(node.proposals.at(-1), { admission: 2, count: 3 }, 'the opening and both writes');
-    node.refuseProposal({ code: 'StorageFailed', message: 'etcd is full.' });
-    await rejection(sentOnce, 'StorageFailed');
-    node.answer(...node.writes.slice(0, 1));
-    assert.is((await resent).result, 'a');
-  }),
+  withBench(
+    async (bench) => {
+      const node = bench.node(1);
+      await node.lead(1);
+      const resent = bench.write('a');
+      await node.receives(1);
+      await node.lead(1, null);
+      const sentOnce = bench.write('b');
+      await node.lead(2);
+      await node.receives(3);
+      assert.equal(node.proposals.at(-1), { admission: 2, count: 3 }, 'the opening and both writes');
+      node.refuseProposal({ code: 'StorageFailed', message: 'etcd is full.' });
+      await rejection(sentOnce, 'StorageFailed');
+      node.answer(...node.writes.slice(0, 1));
+      assert.is((await resent).result, 'a');
+    },
+    undefined,
+    new SharedLogClient(),
+  ),
 );
 
 test.run();
