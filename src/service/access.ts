@@ -1,8 +1,6 @@
 /** The rules for who may reach the service, which `conclave up` and `serve()` share. Pure. */
 import { isIP } from 'node:net';
 
-export const MAX_CALL_BYTES = 1_048_576;
-
 /** The user's names of the options: flags for the command, and fields for `serve()`. */
 export type OptionNames = Readonly<Record<'host' | 'token' | 'callToken' | 'allowedHosts', string>>;
 

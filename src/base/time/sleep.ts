@@ -2,8 +2,8 @@
 import { ClusterError } from '../errors/errors.js';
 import { clearTimeout, setTimeout } from './real-time.js';
 
-/** Rejects with `Aborted`. */
-export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
+/** Rejects with `Aborted`. With `ref: false`, the wait does not keep the process alive. */
+export function sleep(ms: number, signal?: AbortSignal, { ref = true } = {}): Promise<void> {
   return new Promise((resolve, reject) => {
     const end = (): void => {
       clearTimeout(timer);
@@ -12,6 +12,7 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
       else resolve();
     };
     const timer = setTimeout(end, ms);
+    if (!ref) timer.unref();
     signal?.addEventListener('abort', end);
     if (signal?.aborted === true) end();
   });

@@ -1,6 +1,7 @@
 /** The options of `up` for the applications that call it. */
 import { Option, type Command } from 'commander';
-import { MAX_CALL_BYTES, parseAllowedHost } from '../../service/access.js';
+import { MAX_CALL_BYTES } from '../../definitions/calls/copy-arguments.js';
+import { parseAllowedHost } from '../../service/access.js';
 import type { ApplicationOptions } from '../../service/parts.js';
 import { usageError } from '../errors.js';
 import { countUpTo } from '../options.js';

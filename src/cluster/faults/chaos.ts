@@ -3,7 +3,8 @@ import { randomInt } from 'node:crypto';
 import { ClusterError } from '../../base/errors/errors.js';
 import { throwAtCaller } from '../../base/errors/user-frames.js';
 import { createRandom } from '../../base/random/random.js';
-import { clearTimeout, Date, setTimeout } from '../../base/time/real-time.js';
+import { Date } from '../../base/time/real-time.js';
+import { sleep } from '../../base/time/sleep.js';
 import type { Wait } from '../../consensus/client/options.js';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
 import { callerDeadline, deadlineIn, endsBy, remainingMs, stepTimeoutMs } from '../../consensus/client/waiting.js';
@@ -11,7 +12,7 @@ import type { NodeHandle, RaftCluster } from '../cluster.js';
 import { mayBeTransient } from '../status.js';
 import { drawStep, type PlannedStep } from './chaos-plan.js';
 import type { ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls, NumberedChaos } from './disturbed-calls.js';
-import type { LinkFaults } from './link-faults.js';
+import { restoreFaults } from './link-faults.js';
 
 interface Surroundings {
   readonly cluster: RaftCluster;
@@ -162,27 +163,13 @@ export class RunningChaos implements NumberedChaos {
           cluster.link(...ends).setFaults({ delayMs: [electionTimeoutMs / 4, electionTimeoutMs] }),
         ),
       );
-    const restore = async ({ ends, directions }: (typeof links)[number]): Promise<void> => {
-      if (!ends.every((id) => cluster.nodeIds.includes(id))) return;
-      await cluster.link(...ends).heal();
-      for (const { from, faults } of directions)
-        if (Object.keys(faults).length > 0) await cluster.link(...ends).setFaults(faults as LinkFaults, { from });
-    };
-    return () => Promise.all(links.map(restore));
+    const exists = ({ ends }: (typeof links)[number]): boolean => ends.every((id) => cluster.nodeIds.includes(id));
+    return () => Promise.all(links.filter(exists).map((link) => restoreFaults(cluster, link)));
   }
 
   /** Resolves early when the chaos ends. */
   #sleep(electionTimeouts: number): Promise<void> {
-    const { signal } = this.#ending;
-    return new Promise((resolve) => {
-      const wake = (): void => {
-        clearTimeout(timer);
-        signal.removeEventListener('abort', wake);
-        resolve();
-      };
-      const timer = setTimeout(wake, electionTimeouts * this.#surroundings.electionTimeoutMs).unref();
-      signal.addEventListener('abort', wake);
-      if (signal.aborted) wake();
-    });
+    const ms = electionTimeouts * this.#surroundings.electionTimeoutMs;
+    return sleep(ms, this.#ending.signal, { ref: false }).catch(() => undefined);
   }
 }

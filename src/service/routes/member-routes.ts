@@ -1,14 +1,6 @@
 /** The routes of Raft nodes, their log and their links. */
-import type {
-  BrokerHandle,
-  Cluster,
-  ClusterMetrics,
-  LinkFaults,
-  LinkHandle,
-  LogEntry,
-  NodeHandle,
-  Wait,
-} from '../../index.js';
+import { restoreFaults } from '../../cluster/faults/link-faults.js';
+import type { BrokerHandle, Cluster, LinkHandle, LogEntry, NodeHandle, Wait } from '../../index.js';
 import { readFlag, readInteger, waitOf } from '../requests/body.js';
 import { toJsonValue } from '../../definitions/values/json-value.js';
 import { linksBetween, partitionIn } from '../results/network-partition.js';
@@ -147,20 +139,13 @@ function addLinkRoutes(app: RouteTable, cluster: Cluster): void {
     const kept = new Set(linksBetween(groups ?? []).map(String));
     const cuts = new Set(linksBetween(partitionIn(metrics) ?? []).map(String));
     const ended = metrics.links.filter(({ ends }) => cuts.has(String(ends)) && !kept.has(String(ends)));
-    await Promise.all(ended.map((link) => removeCut(cluster, link)));
+    await Promise.all(ended.map((link) => restoreFaults(cluster, link)));
     return context.json((await cluster.status()).links);
   });
   app.post('/v1/heal', async (context) => {
     await cluster.heal();
     return context.json((await cluster.status()).links);
   });
-}
-
-/** Keeps the link's other faults, which `heal()` removes too. */
-async function removeCut(cluster: Cluster, { ends, directions }: ClusterMetrics['links'][number]): Promise<void> {
-  const link = cluster.link(...ends);
-  const faulty = directions.filter(({ faults }) => Object.keys(faults).length > 0);
-  await Promise.all([link.heal(), ...faulty.map(({ from, faults }) => link.setFaults(faults as LinkFaults, { from }))]);
 }
 
 /** Throws `NodeNotFound`, or `InvalidArgument` if both ids are the same. */
