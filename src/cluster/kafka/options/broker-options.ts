@@ -15,7 +15,7 @@ import type { BrokerOptions as RunningOptions } from '../../../kafka/broker/shel
 import { invalid } from '../../../base/errors/errors.js';
 import { warn } from '../../../base/errors/warn.js';
 import { refuseUnknown } from '../../../base/input/known-names.js';
-import { integer } from '../../../consensus/client/start-options.js';
+import { integer, MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
 import { SKIPS_NONCE_CHECK } from '../../../base/input/drop-in-options.js';
 import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
 import {
@@ -198,10 +198,9 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   };
 }
 
-/** Earlier releases accepted any value, so one that is no duration is left unread, and a warning names it. */
 function readAbortDelay(settings: SettingReader): number {
   const name = 'transaction.abort.timed.out.transaction.cleanup.interval.ms';
-  return Number(/^\d{1,10}$/.test(settings.texts.get(name) ?? '') ? settings.text(name) : findSetting(name)?.default);
+  return settings.integer(name, [0, MAX_DELAY_MS]) ?? Number(findSetting(name)?.default);
 }
 
 function givenCountsOf(

@@ -38,11 +38,12 @@ test("every setting starts with Kafka's default", () => {
   assert.is(brokerOptions({ config }, 'elsewhere').initial.length, 1);
 });
 
-test('the interval for aborting transactions takes effect, and a malformed one is ignored', () => {
+test('the interval for aborting transactions takes effect, and a malformed one is refused', () => {
   const delayWith = (value: string): number | undefined =>
     brokerOptions({ config: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': value } }).settings
       .abortDelayMs;
-  assert.equal(['500', '', 'soon'].map(delayWith), [500, 10_000, 10_000]);
+  assert.equal(['500', ''].map(delayWith), [500, 10_000]);
+  assert.throws(() => delayWith('soon'), /cleanup.interval.ms must be an integer/);
 });
 
 test.run();
