@@ -51,11 +51,11 @@ const SECRETS = '/etc/kafka/secrets';
 const STORE_SECRETS = ['key', 'keystore', 'truststore'];
 const BITNAMI_CERTIFICATES = '/opt/bitnami/kafka/config/certs';
 
-/** Replaces Bitnami's `_FILE` variables by what they stand for. Like the image, it goes on if a file is missing. */
-export async function withFileVariables(
-  environment: NodeJS.ProcessEnv,
-  warn: (line: string) => void,
-): Promise<NodeJS.ProcessEnv> {
+/**
+ * Replaces Bitnami's `_FILE` variables by what they stand for. Unlike the image, it refuses a file that it cannot read,
+ * since a default password could take its place.
+ */
+export async function withFileVariables(environment: NodeJS.ProcessEnv): Promise<NodeJS.ProcessEnv> {
   const read = Object.fromEntries(Object.entries(environment).filter(([name]) => !FROM_FILE.test(name)));
   for (const [name, path = ''] of Object.entries(environment)) {
     const variable = FROM_FILE.exec(name)?.[1];
@@ -63,7 +63,7 @@ export async function withFileVariables(
     try {
       read[variable] = (await readTextFile(path.trim())).trim();
     } catch (error) {
-      warn(`${name} is ignored: ${describeError(error)}`);
+      throw usageError(`${describeError(error)} Provide that file, or remove ${name}.`);
     }
   }
   return read;

@@ -64,7 +64,7 @@ async function gather(
   given: NodeJS.ProcessEnv,
   warn: (line: string) => void,
 ): Promise<Map<string, string>[]> {
-  const environment = configFromEnv === true ? await withFileVariables(given, warn) : {};
+  const environment = configFromEnv === true ? await withFileVariables(given) : {};
   const variables = settingsIn(environment);
   const typed = new Set(set.map(([name]) => name));
   const all = (files.length === 0 ? [[]] : files).map((file) => new Map([...ofImage, ...file, ...variables, ...set]));

@@ -1,4 +1,5 @@
 /** The variables of a container mean what they mean in its image. */
+import { rejects } from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -107,18 +108,16 @@ test("Bitnami's users can log in where its image lets them", async () => {
   }
 });
 
-test('a missing file and a user without a password get a warning', async () => {
+test('a missing file is refused, so that no default password takes its place', async () => {
+  const environment = { KAFKA_CLIENT_PASSWORDS_FILE: join(folder, 'none') };
+  await rejects(usersOf(environment), /no such file\. Provide that file, or remove KAFKA_CLIENT_PASSWORDS_FILE\./);
+});
+
+test('a user without a password gets a warning', async () => {
   const warnings: string[] = [];
-  const environment = {
-    KAFKA_CLIENT_PASSWORDS: 'p',
-    KAFKA_CLIENT_PASSWORDS_FILE: join(folder, 'none'),
-    KAFKA_INTER_BROKER_USER: 'admin',
-  };
+  const environment = { KAFKA_CLIENT_PASSWORDS: 'p', KAFKA_INTER_BROKER_USER: 'admin' };
   assert.equal(await usersOf(environment, warnings), ['user:p', 'user:p']);
-  assert.match(
-    warnings.join('\n'),
-    /^KAFKA_CLIENT_PASSWORDS_FILE is ignored: .*no such file\.\nKAFKA_INTER_BROKER_USER cannot log in.*$/,
-  );
+  assert.match(warnings.join('\n'), /^KAFKA_INTER_BROKER_USER cannot log in.*$/);
 });
 
 test('the last JAAS file of KAFKA_OPTS adds its users, or is refused with its line', async () => {
