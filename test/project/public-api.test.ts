@@ -181,6 +181,7 @@ const types = [
   'LogSink',
   'LostEntries',
   'MachineClientOptions',
+  'MachineCluster',
   'MachineWatchOptions',
   'MessageOptions',
   'MessagePage',
