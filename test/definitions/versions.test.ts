@@ -5,7 +5,7 @@ import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/
 import { simulate as simulateSeed } from '../../src/simulation/simulation.js';
 import { simulate } from '../../src/simulation/testing.js';
 import type { Replica } from '../../src/definitions/definition.js';
-import { encodeCall } from '../../src/definitions/format.js';
+import { BuiltInCommand, encodeCall } from '../../src/definitions/format.js';
 import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.js';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 import { createUpgradeWorkload } from '../simulation/detectors/upgrades.js';
@@ -38,6 +38,18 @@ test('previous runs until the upgrade, which needs no second entry', () => {
   upgrade(replica);
   assert.equal([query(replica, 'cents'), command(replica, 'pay', 70)], [7_000, 'threw: over the limit']);
   assert.is(definedOf(replica).prepareUpgrade(true, 0), null);
+});
+
+test('an upgrade that keeps the version does not try its migration again', () => {
+  const replica = v2();
+  command(replica, 'pay', 70);
+  // Without the names of the commands, which a further upgrade has to record.
+  replica.apply(encodeCall(BuiltInCommand.upgrade, [{ from: 1, to: 2, through: [], commands: null }], 0), AT);
+  const migrated: object[] = [];
+  const migrate = (state: object) => ({ cents: migrated.push(state) });
+  const restored = restoredFrom(replica.snapshot(), defineStateMachine({ ...v2, migrate }));
+  upgrade(restored);
+  assert.equal([migrated, restored.state()], [[], { cents: 7_000 }]);
 });
 
 test('a snapshot needs no previous to be migrated, but a replayed entry does', () => {

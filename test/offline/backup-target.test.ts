@@ -10,7 +10,7 @@ import { replaceFile } from '../../src/offline/replace-file.js';
 import { writeBackup } from '../../src/offline/write-backup.js';
 import { ownIdentity } from '../../src/base/platform/process-lookup.js';
 import { onWindows } from '../../src/base/platform/system.js';
-import { withCluster } from '../support/clusters.js';
+import { registerBrokers, withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 import { warningsOf } from '../support/warnings.js';
 
@@ -107,6 +107,17 @@ test('every kind of backup leaves the logs their room', () =>
     });
     await refusesWithoutRoom(() => replaceFile(file, (own) => writeBackup(dataDir, own, {})));
     assert.equal([fs.readdirSync(folder), fs.readFileSync(file, 'utf8')], [['backup', 'data'], 'earlier']);
+  }));
+
+test('the progress of a backup runs from the start of the log to its last index', () =>
+  withDataDir(async (folder) => {
+    const dataDir = join(folder, 'data');
+    await withCluster('progress', { nodes: 1, dataDir }, (cluster) => registerBrokers(cluster.store(), 1));
+    const steps: number[][] = [];
+    const options = { signal: new AbortController().signal, onProgress: (...step: number[]) => steps.push(step) };
+    const { index } = await backUp({ dataDir, stateMachine: null }, join(folder, 'backup'), options);
+    assert.equal(steps[0], [0, index]);
+    assert.equal(steps.at(-1), [index, index]);
   }));
 
 if (!onWindows)

@@ -1,0 +1,22 @@
+/** The part of a group's lag that lies before the log start offset. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { kafkaInternals, type KafkaInternals } from '../../../src/cluster/kafka/internals.js';
+import type { Cluster, ConsumerGroup } from '../../../src/index.js';
+import { withDeletedLag } from '../../../src/service/results/deleted-lag.js';
+import type { Served } from '../../../src/service/served.js';
+
+const test = suite('service: deleted lag');
+
+test('each partition has its deleted lag, and the group their sum', async () => {
+  const cluster = {} as Cluster;
+  const endOffsets: KafkaInternals['endOffsets'] = () => Promise.resolve([5, 2, 9]);
+  kafkaInternals.set(cluster, { endOffsets } as KafkaInternals);
+  const partitions = [0, 1, 2].map((partition) => ({ topic: 'a', partition, offset: 2, endOffset: 10, unread: 8 }));
+  const [first, second, third] = partitions;
+  assert.equal(await withDeletedLag({ cluster } as Served, [{ partitions } as ConsumerGroup]), [
+    { partitions: [{ ...first, deletedLag: 3 }, second, { ...third, deletedLag: 7 }], deletedLag: 10 },
+  ]);
+});
+
+test.run();
