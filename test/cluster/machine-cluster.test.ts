@@ -13,11 +13,11 @@ import type * as nodeTest from '../../src/launchers/node/node-test.js';
 import type * as uvu from '../../src/launchers/node/uvu.js';
 import type * as vitest from '../../src/launchers/node/vitest.js';
 import { withCluster } from '../support/clusters.js';
-import { v1 } from '../support/machines/till.js';
+import { moduleOf, v1 } from '../support/machines/till.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite("a state machine's cluster");
-const stateMachine = new URL('../support/machines/till-v1.js', import.meta.url);
+const stateMachine = moduleOf('v1');
 
 interface Runners {
   readonly jest: typeof jest;

@@ -33,7 +33,7 @@ test('wrong regions and delays are refused', () => {
     [{ regions: [['1']], linkDelayMs: 1 }, /arrays of node ids/],
     [{ linkDelayMs: 5_001 }, /from 0 to 5000/],
   ];
-  for (const [options, message] of refusals) assert.throws(() => resolveKafkaOptions(options), message);
+  for (const [options, message] of refusals) assert.throws(() => resolveKafkaOptions(options as object), message);
 });
 
 test('the default timeouts grow to fit the delay, and given ones win', () => {

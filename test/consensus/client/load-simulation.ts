@@ -140,6 +140,7 @@ export class SimulatedClient {
         ...error,
         message: overload === null ? '' : report.add(overload, cause),
       }),
+      findUnknownOutcome: () => null,
       collectResult: () => must<never>(null, 'no result in pieces'),
       route: () => this.#link,
       scheduleFlush: () => this.#scheduleFlush(),
