@@ -97,6 +97,7 @@ const parts = {
       'cluster/kafka/faults/move-leader',
       'etcd/replica-internals',
       'cluster/kafka/isolation/baseline',
+      'cluster/faults/restore-faults',
       'cluster/metrics/prometheus',
       'cluster/internals',
       'cluster/kafka/internals',

@@ -8,7 +8,7 @@ import { packageVersion } from '../base/versions/package-version.js';
 import { CHECK_SERVICE_START, DESCRIBE_MACHINE } from '../cluster/internals.js';
 import { isEtcd } from '../etcd/is-etcd.js';
 import type { Cluster, ConnectedStateMachine, ConnectedStore } from '../index.js';
-import { MAX_CALL_BYTES } from '../definitions/calls/copy-arguments.js';
+import { clientLimits } from '../consensus/client/limits.js';
 import { findAccessProblem, isToken, parseAllowedHost, type OptionNames } from './access.js';
 import type { ServiceOptions } from './parts.js';
 import type { LoadedMachine, Servable } from './served.js';
@@ -57,7 +57,10 @@ const FORMS: Readonly<Record<keyof ServeOptions, readonly [form: string, fits: (
     (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
   ],
   readOnly: ['true or false', (value) => typeof value === 'boolean'],
-  maxCallBytes: [`an integer from 1 to ${MAX_CALL_BYTES}`, (value) => isIntegerIn(value, 1, MAX_CALL_BYTES)],
+  maxCallBytes: [
+    `an integer from 1 to ${clientLimits.maxOperationBytes}`,
+    (value) => isIntegerIn(value, 1, clientLimits.maxOperationBytes),
+  ],
 };
 
 /**

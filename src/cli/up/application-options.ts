@@ -1,6 +1,6 @@
 /** The options of `up` for the applications that call it. */
 import { Option, type Command } from 'commander';
-import { MAX_CALL_BYTES } from '../../definitions/calls/copy-arguments.js';
+import { clientLimits } from '../../consensus/client/limits.js';
 import { parseAllowedHost } from '../../service/access.js';
 import type { ApplicationOptions } from '../../service/parts.js';
 import { usageError } from '../errors.js';
@@ -30,7 +30,7 @@ export function addApplicationOptions(command: Command): Command {
     .option(
       '--max-call-bytes <bytes>',
       'refuse a call with a larger body, up to 1048576 (default: that, or 131072 for a call with args)',
-      countUpTo(MAX_CALL_BYTES),
+      countUpTo(clientLimits.maxOperationBytes),
     );
 }
 

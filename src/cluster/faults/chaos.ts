@@ -12,7 +12,7 @@ import type { NodeHandle, RaftCluster } from '../cluster.js';
 import { mayBeTransient } from '../status.js';
 import { drawStep, type PlannedStep } from './chaos-plan.js';
 import type { ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls, NumberedChaos } from './disturbed-calls.js';
-import { restoreFaults } from './link-faults.js';
+import { restoreFaults } from './restore-faults.js';
 
 interface Surroundings {
   readonly cluster: RaftCluster;

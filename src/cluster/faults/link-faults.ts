@@ -1,9 +1,7 @@
-/** The faults that a user can set on a link, the checks of their values, and how to restore them. */
+/** The faults that a user can set on a link, and the checks of their values. */
 import type { LinkFaultSettings } from '../../consensus/transport/messages.js';
 import { invalid } from '../../base/errors/errors.js';
 import { refuseUnknown } from '../../base/input/known-names.js';
-import type { RaftCluster } from '../cluster.js';
-import type { ClusterMetrics } from '../metrics/metrics.js';
 
 export interface LinkFaults {
   delayMs?: number | [number, number];
@@ -14,16 +12,6 @@ export interface LinkFaults {
   refuseHandshakes?: number;
   /** Breaks the connection once, after n more messages. */
   closeAfterMessages?: number;
-}
-
-/** Heals a link, and gives it the faults that it had in these metrics. Its cuts do not return. */
-export async function restoreFaults(
-  cluster: RaftCluster,
-  { ends, directions }: ClusterMetrics['links'][number],
-): Promise<void> {
-  const link = cluster.link(...ends);
-  const faulty = directions.filter(({ faults }) => Object.keys(faults).length > 0);
-  await Promise.all([link.heal(), ...faulty.map(({ from, faults }) => link.setFaults(faults as LinkFaults, { from }))]);
 }
 
 export function checkDirection(from: unknown, ends: readonly [number, number]): number | null {

@@ -1,5 +1,5 @@
 /** The routes of Raft nodes, their log and their links. */
-import { restoreFaults } from '../../cluster/faults/link-faults.js';
+import { restoreFaults } from '../../cluster/faults/restore-faults.js';
 import type { BrokerHandle, Cluster, LinkHandle, LogEntry, NodeHandle, Wait } from '../../index.js';
 import { readFlag, readInteger, waitOf } from '../requests/body.js';
 import { toJsonValue } from '../../definitions/values/json-value.js';

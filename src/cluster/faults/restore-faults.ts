@@ -1,0 +1,13 @@
+/** Heals a link, and gives it the faults that it had in earlier metrics. Its cuts do not return. */
+import type { RaftCluster } from '../cluster.js';
+import type { ClusterMetrics } from '../metrics/metrics.js';
+import type { LinkFaults } from './link-faults.js';
+
+export async function restoreFaults(
+  cluster: RaftCluster,
+  { ends, directions }: ClusterMetrics['links'][number],
+): Promise<void> {
+  const link = cluster.link(...ends);
+  const faulty = directions.filter(({ faults }) => Object.keys(faults).length > 0);
+  await Promise.all([link.heal(), ...faulty.map(({ from, faults }) => link.setFaults(faults as LinkFaults, { from }))]);
+}
