@@ -74,7 +74,7 @@ export const questions: readonly Question[] = [
   { name: 'page', measure: measurePage, seconds: 42, quickSeconds: null },
   { name: 'interfaces', measure: measureInterfaces, seconds: 60, quickSeconds: null },
   { name: 'etcd', measure: measureEtcd, seconds: 260, quickSeconds: 60, uses: ['charts'] },
-  { name: 'store-in-etcd', measure: measureStoreInEtcd, seconds: 65, quickSeconds: 40 },
+  { name: 'store-in-etcd', measure: measureStoreInEtcd, seconds: 90, quickSeconds: 55 },
   {
     name: 'kafka-cycle',
     measure: measureCycle,

@@ -1,10 +1,11 @@
 /**
  * The metadata store on etcd beside etcd itself, through the same client library and in the same run. With many writers
  * it shows what batching gains. With one it shows what a write costs beyond the single conditional transaction that it
- * consists of.
+ * consists of. A definition's commands are measured in the same turns.
  */
-import { connectStore } from '../../src/index.js';
+import { connectStateMachine, connectStore } from '../../src/index.js';
 import { contender, countText, inTurns, medianFigure, medianOf, rateFigure, rateOf, ratios } from '../load/in-turns.js';
+import jobs from '../load/jobs-machine.js';
 import type { Figure } from '../report/figure.js';
 import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
 import { opaqueEntry } from '../load/opaque-entries.js';
@@ -25,10 +26,20 @@ export async function measureStoreInEtcd({ quick }: { readonly quick: boolean })
   await using store = await connectStore({ engine: 'etcd', endpoints: [etcd.endpoint], prefix: '/bench' });
   await registerBrokers(store);
   const { call: write } = await leaderChanges(store, 'in-etcd', state);
+  await using replica = await connectStateMachine({
+    engine: 'etcd',
+    endpoints: [etcd.endpoint],
+    prefix: '/bench-jobs',
+    stateMachine: new URL('../load/jobs-machine.js', import.meta.url),
+  });
+  const client = replica.client(jobs);
+  await client.add(keyCount);
+  let updates = 0;
+  const update = (): Promise<unknown> => client.retry((updates += 1) % keyCount);
   const turns = { rounds: quick ? 3 : 7, runMs: quick ? 600 : 1_200 };
-  const many = { put: contender(puts(etcd)), store: contender(write) };
+  const many = { put: contender(puts(etcd)), store: contender(write), definition: contender(update) };
   const ofMany = await inTurns(many, manyClients, turns);
-  const alone = { transaction: contender(transactions(etcd)), store: contender(write) };
+  const alone = { transaction: contender(transactions(etcd)), store: contender(write), definition: contender(update) };
   const ofOne = await inTurns(alone, 1, turns);
   const { timesPuts, timesTransaction } = goals;
   const ofPuts = `puts, ${countText(manyClients)}`;
@@ -46,6 +57,7 @@ export async function measureStoreInEtcd({ quick }: { readonly quick: boolean })
       goal: { atLeast: timesPuts },
       note: 'turn by turn',
     },
+    rateFigure(`a definition's command, ${countText(manyClients)}: Conclave on etcd`, ofMany.definition),
     medianFigure(`conditional transaction, ${countText(1)}: etcd`, ofOne.transaction, { isReference: true }),
     medianFigure(`update leader, ${countText(1)}: Conclave on etcd`, ofOne.store),
     {
@@ -55,6 +67,7 @@ export async function measureStoreInEtcd({ quick }: { readonly quick: boolean })
       goal: { atMost: timesTransaction },
       note: 'medians of latency, turn by turn',
     },
+    medianFigure(`a definition's command, ${countText(1)}: Conclave on etcd`, ofOne.definition),
   ];
 }
 
