@@ -51,7 +51,7 @@ if (!onWindows)
       await add(join(cwd, 'bank-data'), 1);
       // As after a crash, only the log has the write.
       removeSnapshots(join(cwd, 'bank-data'));
-      const blocks = readCodeBlocks(readProjectFile('src/docs/guides/operate.md') ?? '');
+      const blocks = readCodeBlocks(readProjectFile('src/docs/guides/upgrade.md') ?? '');
       const steps = blocks.find(({ code }) => code.includes('before-version-2.snapshot --data'))?.code ?? 'false';
       const script = `conclave() {
           if [ "$1" = up ]; then set -- "$@" --listen 127.0.0.1:0; fi

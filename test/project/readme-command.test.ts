@@ -1,6 +1,6 @@
 /**
  * Commands on documentation pages, run in their order against one running cluster. Each `$ conclave …` in a `console`
- * block of the command's page must print the output below it. Lines must be equal, except for values that differ from
+ * block of the guides for running must print the output below it. Lines must be equal, except for values that differ from
  * run to run (see `comparable`). Each `curl` on the service's page must get an answer that is not an error.
  * @long Each command starts a process.
  */
@@ -54,7 +54,9 @@ function isLook(words: readonly string[]): boolean {
   return words.some((word) => ['status', 'health', 'list', 'describe'].includes(word));
 }
 
-const shown = shownIn(readProjectFile('src/docs/guides/run-a-cluster.md') ?? '');
+const shown = ['run-a-cluster', 'run-brokers'].flatMap((name) =>
+  shownIn(readProjectFile(`src/docs/guides/${name}.md`) ?? ''),
+);
 
 const test = suite('commands of pages');
 

@@ -30,7 +30,7 @@ test('the printed commands are those of the guide, and let a group read every ne
       await cluster.saveSnapshot(file);
     });
     const { stderr } = await runInProcess(['snapshot', 'restore', file, '--data', dataDir, '--nodes=1']);
-    const guide = readCodeBlocks(readProjectFile('src/docs/guides/operate.md') ?? '');
+    const guide = readCodeBlocks(readProjectFile('src/docs/guides/run-brokers.md') ?? '');
     const commands = guide.flatMap(({ code }) => commandsIn(code));
     assert.equal(commandsIn(stderr), commands);
     const refused = await runCommand([...WITH_REGISTRY, '--data', dataDir]);

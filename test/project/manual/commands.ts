@@ -1,6 +1,8 @@
 /** Describes the commands and their flags in Markdown, from the program's own help. */
 import { allVerbs, helpOf, type Verb } from '../../support/cli/command-tree.js';
-import { escaped, optionTable, type OptionRow } from './options.js';
+import { escaped, table } from './options.js';
+
+type FlagRow = readonly [flag: string, meaning: string];
 
 const STARTS = ['up', 'run', 'drill', 'launch'];
 /** The page explains them once, for all commands that query a cluster. */
@@ -12,16 +14,45 @@ const OWN_FLAGS = ['--timeout'];
 /** What the help adds to a flag's meaning, in parentheses. */
 const NOTES = / \(((?:default|choices|env):[^)]*)\)/g;
 
+/** The page explains the form of a duration once. */
+const DURATION_FORMS = ': seconds, or 500ms, 30s, 2m';
+/** The commands that need neither brokers nor Kafka's metadata. */
+const OF_EVERY_CLUSTER =
+  /^(up|down|bench|simulate|status|health|watch|actors|call|node|link|chaos|disturb-calls|snapshot|verify|log|recover|repair|migrate|upgrade|completion)\b/;
+/** The flags of a start that do not concern brokers. */
+const NODE_FLAGS = ['--nodes', '--listen', '--token', '--log-level'];
+
 export function describeCommands(): string {
-  const shared = clusterFlags();
-  const firstUses = new Map<string, string>();
-  return allVerbs()
-    .map((verb) => describeCommand(verb, sharedFlagsOf(verb, shared), firstUses))
-    .join('\n\n');
+  return describeSelected((name) => OF_EVERY_CLUSTER.test(name));
+}
+
+export function describeKafkaCommands(): string {
+  return describeSelected((name) => !OF_EVERY_CLUSTER.test(name));
 }
 
 export function describeClusterFlags(): string {
-  return flagTable(helpOf(['run']), clusterFlags());
+  return flagTable(
+    helpOf(['run']),
+    clusterFlags().filter((flag) => NODE_FLAGS.includes(flag)),
+  );
+}
+
+export function describeBrokerFlags(): string {
+  return flagTable(
+    helpOf(['run']),
+    clusterFlags().filter((flag) => !NODE_FLAGS.includes(flag)),
+  );
+}
+
+/** Describes all commands, since a selected one may refer to the flags of any other. */
+function describeSelected(isSelected: (name: string) => boolean): string {
+  const shared = clusterFlags();
+  const firstUses = new Map<string, string>();
+  return allVerbs()
+    .map((verb) => ({ name: verb.name, text: describeCommand(verb, sharedFlagsOf(verb, shared), firstUses) }))
+    .filter(({ name }) => isSelected(name))
+    .map(({ text }) => text)
+    .join('\n\n');
 }
 
 /** The flags that every way to start a cluster takes. */
@@ -57,23 +88,24 @@ function describeCommand({ name, flags }: Verb, shared: readonly string[], first
 }
 
 function flagTable(help: string, flags: readonly string[]): string {
-  return optionTable(
-    'flag',
+  return table(
+    ['flag', 'meaning'],
     flags.map((flag) => rowOf(help, flag)),
   );
 }
 
-function rowOf(help: string, flag: string): OptionRow {
+function rowOf(help: string, flag: string): FlagRow {
   const line = new RegExp(`^ {2}((?:-\\w, )?${flag})(?: [<[](\\S+)[>\\]])? {2,}(.+)$`, 'm').exec(help);
   if (line === null) throw new Error(`The help does not explain ${flag}.`);
-  const [, names, value, text = ''] = line;
+  const [, names = '', value, text = ''] = line;
   const notes = Array.from(text.matchAll(NOTES), ([, note = '']) => note.replaceAll('"', '')).join(', ');
   const noteOn = (label: string): string | undefined =>
     new RegExp(`${label}: (.*?)(?=, (?:default|choices|env):|$)`).exec(notes)?.[1];
-  const type = value === undefined ? 'switch' : (noteOn('choices') ?? value);
+  const usage =
+    value === undefined ? names : `${names} ${noteOn('choices')?.replaceAll(', ', '|') ?? value.toUpperCase()}`;
   const defaults = [noteOn('env')?.replace(/.+/, '`$&`'), noteOn('default')].filter(Boolean).join(', or ');
-  const fallback = defaults === '' && value === undefined ? 'off' : defaults || 'none';
-  return [`\`${names}\``, type, escaped(fallback), escaped(text.replace(NOTES, ''))];
+  const meaning = text.replace(NOTES, '').replace(DURATION_FORMS, '');
+  return [`\`${usage}\``, escaped(defaults === '' ? meaning : `${meaning} (default: ${defaults})`)];
 }
 
 /** For a separate program, which prints its own help. */

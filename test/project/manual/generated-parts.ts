@@ -7,14 +7,19 @@ import { format } from 'oxfmt';
 import { must } from '../../../src/base/errors/assert.js';
 import type { Page } from '../../support/project/pages.js';
 import { readProjectFile } from '../../support/project/repository.js';
-import { describeClusterFlags, describeCommands } from './commands.js';
+import { describeBrokerFlags, describeClusterFlags, describeCommands, describeKafkaCommands } from './commands.js';
 import { describeHelpers, describeLauncherOptions } from './helpers.js';
 import { describeKafkaRoutes, describeRoutes } from './routes.js';
 
 const REFERENCES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   'src/docs/reference/helpers.md': { helpers: describeHelpers },
   'src/docs/reference/launchers.md': { options: describeLauncherOptions },
-  'src/docs/reference/command.md': { commands: describeCommands, 'cluster-flags': describeClusterFlags },
+  'src/docs/reference/command.md': {
+    commands: describeCommands,
+    'cluster-flags': describeClusterFlags,
+    'kafka-commands': describeKafkaCommands,
+    'broker-flags': describeBrokerFlags,
+  },
   'src/docs/reference/http.md': { routes: describeRoutes, 'kafka-routes': describeKafkaRoutes },
 };
 

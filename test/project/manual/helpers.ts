@@ -1,7 +1,6 @@
 /** Describes the launchers' calls in Markdown, from the table that also generates their code. */
 import { capital, listHandles, listOptions, type Handle, type Method } from '../../../src/launchers/generator/calls.js';
 import { exported } from '../../../src/launchers/generator/go.js';
-import { snake } from '../../../src/launchers/generator/python.js';
 import { optionTable, rowsOf, type OptionRow } from './options.js';
 
 /** The handles that a call returns. The cluster has a method of its own for each of the others. */
@@ -33,8 +32,8 @@ function describeHandle({ name, about, fields, methods }: Handle): string {
 function describeMethod(method: Method, earlier: readonly Method[]): string {
   const { name, args, options, does, defaultWaitMs } = method;
   const call = `**\`${name}(${Object.keys(args).join(', ')})\`**`;
-  const isOneWord = snake(name) === name && exported(name) === capital(name);
-  const names = isOneWord ? call : `${call}, \`${snake(name)}\`, \`${exported(name)}\``;
+  const isRegular = exported(name) === capital(name);
+  const names = isRegular ? call : `${call}, in Go \`${exported(name)}\``;
   const wait = defaultWaitMs === null ? '' : ` It waits ${defaultWaitMs / 1_000} s by default.`;
   const rows = optionRows(method);
   const first = earlier.find((other) => sharedRows(rows, other).length > 1);

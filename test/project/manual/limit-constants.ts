@@ -1,34 +1,30 @@
 /**
- * The constants behind the manual's page of limits. A key is the beginning of a row or a part of a sentence, and each
+ * The constants behind the manual's pages of limits. A key is the beginning of a row or a part of a sentence, and each
  * constant is `FILE NAME`, where FILE is the end of a path in `src`.
  */
 export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   '| among the last': ['request-id-table MAX_REQUEST_IDS'],
   '| at most ten minutes old': ['request-id-table MAX_REQUEST_DIGESTS'],
-  'the body of a call': ['service/limits callBodyBytes'],
-  'A cluster has at most': ['catalog MAX_RUNNING_BROKERS', 'raft/limits MAX_NODES'],
-  'each broker holds at most': ['running-brokers MAX_BYTES_IN_MEMORY', 'shared-disk MAX_BYTES'],
+  '`up --max-call-bytes`': ['service/limits callBodyBytes'],
+  '| the body of a call': ['service/limits checkedCallBodyBytes'],
+  '| the body of a request': ['service/limits bodyBytes'],
+  'A cluster has at most': ['raft/limits MAX_NODES'],
+  'A cluster runs at most': ['catalog MAX_RUNNING_BROKERS'],
+  'the log of a node takes': ['shared-disk MAX_BYTES'],
+  'each broker holds at most': ['running-brokers MAX_BYTES_IN_MEMORY'],
   'segments open': ['open-files MAX_OPEN_FILES'],
-  '| writing messages': [
-    'message-lines MAX_LINE_BYTES',
-    'service/limits messagesBodyBytes',
-    'service/limits bodyBytes',
-  ],
+  '| writing messages': ['message-lines MAX_LINE_BYTES', 'service/limits messagesBodyBytes'],
   '| reading messages': ['collecting MAX_BYTES', 'service/limits messages', 'service/limits messagesBytes'],
-  'A `Link` header': ['next-link MAX_LINK_LENGTH', 'message-routes MAX_NAMED'],
-  '`countMessages()`': [
-    'count-messages MAX_TOPICS',
-    'browse-routes MAX_ROWS',
-    'service/limits requestsPerSecond',
-    'service/limits burstRequests',
-  ],
-  'The bodies of requests': ['body-budget BUDGET_BYTES'],
-  'scopes of the baseline': [
-    'service/limits scopes',
-    'service/limits setUps',
-    'service/limits subscribers',
-    'service/limits drainMs',
-  ],
+  '| a `Link` header': ['next-link MAX_LINK_LENGTH'],
+  '| partitions in `Conclave-Without-Leader`': ['message-routes MAX_NAMED'],
+  '| topics in `countMessages()`': ['count-messages MAX_TOPICS'],
+  '| rows of a page': ['browse-routes MAX_ROWS'],
+  '| requests from one address': ['service/limits requestsPerSecond', 'service/limits burstRequests'],
+  '| open connections': ['service/limits connections'],
+  '| all bodies of requests': ['body-budget BUDGET_BYTES'],
+  '| open scopes of the baseline': ['service/limits scopes', 'service/limits setUps'],
+  '| open event streams': ['service/limits subscribers'],
+  "| the time in which a stream's client": ['service/limits drainMs'],
   '| a command or query with': ['consensus/client/limits maxOperationBytes', 'copy-arguments MAX_CALL_BYTES'],
   '| queries that wait': ['service/limits waitingCalls'],
   '| the wait of such a query': ['service/limits callWaitMs'],
@@ -37,7 +33,7 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   '| a field of a thrown error': ['definitions/drafts/failure MAX_FIELD_LENGTH'],
   '| findings': ['findings/findings MAX_FINDINGS'],
   '| advice': ['findings/observations MAX_READ_MESSAGES'],
-  '| requests': [
+  '| requests |': [
     'recorded-requests MAX_UNTAKEN_REQUESTS',
     'client-disturbances MAX_RECORDED',
     'request-record MAX_DIGESTS',
@@ -55,8 +51,8 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'given-reasons MAX_REASONS_OF_MEMBER',
     'given-reasons MAX_MEMBERS',
   ],
-  '| changes of the metadata': ['watching/limits maxKeptChanges'],
-  '| unread events': ['cluster/events MAX_UNREAD_EVENTS', 'watching/limits maxUnreadChanges'],
+  '| changes that each node keeps': ['watching/limits maxKeptChanges'],
+  'unread events': ['cluster/events MAX_UNREAD_EVENTS', 'watching/limits maxUnreadChanges'],
   'A connection starts its next request': ['connection/connection MAX_OPEN_WRITES'],
   'A login with a token': ['sasl-exchange MAX_TOKEN_LENGTH', 'read-url MAX_BYTES'],
   '| the whole request': ['frame-assembler MAX_FRAME_BYTES'],

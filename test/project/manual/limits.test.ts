@@ -1,4 +1,4 @@
-/** The manual's page of limits has the figures of the constants in the source, and no row without a constant. */
+/** The manual's pages of limits have the figures of the constants in the source, and no row without a constant. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
@@ -9,8 +9,9 @@ import { LIMIT_CONSTANTS } from './limit-constants.js';
 const UNITS = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, s: 1_000, seconds: 1_000 };
 const WITHOUT_CONSTANT = /^\| (default wait|a wait|blocks of Zstandard) /;
 
-const page = must(readProjectFile('src/docs/reference/limits.md'), 'the manual has the page');
-const lines = page.replace(/ +/g, ' ').split('\n');
+const lines = ['limits', 'kafka-limits']
+  .map((name) => must(readProjectFile(`src/docs/reference/${name}.md`), 'the manual has the page'))
+  .flatMap((page) => page.replace(/ +/g, ' ').split('\n'));
 const sources = listProjectFiles().filter((path) => path.startsWith('src/'));
 
 /** Most limits are private to their module, so this reads the source. It knows products and powers. */
@@ -35,7 +36,7 @@ function figuresIn(line: string): number[] {
   });
 }
 
-const test = suite('the page of limits');
+const test = suite('the pages of limits');
 
 test('each limit has the figure of its constant', () => {
   const wrong = Object.entries(LIMIT_CONSTANTS).flatMap(([words, constants]) => {

@@ -6,7 +6,11 @@ export type OptionRow = readonly [name: string, type: string, fallback: string, 
 const TYPES = { int32: 'integer', int64: 'integer', any: 'any value', map: 'object', record: 'object' };
 
 export function optionTable(noun: string, rows: readonly OptionRow[]): string {
-  const lines = [[noun, 'type', 'default', 'meaning'], ['-', '-', '-', '-'], ...rows];
+  return table([noun, 'type', 'default', 'meaning'], rows);
+}
+
+export function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
+  const lines = [headings, headings.map(() => '-'), ...rows];
   return lines.map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`).join('\n');
 }
 

@@ -10,6 +10,9 @@ const OF_EVERY_CLUSTER =
 /** Only launchers call these routes, so only the OpenAPI document describes them. */
 const OF_LAUNCHERS = / \/v1\/(tests|set-ups|scopes|loans)\b/;
 
+/** The routes whose fields get a table. For the others, the page only names them, and refers to the OpenAPI document. */
+const hasTable = (route: string): boolean => OF_EVERY_CLUSTER.test(route) || route.endsWith('/messages');
+
 export function describeRoutes(): string {
   return describeSubjects((route) => OF_EVERY_CLUSTER.test(route), { requests: 'Faults' });
 }
@@ -38,6 +41,8 @@ function describeRoute(route: string, { does, calls = [], query, body, needs }: 
     return `- \`${route}\`: \`${helper.name}\``;
   }
   const rows = rowsOf({ ...query, ...body }, needs);
+  if (rows.length > 0 && !hasTable(route))
+    return `- \`${route}\` ${does}. Takes ${rows.map(([name]) => name).join(', ')}.`;
   const table = optionTable(query === undefined ? 'field' : 'parameter', rows).replace(/^/gm, '  ');
   return `- \`${route}\` ${does}.${rows.length === 0 ? '' : `\n\n${table}\n`}`;
 }

@@ -1,6 +1,6 @@
 /**
  * The `conclave` commands of the README, the guides and the pages for a start work when they are pasted in their order.
- * Each page has its own network, so its fixed ports stay as they are. CI follows three pages, without their
+ * Each page has its own network, so its fixed ports stay as they are. CI follows five pages, without their
  * `conclave run`. The commands of all pages, including the references, are also parsed.
  * @long Most commands start a cluster.
  */
@@ -112,7 +112,14 @@ else
         await runProgram(home, 'unshare', words, PAGE_MS).catch((error: unknown) => failures.push(String(error)));
       });
     await runSideBySide(
-      casesOf(manual, 'README.md', 'src/docs/guides/serve.md', 'src/docs/guides/operate.md').map(
+      casesOf(
+        manual,
+        'README.md',
+        'src/docs/guides/serve.md',
+        'src/docs/guides/operate.md',
+        'src/docs/guides/upgrade.md',
+        'src/docs/guides/run-brokers.md',
+      ).map(
         ([path]) =>
           () =>
             follow(path),

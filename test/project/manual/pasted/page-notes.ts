@@ -49,15 +49,22 @@ export const PAGE_NOTES: Readonly<Record<string, Readonly<Record<string, Note>>>
         curl --silent --fail --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:2379/health`,
     },
     'conclave import': { before: `${TOPICS} > topics.yaml` },
+  },
+  'src/docs/guides/run-brokers.md': {
+    'conclave snapshot restore kafka': {
+      before: `${CLUSTER}; ${GROUP}; conclave snapshot save kafka.snapshot; conclave down`,
+    },
     // A second cluster plays Apache Kafka.
     'conclave migrate --to kafka': {
-      before: `conclave up --detach --listen 7401 --nodes 1 --brokers 3 --empty --strict --port 9092
+      before: `conclave down
+        conclave up --detach --listen 7401 --nodes 1 --brokers 3 --empty --strict --port 9092
         ${CLUSTER} --port 19092`,
     },
   },
-  'src/docs/guides/operate.md': {
-    'conclave snapshot restore kafka': {
-      before: `conclave down; ${CLUSTER}; ${GROUP}; conclave snapshot save kafka.snapshot; conclave down`,
+  'src/docs/guides/upgrade.md': {
+    'conclave up --state-machine ./bank-2.js': {
+      before:
+        'conclave up --state-machine ./bank.js --data ./bank-data --detach; conclave call deposit ann 5; conclave down',
     },
   },
   'src/docs/guides/platforms.md': {
