@@ -1,6 +1,6 @@
 /**
  * Commands on documentation pages, run in their order against one running cluster. Each `$ conclave …` in a `console`
- * block of the guides for running must print the output below it. Lines must be equal, except for values that differ from
+ * block of two guides must print the output below it. Lines must be equal, except for values that differ from
  * run to run (see `comparable`). Each `curl` on the service's page must get an answer that is not an error.
  * @long Each command starts a process.
  */

@@ -105,7 +105,7 @@ function rowOf(help: string, flag: string): FlagRow {
     value === undefined ? names : `${names} ${noteOn('choices')?.replaceAll(', ', '|') ?? value.toUpperCase()}`;
   const defaults = [noteOn('env')?.replace(/.+/, '`$&`'), noteOn('default')].filter(Boolean).join(', or ');
   const meaning = text.replace(NOTES, '').replace(DURATION_FORMS, '');
-  return [`\`${usage}\``, escaped(defaults === '' ? meaning : `${meaning} (default: ${defaults})`)];
+  return [`\`${usage}\``, escaped(['', 'none'].includes(defaults) ? meaning : `${meaning} (default: ${defaults})`)];
 }
 
 /** For a separate program, which prints its own help. */

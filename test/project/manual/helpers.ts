@@ -11,6 +11,9 @@ const TITLES: Readonly<Record<string, string>> = {
   requestRecord: 'The result of `recordRequests()`',
 };
 
+/** The page states it once, for all methods. */
+const USUAL_WAIT_MS = 5_000;
+
 export function describeHelpers(): string {
   return listHandles().map(describeHandle).join('\n\n');
 }
@@ -34,7 +37,8 @@ function describeMethod(method: Method, earlier: readonly Method[]): string {
   const call = `**\`${name}(${Object.keys(args).join(', ')})\`**`;
   const isRegular = exported(name) === capital(name);
   const names = isRegular ? call : `${call}, in Go \`${exported(name)}\``;
-  const wait = defaultWaitMs === null ? '' : ` It waits ${defaultWaitMs / 1_000} s by default.`;
+  const wait =
+    defaultWaitMs === null || defaultWaitMs === USUAL_WAIT_MS ? '' : ` It waits ${defaultWaitMs / 1_000} s by default.`;
   const rows = optionRows(method);
   const first = earlier.find((other) => sharedRows(rows, other).length > 1);
   const shared = first === undefined ? [] : sharedRows(rows, first);

@@ -10,8 +10,8 @@ const OF_EVERY_CLUSTER =
 /** Only launchers call these routes, so only the OpenAPI document describes them. */
 const OF_LAUNCHERS = / \/v1\/(tests|set-ups|scopes|loans)\b/;
 
-/** The routes whose fields get a table. For the others, the page only names them, and refers to the OpenAPI document. */
-const hasTable = (route: string): boolean => OF_EVERY_CLUSTER.test(route) || route.endsWith('/messages');
+/** The routes whose fields get a table. For the others, the page only names them; OpenAPI explains them. */
+const WITH_TABLE = ['POST /v1/calls/:name', 'GET /v1/state', 'GET /v1/topics/:name/messages'];
 
 export function describeRoutes(): string {
   return describeSubjects((route) => OF_EVERY_CLUSTER.test(route), { requests: 'Faults' });
@@ -41,7 +41,7 @@ function describeRoute(route: string, { does, calls = [], query, body, needs }: 
     return `- \`${route}\`: \`${helper.name}\``;
   }
   const rows = rowsOf({ ...query, ...body }, needs);
-  if (rows.length > 0 && !hasTable(route))
+  if (rows.length > 0 && !WITH_TABLE.includes(route))
     return `- \`${route}\` ${does}. Takes ${rows.map(([name]) => name).join(', ')}.`;
   const table = optionTable(query === undefined ? 'field' : 'parameter', rows).replace(/^/gm, '  ');
   return `- \`${route}\` ${does}.${rows.length === 0 ? '' : `\n\n${table}\n`}`;
