@@ -1,7 +1,6 @@
 /** Describes the launchers' calls in Markdown, from the table that also generates their code. */
 import { capital, listHandles, listOptions, type Handle, type Method } from '../../../src/launchers/generator/calls.js';
 import { exported } from '../../../src/launchers/generator/go.js';
-import { snake } from '../../../src/launchers/generator/python.js';
 import { optionTable, rowsOf, type OptionRow } from './options.js';
 
 /** The handles that a call returns. The cluster has a method of its own for each of the others. */
@@ -11,6 +10,9 @@ const TITLES: Readonly<Record<string, string>> = {
   disturbedRegistry: 'The result of `disturbRegistry()`',
   requestRecord: 'The result of `recordRequests()`',
 };
+
+/** The page states it once, for all methods. */
+const USUAL_WAIT_MS = 5_000;
 
 export function describeHelpers(): string {
   return listHandles().map(describeHandle).join('\n\n');
@@ -33,9 +35,10 @@ function describeHandle({ name, about, fields, methods }: Handle): string {
 function describeMethod(method: Method, earlier: readonly Method[]): string {
   const { name, args, options, does, defaultWaitMs } = method;
   const call = `**\`${name}(${Object.keys(args).join(', ')})\`**`;
-  const isOneWord = snake(name) === name && exported(name) === capital(name);
-  const names = isOneWord ? call : `${call}, \`${snake(name)}\`, \`${exported(name)}\``;
-  const wait = defaultWaitMs === null ? '' : ` It waits ${defaultWaitMs / 1_000} s by default.`;
+  const isRegular = exported(name) === capital(name);
+  const names = isRegular ? call : `${call}, in Go \`${exported(name)}\``;
+  const wait =
+    defaultWaitMs === null || defaultWaitMs === USUAL_WAIT_MS ? '' : ` It waits ${defaultWaitMs / 1_000} s by default.`;
   const rows = optionRows(method);
   const first = earlier.find((other) => sharedRows(rows, other).length > 1);
   const shared = first === undefined ? [] : sharedRows(rows, first);
