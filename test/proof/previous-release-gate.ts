@@ -16,7 +16,7 @@ import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
 
-const PREVIOUS_RELEASE = 'b917b637';
+const PREVIOUS_RELEASE = '2efaee36';
 const FROM_RELEASE = ['README.md', 'src/docs/', 'test/recipes/', 'test/project/manual/pasted/page-notes.ts'];
 const TESTS = ['recipes/', 'project/readme.test.ts', 'project/typescript-pages.test.ts', 'project/manual/pasted/'];
 const TIMEOUT_MS = 20 * 60_000;
