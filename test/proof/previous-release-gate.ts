@@ -17,7 +17,14 @@ import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
 
 const PREVIOUS_RELEASE = '2efaee36';
-const FROM_RELEASE = ['README.md', 'src/docs/', 'test/recipes/', 'test/project/manual/pasted/page-notes.ts'];
+/** The last two name pages of the manual, which a later release can add or move. */
+const FROM_RELEASE = [
+  'README.md',
+  'src/docs/',
+  'test/recipes/',
+  'test/project/manual/pasted/page-notes.ts',
+  'test/project/manual/pasted/commands.test.ts',
+];
 const TESTS = ['recipes/', 'project/readme.test.ts', 'project/typescript-pages.test.ts', 'project/manual/pasted/'];
 const TIMEOUT_MS = 20 * 60_000;
 const root = fileURLToPath(repositoryRoot);
