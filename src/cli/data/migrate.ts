@@ -29,8 +29,8 @@ export async function migrate(request: MigrateRequest, { stdout, stderr, environ
     progress.stop();
   }
   if (report.controller !== null) {
-    const advice = `what it writes after entry ${report.source.index} is not in ${target}`;
-    remark(stderr, `a process still leads at ${source}, or ended without resigning; ${advice}`);
+    const missing = `writes after entry ${report.source.index} are not in ${target}`;
+    remark(stderr, `${source} may still be in use; ${missing}`);
   }
   if (output === 'json') stdout.write(`${printableJson(report)}\n`);
   else

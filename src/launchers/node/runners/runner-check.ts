@@ -8,7 +8,8 @@ import { invalid } from '../../../base/errors/errors.js';
 export type Shape = Readonly<Record<string, 'array' | 'boolean' | 'function' | 'number' | 'object' | 'string' | 'any'>>;
 
 export const OTHER_RUNNER_ADVICE =
-  'In another runner, such as Mocha, call startCluster() once and cluster.clear() before each test. See "Other runners" in the guide to launchers.';
+  'In another runner, such as Mocha, call startCluster() once and cluster.clear() before each test. See "Other runners" in the guide to launchers. ' +
+  'With a stateMachine, call startCluster() before each test, and stop() after it.';
 
 export class RunnerCheck {
   readonly #nameRunner: () => string;
