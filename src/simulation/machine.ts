@@ -10,9 +10,10 @@ import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-j
 import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.js';
 import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import { toJson } from '../consensus/state-machine/plain-data.js';
+import { findMachinePart } from '../consensus/state-machine/replicated-snapshot.js';
 import { atIndex, type HostedStateMachine } from '../consensus/state-machine/state-machine.js';
 import { demand } from './checks/violation.js';
-import { digestBytes, digestText, digestValue } from './digest.js';
+import { digestBytes, digestText, digestValue, extendDigest } from './digest.js';
 import type { SnapshotFile } from './disk/disk.js';
 import type { Plan } from './plan.js';
 import { readCommand } from './proposal.js';
@@ -83,8 +84,6 @@ export function restoreSnapshot(machine: Machine, { description, bytes }: Snapsh
 /** Runs commands without their numbers, and requires that each operation runs only once. */
 function watched(hosted: HostedStateMachine, { executions }: Outcomes, changedKeys: Set<string>): HostedStateMachine {
   return {
-    // The checks compare snapshots, in which the order of fields must not count.
-    sortsKeptResults: true,
     begin: () => hosted.begin(),
     end() {
       hosted.end();
@@ -178,8 +177,8 @@ export function captureSnapshot(machine: Machine, { snapshots }: Outcomes): Snap
   const { description, ...captured } = machine.replicated.capture();
   const bytes = joinBytes(captured.serialize());
   if (machine.inner.hasUnstableSnapshots === true || machine.inner.mayDiffer === true) return { description, bytes };
-  const digest =
-    machine.inner.hasUnorderedResults === true ? digestText(machine.replicated.digest()) : digestBytes(bytes);
+  // Equal results may have their fields in different orders, which a snapshot keeps, but the state's digest ignores.
+  const digest = extendDigest(digestBytes(machinePartOf(bytes)), digestText(machine.replicated.digest()));
   const expected = snapshots.get(description.index);
   if (expected === undefined) snapshots.set(description.index, digest);
   demand(
@@ -188,6 +187,12 @@ export function captureSnapshot(machine: Machine, { snapshots }: Outcomes): Snap
     () => `the snapshot at ${description.index} differs from another node's`,
   );
   return { description, bytes };
+}
+
+function machinePartOf(snapshot: Uint8Array): Uint8Array {
+  const read = (offset: number, length: number): Uint8Array => snapshot.subarray(offset, offset + length);
+  const { offset, length } = findMachinePart({ contentBytes: snapshot.length, read });
+  return read(offset, length);
 }
 
 /** The snapshot at index 0, from which a node starts for the first time. */

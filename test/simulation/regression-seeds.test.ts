@@ -22,12 +22,12 @@ const SLOW_STORE_SEED = 429_000_187;
 
 const REGRESSIONS: readonly Regression[] = [
   {
-    name: "the metadata's snapshots are equal although a restore has reordered the fields of a result",
+    name: "the metadata's snapshots count as equal although a restore has reordered the fields of a result",
     seed: 4101,
     check: 'equal states',
-    file: 'consensus/state-machine/exactly-once',
-    text: 'this.#machine.sortsKeptResults === true ? outcomeToSortedSnapshot : outcomeToSnapshot',
-    replacement: 'outcomeToSnapshot',
+    file: 'simulation/machine',
+    text: 'digestBytes(machinePartOf(bytes))',
+    replacement: 'digestBytes(bytes)',
   },
   {
     name: 'a share group loses nothing when a leader hears of its settings late',

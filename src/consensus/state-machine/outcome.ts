@@ -22,11 +22,6 @@ export function outcomeToSnapshot(outcome: Outcome): string {
   return JSON.stringify(outcomeToJson(outcome));
 }
 
-/** The form in the snapshots of a state machine with `sortsKeptResults`. */
-export function outcomeToSortedSnapshot(outcome: Outcome): string {
-  return canonicalJson(outcomeToJson(outcome));
-}
-
 function outcomeToJson(outcome: Outcome): unknown {
   const { fingerprint, index, refusal } = outcome;
   return refusal === undefined

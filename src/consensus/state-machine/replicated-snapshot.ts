@@ -2,7 +2,7 @@
  * Converts a replicated state to bytes and back. The parts are: a first line (canonical JSON: format, index, term), the
  * bytes of the state machine, the sessions with one or more lines each, the request ids with one line each, and a last
  * line with the lengths of these parts. The lengths come last because the parts are produced one after another, between
- * writes. Two equal states of the same program version give equal bytes, if a user's results have one order of fields.
+ * writes. Two equal states of the same program version give equal bytes, if their results have one order of fields.
  * Another version may word errors differently.
  *
  * Format 4 has two binary parts after the request ids: their times, and the digests of older ids. It is written only
@@ -12,7 +12,6 @@ import { assert, must } from '../../base/errors/assert.js';
 import { isIndexOrTerm } from '../raft/well-formed.js';
 import { canonicalJson, encodeInSlices, NEWLINE, readLines } from './canonical-json.js';
 import { DIGEST_BYTES } from './request-digests.js';
-import type { Outcome } from './outcome.js';
 import type { CapturedRequestIds, StoredRequestIds } from './request-id-table.js';
 import { entryFromLine, requestIdLines } from './request-id-table.js';
 import { decodeMarks, encodeMarks } from './request-times.js';
@@ -59,18 +58,15 @@ export interface SnapshotRecords {
   readonly requestIds: StoredRequestIds;
 }
 
-export function* encodeSnapshot(
-  content: SnapshotContent,
-  toText: (outcome: Outcome) => string,
-): Generator<Uint8Array, void, void> {
+export function* encodeSnapshot(content: SnapshotContent): Generator<Uint8Array, void, void> {
   const { index, term, requestIds } = content;
   const { times } = requestIds;
   const first: FirstLine = { format: times === null ? FORMAT : FORMAT_WITH_TIMES, index, term };
   yield* lines([canonicalJson(first)]);
   const last: LastLine = {
     machineBytes: yield* counted(content.machine),
-    sessionsBytes: yield* counted(encodeInSlices(sessionTexts(content.sessions.sessions, '\n', toText))),
-    requestIdsBytes: yield* counted(lines(requestIdLines(requestIds, toText))),
+    sessionsBytes: yield* counted(encodeInSlices(sessionTexts(content.sessions.sessions, '\n'))),
+    requestIdsBytes: yield* counted(lines(requestIdLines(requestIds))),
     sessionHorizon: content.sessions.horizon,
     firstRequestId: requestIds.first,
     ...(times !== null && {

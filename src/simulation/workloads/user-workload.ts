@@ -85,7 +85,6 @@ export class UserWorkload<Machine extends StateMachine> implements Workload {
     return {
       hosted: { ...hosted, apply },
       hasUnstableSnapshots: !compareSnapshots,
-      hasUnorderedResults: true,
       check: () => {
         this.#checkInvariants(machine);
         if (hasQuery && drawChance(random, QUERY_RATE)) runQueries(hosted, [this.#drawQuery(random)]);

@@ -30,8 +30,6 @@ export interface WorkloadMachine {
   readonly mayDiffer?: boolean;
   /** Equal states may have different snapshot bytes. */
   readonly hasUnstableSnapshots?: boolean;
-  /** Equal results may have their fields in different orders, which a snapshot keeps. */
-  readonly hasUnorderedResults?: boolean;
   /** Absent if the state machine has no controller. */
   readonly controlled?: ControlledMetadata;
 }

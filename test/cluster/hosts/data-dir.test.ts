@@ -179,4 +179,20 @@ test('each node has only its own files open, however often it was killed, and no
     await eventually(() => openFilesIn(dataDir).length === 0, 'no file open');
   }));
 
+test('a job that passes a kept result on under a request id can be repeated after a snapshot', () =>
+  withDataDir(async (dataDir) => {
+    const runJob = (): Promise<unknown> =>
+      withCluster('job', { nodes: 1, dataDir }, async (cluster) => {
+        const store = cluster.store();
+        await store.registerBroker({ id: 1, addr: 'broker-1:9092' }, { requestId: 'register' });
+        const topic = await store.createTopic('orders', { partitions: 1, replicationFactor: 1 }, { requestId: 'add' });
+        const config = { ...topic.config, retentionMs: 5_000 };
+        const updated = await store.updateTopic('orders', { ...topic, config }, { requestId: 'configure' });
+        await cluster.node(1).takeSnapshot();
+        return updated;
+      });
+    const first = await runJob();
+    assert.equal(await runJob(), first);
+  }));
+
 test.run();

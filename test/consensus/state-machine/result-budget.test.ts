@@ -103,11 +103,6 @@ test("a size leaves out an error's message and fields, but no other message, and
   assert.is(createMetadataMachine().sizeOfResult, undefined);
 });
 
-test("only the metadata's snapshots sort the fields of a result", () => {
-  const own = hostUserMachine({ apply: () => null, snapshot: () => new Uint8Array(), restore: () => undefined });
-  assert.equal([createMetadataMachine().sortsKeptResults, own.sortsKeptResults], [true, undefined]);
-});
-
 test('a result keeps the order of its fields in a snapshot, while the digest ignores that order', () => {
   const result = { b: [{ z: 1, y: undefined }], a: { $: 1, '#': 2 } };
   const tester = createTester({ resultOf: () => result });
