@@ -40,6 +40,8 @@ type WasMissed = (context: unknown) => boolean;
 const ENDED_EARLY =
   ' node:test ends a file once its declared tests have ended, so await other work in a hook, not between tests.';
 
+/** Options of the type `any` may ask for brokers, so their cluster keeps every call. */
+export function testCluster(options: { stateMachine: never }): StartingMachineCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster<MachineCluster>;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */

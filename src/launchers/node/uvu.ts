@@ -42,6 +42,11 @@ const inUse = new WeakSet<Fixture>();
 /** The fixtures for which `run()` of a suite has been called. */
 const queued = new WeakSet<Fixture>();
 
+/** Options of the type `any` may ask for brokers, so their cluster keeps every call. */
+export function testCluster(
+  suites: UvuSuite | readonly UvuSuite[],
+  options: { stateMachine: never },
+): StartingMachineCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(
   suites: UvuSuite | readonly UvuSuite[],

@@ -52,6 +52,8 @@ const heard = new WeakSet<Runner>();
 
 listen(prototype, 'onBeforeRunSuite', beginSuite);
 
+/** Options of the type `any` may ask for brokers, so their cluster keeps every call. */
+export function testCluster(options: { stateMachine: never }): StartingMachineCluster;
 /** Gives each test new Raft nodes that run your own state machine. */
 export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster<MachineCluster>;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */

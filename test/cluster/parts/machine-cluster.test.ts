@@ -26,6 +26,12 @@ interface Runners {
   readonly vitest: typeof vitest;
 }
 
+declare module '../../../src/launchers/node/vitest.js' {
+  interface MachineTestCluster {
+    readonly addedByUser?: number;
+  }
+}
+
 /** Only compiled. */
 export async function useTypes(runners: Runners, options: ClusterOptions, context: LoadContext): Promise<unknown[]> {
   const starting = runners.vitest.testCluster({ stateMachine });
@@ -41,14 +47,26 @@ export async function useTypes(runners: Runners, options: ClusterOptions, contex
   const clusters: Cluster[] = [...machines, fixture];
   return [
     clusters,
+    starting.addedByUser,
     (await startCluster(options)).client(v1),
     (await startCluster(options)).broker(1),
-    // oxlint-disable-next-line typescript/no-unsafe-argument -- Options without a type keep every call.
-    (await startCluster(JSON.parse('{}'))).broker(1),
     context.cluster.client(v1),
     runners.vitest.testStore().store(),
   ];
 }
+
+/* oxlint-disable typescript/no-unsafe-argument -- Options without a type are the subject. */
+/** Only compiled. Such options may ask for brokers, so they keep every call. */
+export async function useUntypedOptions(runners: Runners, json: string): Promise<unknown[]> {
+  return [
+    (await startCluster(JSON.parse(json))).broker(1),
+    runners.jest.testCluster(JSON.parse(json)).broker(1),
+    runners.nodeTest.testCluster(JSON.parse(json)).broker(1),
+    runners.uvu.testCluster(test, JSON.parse(json)).broker(1),
+    (await runners.vitest.testCluster(JSON.parse(json))).inProcess.store(),
+  ];
+}
+/* oxlint-enable typescript/no-unsafe-argument */
 
 test('the calls for Kafka do not compile, and are refused through a Cluster', async () => {
   const cluster = await startCluster({ stateMachine, nodes: 1 });
