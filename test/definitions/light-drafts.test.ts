@@ -1,4 +1,5 @@
 /** A query reads through light drafts, and a user sees no difference from full ones. */
+import { isDraft } from 'immer';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
@@ -147,6 +148,16 @@ test('a draft that a query has kept lets the drafts of its siblings be collected
     [true, true, true],
   );
   for (const draft of kept) assert.throws(() => (draft as { id: number }).id, /after its command or query/);
+});
+
+test('a draft that was frozen after immer had seen it stays readable after its query', () => {
+  const kept: object[] = [];
+  const replica = replicaOf(
+    () => ({ user: { name: 'ann' } }),
+    ({ user }) => isDraft(user) && kept.push(Object.freeze(user)),
+  );
+  assert.is(query(replica, 'asQuery'), 1);
+  assert.equal(kept.map(Object.entries), [[['name', 'ann']]]);
 });
 
 test.run();

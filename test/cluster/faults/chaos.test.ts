@@ -19,7 +19,10 @@ const FAULTS = ['kill', 'pause', 'partition', 'delay'] as const;
 
 test("no acknowledged write is lost in memory, and stop() leaves a healthy cluster with the test's own faults", () =>
   withCluster('chaos', QUICK, async (cluster) => {
-    for (const other of [2, 3]) await cluster.link(1, other).setFaults({ delayMs: 1 });
+    for (const other of [2, 3]) {
+      await cluster.link(1, other).setFaults({ delayMs: 1 }, { from: 1 });
+      await cluster.link(1, other).setFaults({ delayMs: 2 }, { from: other });
+    }
     const chaos = await cluster.chaos({ seed: 4, faults: FAULTS });
     await rejects(cluster.chaos(), /already running/);
     let count = 0;
@@ -30,7 +33,7 @@ test("no acknowledged write is lost in memory, and stop() leaves a healthy clust
     assert.ok(healthy);
     assert.equal(
       links.map(({ delays = [] }) => delays.map(({ delayMs }) => delayMs).join()),
-      ['1,1', '1,1', ''],
+      ['1,2', '1,2', ''],
     );
     assert.is((await cluster.store().listBrokers()).length, count);
   }));

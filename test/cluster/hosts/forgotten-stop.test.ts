@@ -19,12 +19,13 @@ const program = `
     await cluster.node(1).kill();
     await cluster.node(1).restart();
     console.log((await store.listTopics()).map(({ name }) => name).sort().join());
+    await cluster.chaos({ faults: ['delay'] });
   });
 `;
 
 const test = suite('a forgotten stop');
 
-test('after unref() the process ends with its tests, and waits for open calls', async () => {
+test('after unref() the process ends with its tests, even during a chaos, and waits for open calls', async () => {
   const words = ['--input-type=module', '--eval', program];
   const { stdout } = await promisify(execFile)(process.execPath, words, { timeout: 60_000 });
   assert.match(stdout, /^_schemas,orders$/m);
