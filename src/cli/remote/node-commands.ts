@@ -81,7 +81,7 @@ export function nodeCommands(ask: AskRemote): Command {
     }),
   );
   node.addCommand(
-    namedVerb('restart', 'restart it with its stored data')
+    namedVerb('restart', 'start a killed or stopped node with its stored data')
       .option('--wipe', 'without its stored data, as a new member')
       .action((name: NodeName, options: ParsedRemoteOptions & { wipe?: true }) => {
         const body = options.wipe === true ? { wipe: true } : {};

@@ -185,7 +185,7 @@ export function upCommand(ask: (request: AnyUpRequest) => void): Command {
         .argParser(parseDuration)
         .conflicts('check'),
     )
-    .option('--check', 'run a failover check: kill a broker and the Raft leader, verify the data, exit')
+    .option('--check', 'run a failover check: kill the Raft leader and any one broker, verify the data, exit')
     .addOption(
       new Option('--engine <engine>', 'where the log is stored; with etcd, Kafka clients cannot connect')
         .choices(['embedded', 'etcd'])
