@@ -141,7 +141,8 @@ function answerOf(response: Awaited<ReturnType<SendToRegistry>>): unknown {
 /** The registry checks the rest. A reference without a version means the latest. */
 function readSchema(context: Context): SchemaText {
   const { schema: given, schemaType, references = [] } = context.var.body;
-  if (typeof given !== 'string') throw invalid('schema must be a string that contains the schema.');
+  if (typeof given !== 'string')
+    throw invalid('schema must be a string that contains the schema. Encode an object as JSON first.');
   if (!Array.isArray(references) || !references.every(isObject))
     throw invalid('references must be an array of objects.');
   const schema = withoutMark(given);
