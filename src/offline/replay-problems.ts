@@ -16,7 +16,7 @@ export function refuseDivergedCopy(difference: ResultDifference): ClusterError {
   return invalid(
     `Nothing was written, since the replay has diverged from its source: ${describeDifference(difference)}. ` +
       'Run this again with the code and the environment of the service, such as its time zone. ' +
-      'If no code can reproduce that result, see "What is detected" in the guide operate.md.',
+      'If no code can reproduce that result, see "A refused start" in the guide operate.md.',
     { reason: 'replayDiffers', index: difference.index },
   );
 }

@@ -36,7 +36,7 @@ function describeMethod(method: Method, earlier: readonly Method[]): string {
   const { name, args, options, does, defaultWaitMs } = method;
   const call = `**\`${name}(${Object.keys(args).join(', ')})\`**`;
   const isRegular = exported(name) === capital(name);
-  const names = isRegular ? call : `${call}, in Go \`${exported(name)}\``;
+  const names = isRegular ? call : `${call} (in Go \`${exported(name)}\`)`;
   const wait =
     defaultWaitMs === null || defaultWaitMs === USUAL_WAIT_MS ? '' : ` It waits ${defaultWaitMs / 1_000} s by default.`;
   const rows = optionRows(method);
