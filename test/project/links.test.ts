@@ -4,7 +4,9 @@ import { posix } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readAnchors, readLinks, readPages, type Page } from '../support/project/pages.js';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { listProjectFiles, readProjectFile, repositoryRoot } from '../support/project/repository.js';
+
+const NAMED_SECTION = /"([^"\n]+)" in the guide (?:to )?([\w-]+)/g;
 
 /** One line for each broken link of a page. */
 function brokenLinks({ path, text }: Page): string[] {
@@ -38,6 +40,21 @@ test('a link to a missing file or heading is reported, from the page that has it
     'src/PAGE.md: package.json: no such file',
     'src/PAGE.md: ../README.md#nowhere: no such heading',
   ]);
+});
+
+test('a message names only sections that its guide has', () => {
+  const named = listProjectFiles()
+    .filter((path) => /^src\/.*\.ts$/.test(path))
+    .flatMap((path) => Array.from((readProjectFile(path) ?? '').matchAll(NAMED_SECTION)));
+  const missing = named.filter(([, heading = '', guide = '']) => {
+    const page = readProjectFile(`src/docs/guides/${guide}.md`) ?? '';
+    return !page.includes(`# ${heading}\n`);
+  });
+  assert.ok(named.length > 0, 'some messages name a section');
+  assert.equal(
+    missing.map(([words]) => words),
+    [],
+  );
 });
 
 for (const page of readPages()) {

@@ -2,6 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
+import { defaultOf } from '../../../src/kafka/broker/settings/catalog.js';
 import { readPages } from '../../support/project/pages.js';
 import { listProjectFiles, readProjectFile } from '../../support/project/repository.js';
 import { LIMIT_CONSTANTS } from './limit-constants.js';
@@ -55,6 +56,11 @@ test('each row with a figure has a constant, apart from those that no single con
     rows.filter((row) => !known.some((words) => row.startsWith(words))),
     [],
   );
+});
+
+test('the limit of a response is the default of its setting', () => {
+  const figures = figuresIn(lines.find((line) => line.includes('`fetch.max.bytes`')) ?? '');
+  assert.ok(figures.includes(defaultOf('fetch.max.bytes')), `the page has ${figures.join(', ')}`);
 });
 
 test('no other page repeats the limit of request ids', () => {

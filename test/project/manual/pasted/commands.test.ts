@@ -28,6 +28,13 @@ const SET_UP = `PATH=$PATH:/usr/sbin ip link set lo up
   "$@"; exit`;
 const ISOLATE = [...NAMESPACES, 'sh', '-ec', SET_UP, 'sh'];
 const PAGE_MS = 800_000;
+/** Valid values, since the parser stops at an invalid one before it reports an unknown option. */
+const PLACEHOLDERS: Readonly<Record<string, string>> = {
+  ID: '1',
+  URL: 'http://127.0.0.1:7400',
+  URLS: 'http://127.0.0.1:2379',
+  PREFIX: '/bank',
+};
 
 const pages = readPages();
 const manual = Object.fromEntries(
@@ -96,6 +103,24 @@ test('the commands of all pages exist, with their arguments and options', () => 
       }),
   );
   assert.equal(refused, []);
+});
+
+test('the commands in the sentences and tables of the manual name only commands and options that exist', () => {
+  const unknown = pages
+    .filter(({ path }) => path.startsWith('src/docs/'))
+    .flatMap(({ path, text }) =>
+      Array.from(text.matchAll(/`conclave ([a-z][^`\n]*)`/g)).flatMap(([, line = '']) => {
+        const words = line.split(' ').map((word) => PLACEHOLDERS[word] ?? word);
+        try {
+          parseCommandLine(words, { stdout: () => undefined, columns: 80 });
+          return [];
+        } catch (error) {
+          // A sentence may leave out arguments.
+          return /Unknown (command|option)/.test(String(error)) ? `${path}: conclave ${line}: ${String(error)}` : [];
+        }
+      }),
+    );
+  assert.equal(unknown, []);
 });
 
 const canIsolate =
