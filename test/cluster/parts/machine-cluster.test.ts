@@ -76,7 +76,9 @@ test('the calls for Kafka do not compile, and are refused through a Cluster', as
     assert.throws(() => void cluster.broker(1), /custom state machine/);
     // @ts-expect-error -- a state machine has no store
     assert.throws(() => void cluster.store(), /custom state machine/);
-    await rejects(general.clear(), { code: 'InvalidArgument' });
+    const message = /^This cluster runs a custom state machine\. Use client\(\).* start a new cluster/;
+    for (const call of ['clear', 'reset', 'setBaseline'] as const)
+      await rejects(general[call](), { code: 'InvalidArgument', message });
     assert.equal([await cluster.client(v1).pay(5), cluster.brokerIds, cluster.findings()], [5, [], []]);
   } finally {
     await cluster.stop();
