@@ -56,7 +56,7 @@ function problemsOf({ nodes, hasMajority, divergence }: FolderReport, data: stri
     problems.push(`Found damage in ${files.join(', ')}. ${remedy}`);
   } else if (!hasMajority) {
     problems.push(
-      `${data} lacks the files of too many voters to form a majority. Restore a backup, or see conclave recover --help.`,
+      `${data} has no majority, because the files of too many voters are missing. Restore a backup, or see conclave recover --help.`,
     );
   }
   return problems;
