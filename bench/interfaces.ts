@@ -10,7 +10,7 @@ import { startCluster, type Cluster } from '../src/index.js';
 import type { Servable } from '../src/service/served.js';
 import { startService } from '../src/service/service.js';
 import { runClosedLoop } from './load/closed-loop.js';
-import jobs from './load/jobs-machine.js';
+import jobs, { jobsMachine } from './load/jobs-machine.js';
 import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 import { median, quantity, type Figure } from './report/figure.js';
 
@@ -104,7 +104,7 @@ const STORE: Subject = {
 const DEFINITION: Subject = {
   sizes: '1,000 and 100,000 records',
   async start(factor) {
-    const handle = await startCluster({ nodes: 3, stateMachine: new URL('./load/jobs-machine.js', import.meta.url) });
+    const handle = await startCluster({ nodes: 3, stateMachine: jobsMachine });
     for (let step = 0; step < factor; step += 1) await handle.client(jobs).add(SMALL.jobs);
     return { engine: 'embedded', handle, machine: { name: jobs.name, definition: jobs } };
   },

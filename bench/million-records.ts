@@ -4,10 +4,9 @@
  */
 import { startCluster, type Cluster } from '../src/index.js';
 import { withDataDir } from './load/data-dir.js';
-import jobs from './load/jobs-machine.js';
+import jobs, { jobsMachine } from './load/jobs-machine.js';
 import { quantity, type Figure } from './report/figure.js';
 
-const stateMachine = new URL('./load/jobs-machine.js', import.meta.url);
 const RECORDS_A_COMMAND = 1_000;
 const CLIENTS = 64;
 /** Enough for an automatic snapshot to become due as well. */
@@ -25,7 +24,7 @@ async function measureSize(records: number, dataDir: string): Promise<Figure[]> 
   const name = `${records.toLocaleString('en-US')} records`;
   const figures: Figure[] = [];
   {
-    await using cluster = await startCluster({ stateMachine, dataDir });
+    await using cluster = await startCluster({ stateMachine: jobsMachine, dataDir });
     const client = cluster.client(jobs);
     for (let added = 0; added < records; added += RECORDS_A_COMMAND) await client.add(RECORDS_A_COMMAND);
     const { updates, failed, longestMs } = await updateDuringSnapshots(cluster, records);
@@ -37,7 +36,7 @@ async function measureSize(records: number, dataDir: string): Promise<Figure[]> 
     );
   }
   const startedAt = performance.now();
-  await using cluster = await startCluster({ stateMachine, dataDir });
+  await using cluster = await startCluster({ stateMachine: jobsMachine, dataDir });
   const counts = await Promise.all(cluster.nodeIds.map((node) => cluster.client(jobs, { node }).count()));
   if (counts.some((count) => count !== records)) throw new Error(`The nodes have ${counts.join(', ')} records.`);
   const value = performance.now() - startedAt;

@@ -4,6 +4,8 @@ import { runInNewContext } from 'node:vm';
 import { must } from '../../src/base/errors/assert.js';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 
+export const jobsMachine = new URL('./jobs-machine.js', import.meta.url);
+
 const jobOf = (id: number) => ({ id, owner: `user-${id}`, status: 'open', score: id % 10_007, tries: 0 });
 
 export default defineStateMachine({

@@ -5,7 +5,7 @@
  */
 import { connectStateMachine, connectStore } from '../../src/index.js';
 import { contender, countText, inTurns, medianFigure, medianOf, rateFigure, rateOf, ratios } from '../load/in-turns.js';
-import jobs from '../load/jobs-machine.js';
+import jobs, { jobsMachine } from '../load/jobs-machine.js';
 import type { Figure } from '../report/figure.js';
 import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
 import { opaqueEntry } from '../load/opaque-entries.js';
@@ -30,7 +30,7 @@ export async function measureStoreInEtcd({ quick }: { readonly quick: boolean })
     engine: 'etcd',
     endpoints: [etcd.endpoint],
     prefix: '/bench-jobs',
-    stateMachine: new URL('../load/jobs-machine.js', import.meta.url),
+    stateMachine: jobsMachine,
   });
   const client = replica.client(jobs);
   await client.add(keyCount);
