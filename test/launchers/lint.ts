@@ -15,7 +15,7 @@ const run = (folder: string, program: string, ...words: string[]): ReturnType<ty
 
 const linters: Readonly<Record<string, () => Promise<unknown>>> = {
   async python3() {
-    const tools = await installWithPip('ruff==0.17.8', 'mypy==2.5.0', 'pytest==9.2.0');
+    const tools = await installWithPip('ruff==0.17.9', 'mypy==2.5.0', 'pytest==9.2.0');
     const ruff = ['--no-cache', '--config', 'src/launchers/python/pyproject.toml'];
     await run('.', join(tools, 'bin/ruff'), 'check', ...ruff, 'src', 'test');
     await run('.', join(tools, 'bin/ruff'), 'format', '--diff', ...ruff, '--exclude=*.md,api.py', 'src', 'test');

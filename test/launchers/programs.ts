@@ -27,7 +27,7 @@ export async function preparePython(folder: string): Promise<void> {
 /** Writes Start.class and conclave.jar. */
 export async function prepareJava(folder: string): Promise<void> {
   cpSync(await packed('jar'), join(folder, 'conclave.jar'));
-  const flags = ['-J-XX:TieredStopAtLevel=1', '--release', '17', '-encoding', 'UTF-8', '-cp', 'conclave.jar'];
+  const flags = ['-J-XX:TieredStopAtLevel=1', '--release', '25', '-encoding', 'UTF-8', '-cp', 'conclave.jar'];
   await runProgram(folder, 'javac', [...flags, '-d', '.', sourceOf('Start.java')]);
 }
 

@@ -22,7 +22,7 @@ const (
 type etcdRaftNode struct {
 	raft.Node
 	storage *raft.MemoryStorage
-	inbox   chan raftpb.Message
+	inbox   chan *raftpb.Message
 	table   leaderTable
 	// The calls that this node has proposed: a channel for each call number.
 	pending sync.Map
@@ -58,8 +58,8 @@ func startEtcdRaft() func(entry []byte) error {
 
 func newEtcdRaftNode(id uint64) *etcdRaftNode {
 	storage := raft.NewMemoryStorage()
-	members := raftpb.SnapshotMetadata{Index: 1, Term: 1, ConfState: raftpb.ConfState{Voters: []uint64{1, 2, 3}}}
-	must(storage.ApplySnapshot(raftpb.Snapshot{Metadata: members}))
+	members := &raftpb.SnapshotMetadata{Index: new(uint64(1)), Term: new(uint64(1)), ConfState: &raftpb.ConfState{Voters: []uint64{1, 2, 3}}}
+	must(storage.ApplySnapshot(&raftpb.Snapshot{Metadata: members}))
 	node := raft.RestartNode(&raft.Config{
 		ID:              id,
 		HeartbeatTick:   1,
@@ -69,7 +69,7 @@ func newEtcdRaftNode(id uint64) *etcdRaftNode {
 		MaxInflightMsgs: 512,
 		Logger:          &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	})
-	return &etcdRaftNode{Node: node, storage: storage, inbox: make(chan raftpb.Message, 1<<14), table: leaderTable{}}
+	return &etcdRaftNode{Node: node, storage: storage, inbox: make(chan *raftpb.Message, 1<<14), table: leaderTable{}}
 }
 
 func (node *etcdRaftNode) receive() {
@@ -87,7 +87,7 @@ func (node *etcdRaftNode) handleReady(nodes []*etcdRaftNode) {
 		case ready := <-node.Ready():
 			must(node.storage.Append(ready.Entries))
 			for _, message := range ready.Messages {
-				nodes[message.To-1].inbox <- message
+				nodes[message.GetTo()-1].inbox <- message
 			}
 			for _, entry := range ready.CommittedEntries {
 				node.apply(entry)
@@ -97,9 +97,9 @@ func (node *etcdRaftNode) handleReady(nodes []*etcdRaftNode) {
 	}
 }
 
-func (node *etcdRaftNode) apply(entry raftpb.Entry) {
-	if entry.Index%keptEntries == 0 && entry.Index > keptEntries {
-		must(node.storage.Compact(entry.Index - keptEntries))
+func (node *etcdRaftNode) apply(entry *raftpb.Entry) {
+	if index := entry.GetIndex(); index%keptEntries == 0 && index > keptEntries {
+		must(node.storage.Compact(index - keptEntries))
 	}
 	// A new leader commits an empty entry.
 	if len(entry.Data) == 0 {

@@ -15,17 +15,12 @@ const PLAIN = {
 export function pythonCalls(handles: readonly Handle[]): string {
   const head = `"""${NOTICE}"""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal, TypedDict, cast
+from typing import Any, Literal, TypedDict, Unpack, cast
 
 from .client import Client, load
 from .event_loop import awaitable
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 __tracebackhide__ = True`;
   const classes = [
@@ -36,7 +31,7 @@ __tracebackhide__ = True`;
   return `${[head, ...classes].join('\n\n\n')}\n`;
 }
 
-export function snake(name: string): string {
+function snake(name: string): string {
   return ['as', 'from'].includes(name) ? `${name}_` : name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 

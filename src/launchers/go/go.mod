@@ -1,3 +1,3 @@
 module conclave.test/conclavetest
 
-go 1.22
+go 1.27

@@ -16,7 +16,7 @@ def build_wheel(
     node = shutil.which("node")
     if node is None or shutil.which("npm") is None:
         raise SystemExit(
-            "Building Conclave needs Node and npm on PATH. Install Node 22 or later, "
+            "Building Conclave needs Node and npm on PATH. Install Node 26 or later, "
             "or install a wheel for your platform, which carries its own Node."
         )
     folder = str(Path(wheel_directory).resolve())

@@ -1,6 +1,6 @@
 module launchers
 
-go 1.24
+go 1.27
 
 require conclave.test/conclavetest v0.0.0
 

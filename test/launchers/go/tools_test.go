@@ -1,5 +1,3 @@
-//go:build go1.25
-
 // The launcher beside Go's fake clock, and with a command that lacks a route.
 package launchers
 

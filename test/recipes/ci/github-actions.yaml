@@ -7,7 +7,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-python@v5
         with:
-          python-version: '3.11'
+          python-version: '3.15'
       - run: pip install -r requirements.txt
       - run: pip install ./conclave_kafka-*-manylinux*_x86_64.whl
       - run: pytest

@@ -23,7 +23,7 @@ def store(message):
     try:
         payment = json.loads(message.value())
         row = (payment["id"], payment["cents"])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         print("skipped an unreadable message at offset", message.offset())
         return
     with database:  # The primary key makes a second delivery harmless.

@@ -1,6 +1,6 @@
 module orders
 
-go 1.26.0
+go 1.27
 
 require (
 	conclave.test/conclavetest v0.0.0

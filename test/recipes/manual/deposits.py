@@ -23,7 +23,7 @@ def call(name, *args):
         except urllib.error.HTTPError as error:
             if error.code != 429 and error.code < 500:
                 raise RuntimeError(error.read().decode()) from None
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             pass  # the cluster is restarting
         time.sleep(0.2)
     raise TimeoutError(f"{name} has no result, but may have taken effect")

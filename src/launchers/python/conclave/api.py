@@ -1,16 +1,11 @@
 """Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal, TypedDict, cast
+from typing import Any, Literal, TypedDict, Unpack, cast
 
 from .client import Client, load
 from .event_loop import awaitable
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 __tracebackhide__ = True
 

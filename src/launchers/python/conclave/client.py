@@ -1,7 +1,5 @@
 """Sends the calls to the HTTP service, and turns its responses into results and exceptions."""
 
-from __future__ import annotations
-
 import _socket
 import base64
 import dataclasses
@@ -14,7 +12,7 @@ import sys
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from types import UnionType
-from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
+from typing import Any, cast, get_args, get_origin, get_type_hints
 from urllib.parse import quote, urlencode, urlsplit
 
 from .connection import connect, exchange
@@ -22,8 +20,6 @@ from .event_loop import blocking_advice
 
 # pytest leaves the frames of a module with this name out of its tracebacks.
 __tracebackhide__ = True
-
-Result = TypeVar("Result")
 
 
 class ConclaveError(Exception):
@@ -117,7 +113,7 @@ def _plain(value: object) -> object:
     raise TypeError(f"{type(value).__name__} cannot be sent to Conclave.")
 
 
-def load(kind: type[Result], data: Any) -> Result:
+def load[Result](kind: type[Result], data: Any) -> Result:
     return cast("Result", _loader(cast("Any", kind))(data))
 
 

@@ -1,13 +1,11 @@
 """Starts a cluster as a child process, which ends when this process does."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import subprocess
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import Any, Protocol, Self, Unpack, cast
 
 from .api import ClusterCalls, ClusterOptions
 from .client import Client, ConclaveError, to_json
@@ -15,9 +13,6 @@ from .event_loop import awaitable
 from .launch import end, launch
 from .report import Report
 from .topic import Topic
-
-if TYPE_CHECKING:
-    from typing_extensions import Self, Unpack
 
 __tracebackhide__ = True
 

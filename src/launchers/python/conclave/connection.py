@@ -5,8 +5,6 @@ Tools such as vcrpy, httpretty and pytest-socket replace the classes of the modu
 before this module is imported. They are meant for the tested code, so this module builds on _socket, which they leave.
 """
 
-from __future__ import annotations
-
 import _socket
 import http.client
 import io

@@ -4,15 +4,14 @@ import functools
 import sys
 import threading
 from collections.abc import Callable, Coroutine
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 __tracebackhide__ = True
 
-Arguments = ParamSpec("Arguments")
-Result = TypeVar("Result")
 
-
-def awaitable(call: Callable[Arguments, Result]) -> Callable[Arguments, Coroutine[Any, Any, Result]]:
+def awaitable[**Arguments, Result](
+    call: Callable[Arguments, Result],
+) -> Callable[Arguments, Coroutine[Any, Any, Result]]:
     """Each call gets a thread. In the loop's own pool, waits would hold up the service's work and the loop's end."""
 
     @functools.wraps(call)

@@ -1,7 +1,5 @@
 """Finds out whether a test gets the plugin's kafka_cluster. A suite may override it, with or without wrapping it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

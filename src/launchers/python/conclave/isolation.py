@@ -1,7 +1,5 @@
 """Keeps pytest's tests apart on one cluster, and gives set-up the scope of its fixture."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import warnings
@@ -54,7 +52,7 @@ class Isolation:
     @pytest.hookimpl(hookwrapper=True)
     def pytest_fixture_setup(
         self, fixturedef: pytest.FixtureDef[Any], request: pytest.FixtureRequest
-    ) -> Generator[None, Any, None]:
+    ) -> Generator[None, Any]:
         cluster, test = self._cluster, self._test
         if cluster is not None and self._is_left_out(fixturedef, request, cluster):
             self._lost.leave_out(fixturedef.argname)
@@ -115,9 +113,7 @@ class Isolation:
             return request.node not in self._isolated
         return not (self._users | self._lost.fixtures).isdisjoint(fixture.argnames)
 
-    def _set_up(
-        self, cluster: KafkaCluster, test: pytest.Item, request: pytest.FixtureRequest
-    ) -> Generator[None, Any, None]:
+    def _set_up(self, cluster: KafkaCluster, test: pytest.Item, request: pytest.FixtureRequest) -> Generator[None, Any]:
         """Adds what a fixture changes to the baseline, until that fixture ends."""
         served = [self._isolated, self._overriding] if _serves_overrides(cluster) else [self._isolated]
         keep = None

@@ -1,7 +1,5 @@
 """Runs conclave launch. It gets its options on stdin, and answers on a port, since others may write to its output."""
 
-from __future__ import annotations
-
 import _socket
 import json
 import secrets

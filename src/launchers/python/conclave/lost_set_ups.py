@@ -1,7 +1,5 @@
 """Explains a failure in a suite that overrides kafka_cluster, and has emptied the cluster without a baseline."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What the brokers saw during a test, and its trace if that is kept."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from .client import Client

@@ -1,7 +1,5 @@
 """Adds to each failure under pytest the reports of the clusters that the test uses, and marks the test there."""
 
-from __future__ import annotations
-
 import contextlib
 import sys
 import threading
@@ -59,7 +57,7 @@ class Reporting:
             self._watched.pop(cluster, None)
 
     @pytest.hookimpl(hookwrapper=True)
-    def pytest_fixture_setup(self, fixturedef: pytest.FixtureDef[Any]) -> Generator[None, Any, None]:
+    def pytest_fixture_setup(self, fixturedef: pytest.FixtureDef[Any]) -> Generator[None, Any]:
         if fixturedef.scope == "function":
             self._begin()
         self._fixtures.append(fixturedef.argname)
@@ -97,7 +95,7 @@ class Reporting:
             add_section(report, heading, "\n".join(lines))
 
     @pytest.hookimpl(hookwrapper=True, optionalhook=True)
-    def pytest_timeout_set_timer(self, item: pytest.Item, settings: Any) -> Generator[None, Any, None]:
+    def pytest_timeout_set_timer(self, item: pytest.Item, settings: Any) -> Generator[None, Any]:
         """With its method "thread", pytest-timeout shows the captured output and ends the process without a result."""
         if settings.method == "thread":
             delay = max(settings.timeout - LAST_MOMENT_S, settings.timeout / 2)
@@ -107,7 +105,7 @@ class Reporting:
         yield
 
     @pytest.hookimpl(hookwrapper=True, optionalhook=True)
-    def pytest_timeout_cancel_timer(self) -> Generator[None, Any, None]:
+    def pytest_timeout_cancel_timer(self) -> Generator[None, Any]:
         if self._timer is not None:
             self._timer.cancel()
         yield

@@ -1,20 +1,15 @@
 """Stands in for the KafkaContainer of testcontainers-python, and needs neither that package nor Docker."""
 
-from __future__ import annotations
-
 import os
 import re
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any, NoReturn, Self
 
 from .client import ConclaveError
 from .cluster import KafkaCluster, start_cluster
-
-if TYPE_CHECKING:
-    from typing_extensions import Self
 
 __all__ = ["KafkaContainer", "kafka_config"]
 __tracebackhide__ = True

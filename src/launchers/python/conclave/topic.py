@@ -1,18 +1,13 @@
 """Turns Python's values into the bytes of messages, and back."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import Any, TypedDict, Unpack
 
 from .api import Message, MessagesOptions, SendOptions, TopicCalls, TracedMessage, TraceOptions, Written
 from .client import ConclaveError
 from .event_loop import awaitable
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 __tracebackhide__ = True
 
