@@ -230,7 +230,7 @@ export default defineConfig({
         'src/consensus/state-machine/digest.ts',
         'src/kafka/broker/control/host-messages.ts',
         'src/kafka/broker/security/msk-login.ts',
-        'src/kafka/protocol/{scram-proof,zstd-decoder}.ts',
+        'src/kafka/protocol/scram-proof.ts',
         'src/simulation/workloads/user-{calls,definition,options,queries,stable-queries}.ts',
       ],
       rules: { 'no-restricted-imports': 'off' },

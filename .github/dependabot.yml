@@ -1,4 +1,4 @@
-# One pull request a month for each group. Merge only versions that run on Node 20.19.
+# One pull request a month for each group.
 version: 2
 updates:
   - package-ecosystem: npm
@@ -13,7 +13,7 @@ updates:
       development:
         dependency-type: development
         update-types: [minor, patch]
-      # These often need a newer Node, and must not hold the others back.
+      # These often need changes of code, and must not hold the others back.
       major:
         update-types: [major]
     ignore:

@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 360
     container:
       # The tests need Debian's packages. Kafka's own tests create a network namespace.
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     steps:
       - uses: actions/checkout@v7
@@ -25,13 +25,22 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-go@v7
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: apt-get update -q && apt-get install -qy --no-install-recommends python3-pip python3-venv
+      - uses: actions/setup-python@v7
+        with:
+          python-version: '3.15'
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: .ci/install
       - run: npm run proof

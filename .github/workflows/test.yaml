@@ -24,17 +24,17 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-python@v7
         with:
-          python-version: '3.12'
+          python-version: '3.15'
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - uses: actions/setup-go@v7
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - run: npm ci
       - run: npm run build
@@ -71,7 +71,7 @@ jobs:
     timeout-minutes: 90
     container:
       # The tests need Debian's packages. Those of the manual create network namespaces.
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     steps:
       - uses: actions/checkout@v7
@@ -80,10 +80,19 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-go@v7
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: apt-get update -q && apt-get install -qy --no-install-recommends python3-pip python3-venv
+      - uses: actions/setup-python@v7
+        with:
+          python-version: '3.15'
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: .ci/run
   image:
     runs-on: ubuntu-24.04
@@ -94,7 +103,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci && npm run package -- tarball containerfile
       - run: docker build --tag localhost/conclave --file dist/packages/Containerfile dist/packages
       - name: Any user can write the volume

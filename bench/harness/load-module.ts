@@ -1,6 +1,6 @@
 /** Reads the loads that a user's module exports. */
 import { existsSync, realpathSync } from 'node:fs';
-import Module, { createRequire, register } from 'node:module';
+import { createRequire } from 'node:module';
 import { basename, extname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { installAdviceFor } from '../../src/cli/install-advice.js';
@@ -11,7 +11,7 @@ import { exportsOf } from '../../src/base/input/module-exports.js';
 import { isObject } from '../../src/base/input/objects.js';
 import { importNatively } from '../../src/runtime/native-import.js';
 import { isDefinition } from '../../src/definitions/calls/methods.js';
-import { initialize, OTHER_SIDE_QUERY, resolveSync, type Redirection } from './module-instances.js';
+import { OTHER_SIDE_QUERY, redirectImports } from './module-instances.js';
 import { LOAD_FIELDS } from './options.js';
 import { describeSharing, findCopy, SHARED_FILE, type Trees } from './own-copies.js';
 import { DefinitionWithoutLoad } from './sample-load.js';
@@ -79,10 +79,7 @@ export async function checkMachines(loads: readonly Load[], others: readonly Loa
 function importHint(error: unknown): string {
   const advice = installAdviceFor(error);
   if (advice !== null) return `. ${advice}`;
-  if (error instanceof SyntaxError) return '. To see the line, run the file with node.';
-  return /Unknown file extension "\.[cm]?ts"/.test(String(error))
-    ? '. With --checkout, TypeScript needs Node 22.18 or later.'
-    : '';
+  return error instanceof SyntaxError ? '. To see the line, run the file with node.' : '';
 }
 
 /**
@@ -107,16 +104,6 @@ function entryPointsOf(checkout: string): Map<string, string> {
     if (existsSync(file)) entryPoints.set(specifier, pathToFileURL(realpathSync(file)).href);
   }
   return entryPoints;
-}
-
-function redirectImports(redirection: Redirection): void {
-  // Node 26 deprecates `register`, and Node 20 has no `registerHooks`.
-  const { registerHooks } = Module as { registerHooks?: (hooks: { resolve: typeof resolveSync }) => unknown };
-  if (registerHooks === undefined) register('./module-instances.js', import.meta.url, { data: redirection });
-  else {
-    initialize(redirection);
-    registerHooks({ resolve: resolveSync });
-  }
 }
 
 /** The module may export more, such as its state machine. But an export that is almost a field of a load is a typo. */

@@ -3,13 +3,13 @@
  * imports, so each is loaded again, and they resolve `conclave` to the checkout, if there is one. With `--against`,
  * they refuse a file of the changed tree that differs from the other tree's copy.
  */
-import type { ResolveFnOutput, ResolveHook, ResolveHookContext } from 'node:module';
+import { registerHooks, type ResolveFnOutput, type ResolveHookContext } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { checkImport, isOfOwnTree, type Trees } from './own-copies.js';
 
 export const OTHER_SIDE_QUERY = '?conclave-other-side';
 
-export interface Redirection {
+interface Redirection {
   /** The URLs of the checkout's entry points, by specifier. */
   readonly entryPoints: ReadonlyMap<string, string>;
   readonly trees: Trees | null;
@@ -17,21 +17,9 @@ export interface Redirection {
 
 let redirection: Redirection = { entryPoints: new Map(), trees: null };
 
-export function initialize(given: Redirection): void {
+export function redirectImports(given: Redirection): void {
   redirection = given;
-}
-
-/** For `module.register`. */
-export const resolve: ResolveHook = async (specifier, context, nextResolve) =>
-  redirect(specifier, context, await nextResolve(specifier, context));
-
-/** For `module.registerHooks`. */
-export function resolveSync(
-  specifier: string,
-  context: ResolveHookContext,
-  nextResolve: (specifier: string, context: ResolveHookContext) => ResolveFnOutput,
-): ResolveFnOutput {
-  return redirect(specifier, context, nextResolve(specifier, context));
+  registerHooks({ resolve: (specifier, context, next) => redirect(specifier, context, next(specifier, context)) });
 }
 
 function redirect(specifier: string, context: ResolveHookContext, resolved: ResolveFnOutput): ResolveFnOutput {

@@ -1,5 +1,4 @@
 /** The notes on where the rows were limited: their busiest threads, and with regions their leaders. Pure. */
-import { groupBy } from '../../src/base/collections/group-by.js';
 import { oneLine } from '../../src/base/text/printable.js';
 import { crossesRegions } from '../../src/cluster/options/regions.js';
 import { nameOf } from './measurement.js';
@@ -8,7 +7,7 @@ import type { Measurement, Throughput } from './types.js';
 
 /** One line for each thread that was the busiest in some rows. */
 export function notesOnBusiest(rows: readonly Measurement[]): string[] {
-  const lines = Array.from(groupBy(rows, ({ busiest }) => busiest?.thread)).flatMap(([thread, own]) => {
+  const lines = Array.from(Map.groupBy(rows, ({ busiest }) => busiest?.thread)).flatMap(([thread, own]) => {
     if (thread === undefined) return [];
     const percents = own.map(({ busiest }) => Math.round(100 * (busiest?.share ?? 0)));
     const range = [...new Set([Math.min(...percents), Math.max(...percents)])].join(' to ');
@@ -21,7 +20,7 @@ export function notesOnBusiest(rows: readonly Measurement[]): string[] {
 
 /** Empty without regions. */
 export function notesOnLeaders(rows: readonly Measurement[]): string[] {
-  const lines = Array.from(groupBy(rows, ({ regions, leader }) => regions && leader)).flatMap(([leader, own]) =>
+  const lines = Array.from(Map.groupBy(rows, ({ regions, leader }) => regions && leader)).flatMap(([leader, own]) =>
     leader === undefined ? [] : [`Leader${whichRows(own, rows)}: node ${leader}.`],
   );
   return lines.length === 0 ? [] : [lines.join('\n')];

@@ -1,5 +1,4 @@
 /** Finds the leader and the busiest thread of a row, from the threads' counters before and after each run. */
-import { groupBy } from '../../src/base/collections/group-by.js';
 import { ThreadMeter } from '../../src/consensus/metrics/thread-meter.js';
 import type { Cluster, ClusterMetrics } from '../../src/index.js';
 import { actorsBetween } from '../../src/service/results/actors.js';
@@ -54,7 +53,7 @@ function summarizeThreads(runs: readonly WatchedRun[]): ThreadSummary {
     ),
   );
   const [busiest] = Array.from(
-    groupBy(samples, ({ thread }) => thread),
+    Map.groupBy(samples, ({ thread }) => thread),
     ([thread, own]) => ({
       thread,
       share: sum(own.map(({ busyMs }) => busyMs)) / sum(own.map(({ tookMs }) => tookMs)),

@@ -122,7 +122,7 @@ async function kfakeSide(folder: string): Promise<Side | Figure> {
     return { name: 'kfake', note, start: (size) => run(program, [String(size)]) };
   } catch (error) {
     const reason = String(error).trim().split('\n').at(-1) ?? '';
-    return notInstalled('kfake', `it needs Go 1.26 and its modules, and the build says: ${reason}`);
+    return notInstalled('kfake', `it needs Go 1.27 and its modules, and the build says: ${reason}`);
   }
 }
 

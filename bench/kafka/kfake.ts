@@ -11,7 +11,7 @@ const BUILD_MS = 600_000;
 
 const MODULE = `module program
 
-go 1.26
+go 1.27
 
 require (
 	github.com/twmb/franz-go v1.22.3

@@ -22,7 +22,7 @@ export type GoProgram = { readonly path: string } | { readonly advice: string };
 /** Go fetches and compiles the modules once, into its own cache. */
 export async function buildGoProgram(folder: string): Promise<GoProgram> {
   const go = findProgram('go');
-  if (go === null) return { advice: 'install Go 1.26' };
+  if (go === null) return { advice: 'install Go 1.27' };
   const path = join(folder, 'peers');
   try {
     await promisify(execFile)(go, ['build', '-buildvcs=false', '-o', path, '.'], { cwd: SOURCE, timeout: BUILD_MS });

@@ -12,7 +12,7 @@ export function copyLicences(files, destination) {
   for (const [folder, name] of packages) {
     const licences = fs.readdirSync(folder).filter((file) => LICENCE.test(file));
     if (licences.length === 0) throw new Error(`The bundled package ${name} has no licence file in ${folder}.`);
-    // On Windows, `cpSync` of Node 22 cannot replace a file whose path is not ASCII.
+    // On Windows, `cpSync` may fail to replace a file whose path is not ASCII.
     for (const file of licences) {
       fs.copyFileSync(`${folder}/${file}`, `${destination}/${name.replace(/[\\/]/, '+')}.${file}`);
     }

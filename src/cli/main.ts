@@ -5,8 +5,8 @@
  */
 import type { main } from './command.js';
 
-// The bundle needs `process.getBuiltinModule`, which old Node versions lack.
-if (Reflect.has(process, 'getBuiltinModule')) {
+// Node has this method since version 26. Deno and Bun have it too, whatever version of Node they report.
+if (Reflect.has(Map.prototype, 'getOrInsert')) {
   // A command that ends without a result has failed.
   process.exitCode = 1;
   void import('../runtime/load-library.js')
@@ -14,6 +14,6 @@ if (Reflect.has(process, 'getBuiltinModule')) {
     .then((exitCode) => (process.exitCode = exitCode));
 } else {
   const found = `${process.execPath} is Node ${process.versions.node}`;
-  process.stderr.write(`conclave: Conclave requires Node 20.19, or 22.12 and later, but ${found}.\n`);
+  process.stderr.write(`conclave: Conclave requires Node 26 or later, but ${found}.\n`);
   process.exitCode = 1;
 }

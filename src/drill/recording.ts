@@ -1,7 +1,6 @@
 /** What the clients did in one run of the test, and the drill's queries over it. */
 import type { ClientRequest, DeliveredRange } from '../kafka/broker/faults/recorded-requests.js';
 import type { HelperCall } from '../cluster/kafka/report/call-log.js';
-import { groupBy } from '../base/collections/group-by.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { EPOCH_HEARTBEATS } from '../kafka/protocol/member-apis.js';
 
@@ -133,7 +132,7 @@ export function lastingWrites(
   const taken = writes.filter(
     (write) => write.offset !== null && !isDiscarded(write, recording.hit) && isCommitted(write.request),
   );
-  const numbered = groupBy(taken, (write) => {
+  const numbered = Map.groupBy(taken, (write) => {
     const { topic, partition, offset, producerId, producerEpoch, sequence, request } = write;
     const wipe = wipes.findLastIndex(({ endedAt }) => endedAt !== null && endedAt <= request.at);
     return producerId === -1 ? write : [topic, partition, offset, producerId, producerEpoch, sequence, wipe].join();

@@ -4,7 +4,7 @@
  */
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
 import { transfer, wrap, type Remote as ComlinkProxy } from 'comlink';
-import { ClusterError, toClusterError } from '../base/errors/errors.js';
+import { ClusterError, invalid, toClusterError } from '../base/errors/errors.js';
 import { warn } from '../base/errors/warn.js';
 import { capitalized } from '../base/text/words.js';
 import { REAL_CLOCK } from '../base/time/clock.js';
@@ -86,6 +86,9 @@ export function createActorSystem<Table extends ActorTable<Table>>(
   logger: HostLogger | null,
   reusesThreads = false,
 ): ActorSystem<Table> {
+  // As in `cli/main.ts`. Otherwise a thread would fail much later, at its first use of a newer function.
+  if (!Reflect.has(Map.prototype, 'getOrInsert'))
+    throw invalid(`Conclave requires Node 26 or later, but ${process.execPath} is Node ${process.versions.node}.`);
   const live = new Set<ActorLifecycle>();
   const held = new Set<MessagePort>();
   const warnedCauses = new Set<string>();

@@ -45,7 +45,7 @@ interface CacheFile {
   readonly path: string;
   /**
    * The checksum of the source, since V8 itself compares only its length. It covers the source's path too, which the
-   * code of Node 20 keeps for stack traces.
+   * compiled code may keep for stack traces.
    */
   readonly sourceChecksum: number;
 }

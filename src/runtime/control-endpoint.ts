@@ -11,7 +11,7 @@ export function endpointOf(port: MessagePort): Endpoint {
   // comlink keeps an endpoint until its proxies are collected, and through this listener an unanswered call keeps them.
   port.once('close', () => (receive = () => undefined));
   const endpoint = {
-    postMessage: (message: unknown, moved?: Transferable[]) => port.postMessage(message, moved),
+    postMessage: (message: unknown, moved: Transferable[] = []) => port.postMessage(message, moved),
     // The listener is `unknown`, since the live page is type-checked with the browser's listener types.
     addEventListener(_: string, listener: unknown) {
       receive = listener as typeof receive;

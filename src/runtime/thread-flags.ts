@@ -20,7 +20,7 @@ interface Flag {
 const PRELOADS = /^(r|require|import)$/;
 /** Under Yarn's Plug'n'Play, no file of a package can be read without this module. */
 const YARN_PNP = /\.pnp\.c?js$/;
-/** Not `--inspect-port` and the like, which `node --test` of Node 24 always passes to its processes. */
+/** Not `--inspect-port` and the like, which `node --test` always passes to its processes. */
 const STARTS_INSPECTOR = /^inspect(-brk|-wait)?$/;
 /** The flags that select the main program, or name files with further flags. */
 const MAIN_THREAD_ONLY = /^(e|eval|p|pe|print|input-type|test|watch.*|env-file.*|experimental-(default-)?config-file)$/;

@@ -32,7 +32,6 @@ export default function startActor(task: ThreadTask): void {
 
 async function runActor(task: ThreadTask): Promise<ThreadOutcome> {
   try {
-    // The bundle is CommonJS, since Node 20 aborts if a thread is ended while it loads an ES module.
     actorModule ??= createBundleLoader(task.codeCacheFolder)(task.bundle) as ActorModule;
     return await actorModule.default(task);
   } catch (error) {

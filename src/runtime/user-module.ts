@@ -1,6 +1,6 @@
 /** Imports a user's module: with Node's own loader if that can, and otherwise, for TypeScript, with jiti. */
 import { existsSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { createRequire, findPackageJSON } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Jiti from 'jiti';
@@ -22,12 +22,8 @@ export async function importUserModule(url: string): Promise<unknown> {
 
 /** Before Node fails on the imports of such a file, it warns that the package must change its type. */
 function isTypeScriptOfCommonJs(url: URL): boolean {
-  // Only the versions of Node that load TypeScript have this function.
-  const { findPackageJSON } = process.getBuiltinModule('node:module') as {
-    findPackageJSON?: (url: URL) => string | undefined;
-  };
   if (url.protocol !== 'file:' || !url.pathname.endsWith('.ts') || !existsSync(url)) return false;
-  const manifest = findPackageJSON?.(url);
+  const manifest = findPackageJSON(url);
   return manifest !== undefined && /"type"\s*:\s*"commonjs"/.test(readFileSync(manifest, 'utf8'));
 }
 
@@ -49,7 +45,6 @@ export function sourceFileOf(url: URL): string {
 }
 
 async function importWithJiti(file: string, { search, href }: URL): Promise<unknown> {
-  // Node 20 aborts if a thread is ended while it loads an ES module, so this takes the CommonJS build.
   const require = createRequire(import.meta.url);
   const { createJiti } = require('jiti') as typeof Jiti;
   const cacheRoot = findCacheRoot();

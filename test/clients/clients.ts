@@ -6,7 +6,7 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findProgram } from '../../bench/peers/availability.js';
-import { buildWithGo, installNode, installWithNpm, installWithPip } from '../support/project/downloads.js';
+import { buildWithGo, installWithNpm, installWithPip } from '../support/project/downloads.js';
 import { runProgram } from '../support/project/installed-package.js';
 import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';
 import { repositoryRoot } from '../support/project/repository.js';
@@ -71,11 +71,10 @@ const findFranzGo: FindClient = async (servers) => {
   return scripted([await buildWithGo('franz-go', FRANZ_GO, source)], servers);
 };
 
-/** It needs a newer Node than the oldest one supported here. */
 const findPlatformatic: FindClient = async (servers) => {
   const script = join(await installWithNpm('@platformatic/kafka@2.15.0'), 'platformatic.mjs');
   cpSync(join(scripts, 'platformatic.js'), script);
-  return scripted([await installNode('24'), script], servers);
+  return scripted([process.execPath, script], servers);
 };
 
 const findKcat = async (servers: string, settings: readonly string[] = []): Promise<KafkaClient> => {

@@ -80,7 +80,9 @@ async function record(search: Search, scenario: Scenario): Promise<void> {
   const length = Math.min(scenario.recordedSeeds, release === undefined ? Infinity : SEEDS_OF_OLDER_RELEASE);
   const kept = release === undefined || length === 0 ? readScripts(scenario) : [];
   const seeds = Array.from({ length }, (_, place) => place + 1);
-  const drawn = seeds.map((seed) => ({ title: `seed ${seed}`, steps: drawSequence(scenario, seed) }));
+  const drawn = await Promise.all(
+    seeds.map(async (seed) => ({ title: `seed ${seed}`, steps: await drawSequence(scenario, seed) })),
+  );
   const scripts = [...kept, ...drawn].map((script, place) => ({ ...script, scenario, place }));
   const recordings: (Recording | null)[] = [];
   await inLanes(scripts, lanes, async (script, lane) => {
@@ -112,7 +114,7 @@ async function explore(search: Search): Promise<Map<string, Compared & { readonl
   if (options.keep) for (const { responses } of all.flatMap((each) => readRecordings(each))) recorded.add(responses);
   const counts = { done: 0, differing: 0, cutShort: 0, unrepeatable: [] as string[] };
   await inLanes(items, lanes, async ({ scenario, seed }, lane) => {
-    const sequence = { scenario, steps: drawSequence(scenario, seed) };
+    const sequence = { scenario, steps: await drawSequence(scenario, seed) };
     const compared = await search
       .compare(sequence, lane, (difference) => found.has(signatureOf(difference)))
       .catch((cause: unknown) => {

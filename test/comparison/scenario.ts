@@ -1,5 +1,5 @@
 /** A scenario describes the sequences of one area: which operations exist, and how fast-check draws them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../src/base/errors/assert.js';
 import type { Clients } from './clients.js';
 import { importAll } from './departure.js';
@@ -58,15 +58,16 @@ export function loadScenarios(): Promise<Scenario[]> {
   return importAll('scenarios', 'scenarios');
 }
 
-export function drawSequence({ operations, opening, closing, length }: Scenario, seed: number): Step[] {
+export async function drawSequence({ operations, opening, closing, length }: Scenario, seed: number): Promise<Step[]> {
   const stepOf = (name: string): fc.Arbitrary<Step> =>
     fc.tuple(fc.constant(name), must(operations[name], `the operation ${name}`).given);
   const any = Object.entries(operations).map(([name, { weight }]) => ({ weight, arbitrary: stepOf(name) }));
   const middle = fc.array(fc.oneof(...any), { minLength: length[0], maxLength: length[1], size: 'max' });
   const whole = fc.tuple(fc.tuple(...opening.map(stepOf)), middle, fc.tuple(...closing.map(stepOf)));
   // The first values of neighbouring seeds are alike.
-  // oxlint-disable-next-line typescript/no-deprecated -- the recordings were drawn with this option
-  const parts = fc.sample(whole, { seed: Math.imul(seed, 0x9e37_79b1), numRuns: 1, unbiased: true }).flat();
+  const parts = (
+    await fc.sample(whole, { seed: Math.imul(seed, 0x9e37_79b1), numRuns: 1, plugins: [fc.unbiased()] })
+  ).flat();
   return JSON.parse(JSON.stringify(parts.flat())) as Step[];
 }
 

@@ -1,5 +1,5 @@
 /** The difference between two texts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { compareLines, folded, type Line } from '../../src/console/state/line-difference.js';
@@ -8,9 +8,9 @@ const test = suite('the difference of two texts');
 
 const shown = (lines: readonly Line[]): string => lines.map(({ sign, text }) => sign + text).join('|');
 
-test('both texts can be read from it', () => {
+test('both texts can be read from it', async () => {
   const texts = fc.array(fc.constantFrom('a', 'b', 'c'));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, texts, (older, newer) => {
       const without = (other: string): string[] =>
         compareLines(older, newer).flatMap(({ sign, text }) => (sign === other ? [] : [text]));

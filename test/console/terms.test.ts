@@ -1,5 +1,5 @@
 /** What the page reads from its URL and its forms, and how it words values. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { messageQuery } from '../../src/console/state/message-query.js';
@@ -11,9 +11,9 @@ import { inWords } from '../../src/console/state/setting-text.js';
 
 const test = suite('page: terms and words');
 
-test('any name and any search term come back from a URL as they were', () => {
+test('any name and any search term come back from a URL as they were', async () => {
   const text = fc.oneof(fc.string({ minLength: 1 }), fc.string({ unit: 'binary', minLength: 1 }));
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (name, find) => {
       const route: Route = { view: 'groups', name, tab: 'settings', query: { find } };
       assert.equal(readRoute(new URL(hashOf(route), 'http://localhost/').hash), route);

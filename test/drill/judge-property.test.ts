@@ -3,7 +3,7 @@
  * planted.
  * @long It tries many generated cases.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
@@ -193,8 +193,8 @@ function verdictOn(world: World, bug: Bug): DrillResult {
 
 const test = suite('the judge, on generated services');
 
-test('it never reports a loss of a correct one, whatever other groups do and whenever the test gives up or exits', () => {
-  fc.assert(
+test('it never reports a loss of a correct one, whatever other groups do and whenever the test gives up or exits', async () => {
+  await fc.assert(
     fc.property(worlds, (world) => {
       const { evidence, remedy, hasLoss } = verdictOn(
         { ...world, isRelay: world.isRelay || world.fault === 'evicted' },
@@ -210,8 +210,8 @@ test('it never reports a loss of a correct one, whatever other groups do and whe
   );
 });
 
-test('a correct one whose test waits for it gets only what at-least-once delivery permits', () => {
-  fc.assert(
+test('a correct one whose test waits for it gets only what at-least-once delivery permits', async () => {
+  await fc.assert(
     fc.property(worlds, (world) => {
       fc.pre(world.fault !== 'write-refused');
       const { permitted } = verdictOn({ ...world, isRelay: true, waitMs: Infinity }, null);
@@ -221,8 +221,8 @@ test('a correct one whose test waits for it gets only what at-least-once deliver
   );
 });
 
-test('it names a message that the service has dropped, with its client and topic', () => {
-  fc.assert(
+test('it names a message that the service has dropped, with its client and topic', async () => {
+  await fc.assert(
     fc.property(worlds, fc.constantFrom('outage', 'write-refused'), (world, fault) => {
       const relay = { ...world, fault, isRelay: true, varies: false, waitMs: Infinity };
       const { evidence, permitted, hasLoss } = verdictOn(relay, { kind: 'drops', at: -1 });
@@ -233,9 +233,9 @@ test('it names a message that the service has dropped, with its client and topic
   );
 });
 
-test('no planted loss is ever excused, also beside duplicates or delays, once its input is committed', () => {
+test('no planted loss is ever excused, also beside duplicates or delays, once its input is committed', async () => {
   const kinds = fc.constantFrom('drops', 'omits', 'replaces', 'skips', 'stops');
-  fc.assert(
+  await fc.assert(
     fc.property(worlds, kinds, fc.nat(4), (world, kind, distance) => {
       fc.pre(kind !== 'drops' || world.fault === 'outage' || world.fault === 'write-refused');
       const struck = world.struck % (world.messages - 1);

@@ -1,4 +1,4 @@
-/** Runs the cases for every cluster on three brokers of Apache Kafka, with SASL. Needs a JDK 17 and Maven. */
+/** Runs the cases for every cluster on three brokers of Apache Kafka, with SASL. Needs a JDK 25 and Maven. */
 import { connectKafka } from '../../src/index.js';
 import { PASSWORD } from '../comparison/names.js';
 import { startKafka } from '../comparison/sides.js';

@@ -3,7 +3,7 @@
  * other and planted violations on longer ones.
  * @long It tries many generated cases.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
@@ -58,9 +58,9 @@ const legalHistory = fc
   })
   .map((spans) => executed(spans, registerModel, 0));
 
-test('the search agrees with the definition', () => {
+test('the search agrees with the definition', async () => {
   let legal = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(anyHistory, legalHistory), (history) => {
       const expected = isLinearizable(history, registerModel, 0);
       if (expected) legal += 1;
@@ -71,9 +71,9 @@ test('the search agrees with the definition', () => {
   assert.ok(legal > 500 && legal < 2_800, `${legal} of 3,000 are legal`);
 });
 
-test('every history that the certificate check accepts is linearizable', () => {
+test('every history that the certificate check accepts is linearizable', async () => {
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory, (history) => {
       if (checkCertificate(history, registerModel).verdict.kind !== 'legal') return;
       accepted += 1;
@@ -84,8 +84,8 @@ test('every history that the certificate check accepts is linearizable', () => {
   assert.ok(accepted > 300, `only ${accepted} accepted`);
 });
 
-test('the certificate check accepts every history that was executed in the order of its indexes', () => {
-  fc.assert(
+test('the certificate check accepts every history that was executed in the order of its indexes', async () => {
+  await fc.assert(
     fc.property(legalHistory, (history) => {
       assert.equal(checkCertificate(history, registerModel).verdict, { kind: 'legal' });
     }),

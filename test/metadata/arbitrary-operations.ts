@@ -1,5 +1,5 @@
 /** Operations over a handful of brokers and topics, so that they affect each other. About half of them break a rule. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SETTING_NAMES } from './naive-configs.js';
 import type { AnyOperation } from './naive-model.js';
 

@@ -1,7 +1,7 @@
 /**
  * The change records of operations: each changed record before and after, at the index of its operation.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findBroker, findPartition, findTopic } from '../../src/metadata/image.js';
@@ -121,9 +121,9 @@ test('an operation that is refused or has no effect reports no change', () => {
   }
 });
 
-test('applying the reported changes one by one gives the same state, in any batches', () => {
+test('applying the reported changes one by one gives the same state, in any batches', async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory, sizes, (operations, batchSizes) => {
       const machine = createMetadataMachine();
       const followed: Records = emptyRecords();
@@ -153,8 +153,8 @@ test('applying the reported changes one by one gives the same state, in any batc
   );
 });
 
-test('an event contains the same record objects as the images', () => {
-  fc.assert(
+test('an event contains the same record objects as the images', async () => {
+  await fc.assert(
     fc.property(anyHistory, (operations) => {
       const tester = createTester();
       for (const operation of operations) {

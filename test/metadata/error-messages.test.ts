@@ -1,5 +1,5 @@
 /** The store's error messages. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../src/consensus/raft/entries.js';
@@ -35,8 +35,8 @@ test('a malformed operation gets the same message before the log and from the lo
   machine.end();
 });
 
-test('the errors of generated operations end like one sentence', () => {
-  const messages = fc.sample(anyHistory, { numRuns: 30, seed: 1 }).flatMap((history) => {
+test('the errors of generated operations end like one sentence', async () => {
+  const messages = (await fc.sample(anyHistory, { numRuns: 30, seed: 1 })).flatMap((history) => {
     const tester = createTester();
     const results = history.map((operation) => tester.applyAny(operation));
     return results.flatMap((result) => ('error' in result ? [result.error.message] : []));

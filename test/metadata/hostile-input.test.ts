@@ -1,7 +1,7 @@
 /**
  * Input of any shape: names that JavaScript objects treat specially, and JSON or bytes that are not an operation.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
@@ -160,12 +160,12 @@ const anyData = fc.oneof(
   ),
 );
 
-test('data of any shape is answered, and an error changes nothing', () => {
+test('data of any shape is answered, and an error changes nothing', async () => {
   const operation = fc.record({ type: fc.constantFrom(...TYPES), data: anyData });
   const tester = createTester(1);
   tester.accept('create_topic', { name: 't', partitions: 1, replicationFactor: 1 });
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(operation, (given) => {
       const before = tester.machine.image();
       const answer = tester.applyAny(given);
@@ -178,11 +178,11 @@ test('data of any shape is answered, and an error changes nothing', () => {
   assert.ok(accepted > 0, 'some were in shape after all');
 });
 
-test('queries of any shape are answered', () => {
+test('queries of any shape are answered', async () => {
   const tester = createTester(1);
   const types = ['get_broker', 'get_topic', 'get_partition', 'list_partitions', 'allocate_partitions', 'list_groups'];
   const type = fc.constantFrom(...types, 'describe_group', 'fetch_offsets', 'await_join', 'await_sync');
-  fc.assert(
+  await fc.assert(
     fc.property(type, anyData, (wanted, data) => {
       const query = typeof data === 'object' && !Array.isArray(data) ? { ...data, type: wanted } : data;
       structuredClone(tester.machine.query(query));

@@ -3,7 +3,7 @@
  * and restores snapshots.
  * @long It tries many generated cases.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
@@ -17,10 +17,10 @@ import { placedIn } from './placement/defects.js';
 
 const test = suite('metadata: model');
 
-test('each operation answers and changes what the rules require', () => {
+test('each operation answers and changes what the rules require', async () => {
   const accepted = new Set<string>();
   const rejectedWith = new Map<string, Set<string>>();
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory, (operations) => {
       const tester = createTester();
       const model = new NaiveMetadata();
@@ -36,14 +36,14 @@ test('each operation answers and changes what the rules require', () => {
         assert.is(canonicalJson(tester.machine.dump()), canonicalJson(model.state), shown);
       }
     }),
-    { numRuns: 80, seed: 1, includeErrorInReport: true },
+    { numRuns: 80, seed: 1, plugins: [fc.defaultReporter({ includeErrorInReport: true })] },
   );
   assert.equal([...accepted].sort(), [...OPERATION_TYPES].sort(), 'every operation was accepted at least once');
   assert.equal([...rejectedWith.keys()].sort(), [...OPERATION_TYPES].sort(), 'and rejected at least once');
 });
 
-test('the same operations in other batches, and through a snapshot, give the same digest', () => {
-  fc.assert(
+test('the same operations in other batches, and through a snapshot, give the same digest', async () => {
+  await fc.assert(
     fc.property(anyHistory, fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1 }), (operations, sizes) => {
       const singly = createMetadataMachine();
       operations.forEach((operation, place) => applyBatch(singly, [operation], place + 1));
@@ -67,8 +67,8 @@ test('the same operations in other batches, and through a snapshot, give the sam
   );
 });
 
-test('a batch gives the same answers as its operations one by one', () => {
-  fc.assert(
+test('a batch gives the same answers as its operations one by one', async () => {
+  await fc.assert(
     fc.property(anyHistory, (operations) => {
       const one = createMetadataMachine();
       const other = createMetadataMachine();

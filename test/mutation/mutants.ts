@@ -50,7 +50,12 @@ const ignorer = {
 };
 
 const instrument = (files: Parameters<Instrumenter['instrument']>[0]): ReturnType<Instrumenter['instrument']> =>
-  new Instrumenter(noLogger).instrument(files, { plugins: [], excludedMutations: [], ignorers: [ignorer] });
+  new Instrumenter(noLogger).instrument(files, {
+    plugins: [],
+    legacyDecorators: false,
+    excludedMutations: [],
+    ignorers: [ignorer],
+  });
 const compiledPath = (source: string): string => source.replace(/\.ts$/, '.js');
 const readCompiled = (source: string): string => readFileSync(new URL(compiledPath(source), compiled), 'utf8');
 const identityOf = ({ fileName, location, replacement }: Mutation): string =>

@@ -1,6 +1,6 @@
 /**
- * The README's test and its state machine run from the installed package under Node's own tools. In full, the table
- * runs on every supported version of Node. Otherwise only the two cells of `SHORT` run.
+ * The README's test and its state machine run from the installed package under Node's own tools. Unless the file runs
+ * in full, only the two tools of `SHORT` are tried.
  * @long Each cell starts several processes with clusters.
  */
 import { spawn } from 'node:child_process';
@@ -13,7 +13,6 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
 import { inRepository } from '../launchers/programs.js';
 import { eventually } from '../support/deadline.js';
-import { installNode, NEWEST_NODE, NODE_VERSIONS } from '../support/project/downloads.js';
 import { isInFull } from '../support/in-full.js';
 import { installPackage, runProgram, type InstalledPackage } from '../support/project/installed-package.js';
 import { readCodeBlocks } from '../support/project/pages.js';
@@ -28,7 +27,6 @@ interface Program {
 }
 
 interface Cell extends Program {
-  readonly node: string;
   readonly folder: string;
 }
 
@@ -60,12 +58,12 @@ const PROGRAMS: readonly Program[] = [
   { file: 'main.mjs', success: /^5$/m, edited: 'counter.mjs' },
 ];
 const TEST_RUNNER = ['--test', '--test-reporter=spec'];
-/** From Node 24 on, threads report their imports to the watcher. On Node 20, compiled code keeps its path. */
-const SHORT = [`--watch on Node ${NODE_VERSIONS[24]}`, `a moved project on Node ${process.versions.node}`];
+/** Threads report their imports to the watcher, and compiled code may keep its path. */
+const SHORT = ['--watch', 'a moved project'];
 const EDIT = 'the edit has run';
 
-async function run({ node, folder, file, success }: Cell, ...flags: string[]): Promise<string> {
-  const { stdout, stderr } = await runProgram(folder, node, [...flags, file]);
+async function run({ folder, file, success }: Cell, ...flags: string[]): Promise<string> {
+  const { stdout, stderr } = await runProgram(folder, process.execPath, [...flags, file]);
   const output = stripVTControlCharacters(stdout + stderr);
   assert.match(output, success, output);
   assert.not.match(output, /Warning/, output);
@@ -73,8 +71,8 @@ async function run({ node, folder, file, success }: Cell, ...flags: string[]): P
 }
 
 /** Sees one run, edits a file, and sees a second run with that edit. `end`: what the watcher prints after a run. */
-async function watch({ node, folder, file, success, edited }: Cell, flags: string[], end: RegExp): Promise<void> {
-  const child = spawn(node, [...flags, file], { cwd: folder, detached: true });
+async function watch({ folder, file, success, edited }: Cell, flags: string[], end: RegExp): Promise<void> {
+  const child = spawn(process.execPath, [...flags, file], { cwd: folder, detached: true });
   const exited = once(child, 'exit');
   let output = '';
   for (const stream of [child.stdout, child.stderr])
@@ -147,35 +145,23 @@ const TOOLS: Readonly<Record<string, (cell: Cell) => Promise<unknown>>> = {
 };
 
 const test = suite("Node's own tools");
-const results: Record<string, Record<string, string>> = {};
 
 test.before(async () => {
   installed = await installPackage();
   for (const name of ['uvu', 'vitest'])
     symlinkSync(inRepository(`node_modules/${name}`), join(installed.folder, 'node_modules', name));
 });
-test.after(() => {
-  installed.remove();
-  console.log();
-  console.table(results);
-});
+test.after(() => installed.remove());
 
-for (const version of new Set([process.versions.node, ...Object.values(NODE_VERSIONS), NEWEST_NODE])) {
-  const isOwn = version === process.versions.node;
-  for (const [tool, check] of Object.entries(TOOLS)) {
-    const title = `${tool} on Node ${version}`;
-    if (!isInFull && !SHORT.includes(title)) continue;
-    test(title, async () => {
-      const row = Object.assign((results[tool] ??= {}), { [version]: 'failed' });
-      const node = isOwn ? process.execPath : await installNode(version);
-      for (const program of PROGRAMS) {
-        const folder = mkdtempSync(join(installed.folder, 'project-'));
-        for (const [name, code] of Object.entries(FILES)) writeFileSync(join(folder, name), code);
-        await check({ ...program, node, folder });
-      }
-      row[version] = 'passed';
-    });
-  }
+for (const [tool, check] of Object.entries(TOOLS)) {
+  if (!isInFull && !SHORT.includes(tool)) continue;
+  test(tool, async () => {
+    for (const program of PROGRAMS) {
+      const folder = mkdtempSync(join(installed.folder, 'project-'));
+      for (const [name, code] of Object.entries(FILES)) writeFileSync(join(folder, name), code);
+      await check({ ...program, folder });
+    }
+  });
 }
 
 test.run();

@@ -1,5 +1,5 @@
 /** Merges the remains of several logs into one, and compares it with a known history. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.js';
@@ -117,8 +117,8 @@ const histories = fc
     return { best, logs: [{ terms: best, lost: new Set(lost) }, ...logs] };
   });
 
-test('any damage to any history gives the best log, or exactly the entries that no node has', () => {
-  fc.assert(
+test('any damage to any history gives the best log, or exactly the entries that no node has', async () => {
+  await fc.assert(
     fc.property(histories, ({ best, logs }) => {
       const merged = merge(logs);
       const holders = (index: number): Damaged[] =>

@@ -47,14 +47,17 @@ test('a program gets the SIGTERM that has ended the shell between npm and it', a
   assert.is(await withDeadline('the end of the program', 60_000, printed), 'SIGTERM\n');
 });
 
-test('the command names the versions that it needs where Node lacks what loads it', () => {
-  const aged = ['--import', 'data:text/javascript,delete process.getBuiltinModule'];
+test('the command names the version that it needs if Node is too old', () => {
+  const aged = ['--import', 'data:text/javascript,delete Map.prototype.getOrInsert'];
   const { status, stdout, stderr } = spawnSync(process.execPath, [...aged, 'dist/src/cli/main.js', 'up'], inRoot);
   const found = `${process.execPath} is Node ${process.versions.node}`;
-  assert.equal(
-    [status, stdout, stderr],
-    [1, '', `conclave: Conclave requires Node 20.19, or 22.12 and later, but ${found}.\n`],
-  );
+  assert.equal([status, stdout, stderr], [1, '', `conclave: Conclave requires Node 26 or later, but ${found}.\n`]);
+});
+
+test('so does the library, before it starts a thread', () => {
+  const program = "delete Map.prototype.getOrInsert; require('./dist/commonjs/index.cjs').startCluster();";
+  const { stderr } = spawnSync(process.execPath, ['--input-type=commonjs', '--eval', program], inRoot);
+  assert.match(stderr, `Conclave requires Node 26 or later, but ${process.execPath} is Node ${process.versions.node}.`);
 });
 
 test.run();

@@ -21,7 +21,7 @@ import { listTrackedFiles, readProjectFile, repositoryRoot } from '../support/pr
 
 const ADDRESS = 'https://github.com/Made-Up-Owner/no-such-repository';
 const GROUP = 'io.github.made-up-owner';
-const MODULE = 'github.com/Made-Up-Owner/no-such-repository/conclavetest/v2';
+const MODULE = 'github.com/Made-Up-Owner/no-such-repository/conclavetest/v3';
 
 const test = suite('a published release');
 const root = fileURLToPath(repositoryRoot);
@@ -215,7 +215,7 @@ test('Maven resolves both artifacts from the bundle', async () => {
 });
 
 test('Go fetches the module by its tag, and the sources keep their local path', async () => {
-  write('gopher/go.mod', `module gopher\n\ngo 1.22\n\nrequire ${MODULE} v${version}\n`);
+  write('gopher/go.mod', `module gopher\n\ngo 1.27\n\nrequire ${MODULE} v${version}\n`);
   write('gopher/main.go', `package main\n\nimport "${MODULE}"\n\nfunc main() { _ = conclavetest.Start }\n`);
   const settings = [
     'GOPROXY=direct',

@@ -33,4 +33,4 @@ try {
 } catch (error) {
   await say({ kind: 'broken', line: error instanceof Error ? (error.stack ?? error.message) : String(error) });
 }
-process.disconnect();
+process.disconnect?.();

@@ -45,7 +45,6 @@ const GATES: readonly GatePlan[] = [
   { name: 'drills', minutes: 45 },
   { name: 'kafka-tests', minutes: 45 },
   { name: 'etcd', minutes: 5 },
-  { name: 'node-22', minutes: 24 },
   { name: 'packages', minutes: 20 },
   { name: 'previous-release', minutes: 10 },
   { name: 'marked', minutes: 45 },

@@ -47,7 +47,7 @@ test("under an editor's debugger, a thread keeps every flag that Node accepts fo
   });
 });
 
-test("the defaults that Node 24's test runner passes on are no debugger", () => {
+test("the defaults that Node's test runner passes on are no debugger", () => {
   assert.equal(optionsFor(['--inspect-publish-uid=stderr,http', '--inspect-port=127.0.0.1:9229']), {});
 });
 

@@ -2,7 +2,7 @@
  * New rules begin at one entry of the log. Earlier entries keep their answers, however often and from whichever point
  * the log is applied.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterError } from '../../src/base/errors/errors.js';
@@ -53,9 +53,9 @@ function write(operation: unknown, sequence: number): Uint8Array {
 const broker = (incarnationId: string) => ({ type: 'register_broker', data: { id: 1, addr: 'a:1', incarnationId } });
 const drain = { type: 'update_broker', data: { id: 1, change: { status: 'draining' } } };
 
-test('wherever the rules change, other batches and any snapshot give the same answers and state', () => {
+test('wherever the rules change, other batches and any snapshot give the same answers and state', async () => {
   let changed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       anyHistory,
       fc.nat(),

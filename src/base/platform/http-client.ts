@@ -1,5 +1,5 @@
 /**
- * Sends HTTP requests. Node 24 can take a proxy from the environment, and then uses it even for 127.0.0.1. But a proxy
+ * Sends HTTP requests. Node can take a proxy from the environment, and then uses it even for 127.0.0.1. But a proxy
  * cannot reach this machine's loopback, and must not read a token.
  */
 import type { Agent, IncomingMessage, RequestOptions } from 'node:http';

@@ -25,7 +25,7 @@ def test_an_order_outlives_a_broker(kafka_cluster):
     assert kafka_cluster.topic("orders").messages()[0].value == "tea"
 \`\`\`
 
-The wheel for a platform carries its own Node. The wheel for any platform needs Node 20.19, or 22.12 and later, on \`PATH\`.`;
+The wheel for a platform carries its own Node. The wheel for any platform needs Node 26 or later on \`PATH\`.`;
 
 export function wheelMetadata(): Content {
   const { version, description, keywords, author, license, homepage } = readManifest();
@@ -41,7 +41,7 @@ export function wheelMetadata(): Content {
     `License: ${license}`,
     ...Object.entries(links).map(([label, url]) => `Project-URL: ${label}, ${url}`),
     ...CLASSIFIERS.map((classifier) => `Classifier: ${classifier}`),
-    'Requires-Python: >=3.10',
+    'Requires-Python: >=3.15',
     'Description-Content-Type: text/markdown',
     '',
     `# Conclave\n\n${description}\n\n${FOR_PYTHON}`,

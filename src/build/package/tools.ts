@@ -16,7 +16,7 @@ export function runTool(program: string, words: readonly string[], { cwd, variab
   const child = spawn(program, words, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
   const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const) {
-    child[name]?.setEncoding('utf8').on('data', (part: string) => (output[name] += part));
+    child[name].setEncoding('utf8').on('data', (part: string) => (output[name] += part));
   }
   return new Promise((resolve, reject) => {
     child.once('error', ({ code, message }: NodeJS.ErrnoException) => {

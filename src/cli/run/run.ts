@@ -2,7 +2,6 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
-import { groupBy } from '../../base/collections/group-by.js';
 import type { Service } from '../../drill/service/service.js';
 import { ClusterError } from '../../base/errors/errors.js';
 import type { Cluster, Finding } from '../../index.js';
@@ -120,7 +119,7 @@ async function causesOfDeath(cluster: Cluster): Promise<string[]> {
 
 /** Summarizes the findings with one sentence per rule, since a suite may give every test its own client id or topic. */
 function summaryOf(findings: readonly Finding[]): string[] {
-  return Array.from(groupBy(findings, ({ rule }) => rule).values(), (all) => {
+  return Array.from(Map.groupBy(findings, ({ rule }) => rule).values(), (all) => {
     const more = new Set(all.map(({ message }) => message)).size - 1;
     return `${all[0].message}${more === 0 ? '' : ` (and ${counted(more, 'more finding')} of this kind)`}`;
   });

@@ -4,7 +4,6 @@
  */
 import type { ClientRequest, DeliveredRange } from '../../kafka/broker/faults/recorded-requests.js';
 import type { NamedPartition } from '../../kafka/broker/log/partition-state.js';
-import { groupBy } from '../../base/collections/group-by.js';
 import { createLabeller, labelOf } from '../places/names.js';
 import { WRITES } from '../places/request-kinds.js';
 import { createTestFinder } from '../places/test-spans.js';
@@ -85,7 +84,7 @@ export class Account {
       numbered.flatMap(([first, ...rest]) => rest.filter(({ digests }) => digests.join() !== first.digests.join())),
     );
     const firsts = lasting.filter(({ offset }) => offset === 0);
-    this.#firstWrites = groupBy(firsts, ({ topic, partition }) => `${topic} ${partition}`);
+    this.#firstWrites = Map.groupBy(firsts, ({ topic, partition }) => `${topic} ${partition}`);
     this.stored = this.#storedIn(lasting);
     this.failed = writes.flatMap((write) => (taken.has(write) && !this.mistaken.has(write) ? [] : this.#sentIn(write)));
     this.deliveries = this.#deliveriesOf(
@@ -122,7 +121,7 @@ export class Account {
 
   #storedIn(lasting: readonly Write[]): Stored[] {
     const numbered = createCounter();
-    const logs = groupBy(
+    const logs = Map.groupBy(
       lasting.toSorted((one, other) => one.partition - other.partition),
       (write) => this.logOf(write, write.request.at),
     );

@@ -2,7 +2,6 @@
  * The finding `commit-before-write`: in both quiet runs, a client writes although all its input is already committed.
  */
 import type { Finding } from '../../kafka/broker/findings/findings.js';
-import { groupBy } from '../../base/collections/group-by.js';
 import { isCommit, isLeave, isTransactional } from '../recording.js';
 import { NOTICEABLE_MS } from './comparison.js';
 import { isOfSameProgram, type Group, type Run } from './groups.js';
@@ -17,7 +16,7 @@ export function earlyCommits(quiet: readonly [Run, Run]): Finding[] {
  * show which input led to a write.
  */
 function earlyCommitsIn({ account, groups }: Run): Finding[] {
-  const outputs = groupBy(
+  const outputs = Map.groupBy(
     account.stored.filter(({ write, index }) => index === 0 && !isTransactional(write)),
     ({ topic, write: { request } }) => `${topic} ${request.listener} ${account.nameOf(request)}`,
   );

@@ -3,7 +3,6 @@
  * recorded requests prove: where the run equals the two quiet runs, where it differs, and which messages are lost.
  */
 import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import { groupBy } from '../../base/collections/group-by.js';
 import { counted } from '../../base/text/words.js';
 import { sum, writesOf } from '../recording.js';
 import { seconds } from '../words.js';
@@ -66,7 +65,7 @@ function ofLateWrite({ run: { account }, hit, idleMs }: Comparison): Evidence[] 
 /** Reports errors that clients got after the fault, and in no run without a fault. The test's own clients count too. */
 function ofErrors({ run, quiet, hit }: Comparison): Evidence[] {
   const errorsIn = ({ account }: Run): Map<string, ClientRequest[]> =>
-    groupBy(
+    Map.groupBy(
       account.recording.requests.filter(
         ({ error, api, at }) => error !== null && api !== 'Produce' && (account !== run.account || at >= hit.at),
       ),

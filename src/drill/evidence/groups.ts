@@ -1,6 +1,5 @@
 /** What each group received and committed in one run. A Fetch names no group, so many deliveries belong to none. */
 import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import { groupBy } from '../../base/collections/group-by.js';
 import { MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
 import { topicsByGroup } from '../places/request-kinds.js';
 import { committedRequests, endsFetchedFrom, finishedBy, isJoin, isLeave, succeeded, textIn } from '../recording.js';
@@ -48,8 +47,8 @@ export function runOf(account: Account): Run {
   const { requests } = account.recording;
   const isOfMember = ({ api, commits }: ClientRequest): boolean =>
     commits.length > 0 || MEMBER_APIS.has(api) || ['LeaveGroup', 'ShareFetch', 'ShareAcknowledge'].includes(api);
-  const topics = groupBy(requests.flatMap(topicsByGroup), ([group]) => group);
-  const members = Array.from(groupBy(requests.filter(isOfMember), groupIdOf), ([id, own]) => {
+  const topics = Map.groupBy(requests.flatMap(topicsByGroup), ([group]) => group);
+  const members = Array.from(Map.groupBy(requests.filter(isOfMember), groupIdOf), ([id, own]) => {
     const subscribed = new Set(topics.get(id)?.map(([, topic]) => account.topicLabel(topic)));
     return { id, own, mayBeOwn: createMemberCheck(own, subscribed) };
   });
@@ -119,7 +118,7 @@ function createMemberCheck(
  * either connection may be outside the group.
  */
 function withoutAmbiguous(deliveries: readonly Delivery[], joins: readonly ClientRequest[]): Delivery[] {
-  const terms = groupBy(
+  const terms = Map.groupBy(
     deliveries,
     ({ log, request }) => `${joins.findLastIndex(({ at }) => at <= request.answeredAt)} ${log}`,
   );
@@ -171,7 +170,7 @@ function createCommitFinder(
       finishedBy(each).map((range) => ({ ...range, log: account.logOf(range, each.at), at: each.at })),
     );
   const ranges = [...commits.map(({ log, offset, at }) => ({ log, from: 0, to: offset, at })), ...accepted];
-  const byLog = groupBy(ranges, ({ log }) => log);
+  const byLog = Map.groupBy(ranges, ({ log }) => log);
   // Messages are looked up in order, so a range that ends before one message contains none of the later ones.
   const lasts = new Map<string, { offset: number; start: number }>();
   return ({ log, offset }) => {

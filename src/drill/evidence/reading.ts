@@ -1,6 +1,5 @@
 /** Compares what each group and connection received with the quiet runs: messages received again, not yet, or never. */
 import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import { groupBy } from '../../base/collections/group-by.js';
 import { counted } from '../../base/text/words.js';
 import { isCommit, isCompacted, isJoin, isLeave, isJoinOrHeartbeat, succeeded, sum } from '../recording.js';
 import { SERVICE_LISTENER } from '../service/service.js';
@@ -92,7 +91,7 @@ function ofGroup(comparison: Comparison, usual: Group, due: Due[]): { evidence: 
 /** The topics that get a message after the group's first delivery, at a time when all its input is committed. */
 function topicsWrittenAfterCommits({ account }: Run, group: Group): Set<string> {
   const beganAt = group.possible[0]?.request.answeredAt ?? Infinity;
-  const written = groupBy(
+  const written = Map.groupBy(
     account.stored.filter(({ write }) => write.request.at >= beganAt),
     ({ topic }) => topic,
   );
@@ -181,7 +180,7 @@ export function ofRedeliveries({ run, quiet }: Comparison): Evidence[] {
  */
 function redeliveriesIn({ account, readers }: Run): Map<string, number> {
   const counts = new Map<string, number>();
-  const byReader = groupBy(
+  const byReader = Map.groupBy(
     account.deliveries,
     (each) => `${each.topic} ${readers.get(each) ?? each.request.connection}`,
   );

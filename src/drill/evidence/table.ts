@@ -1,5 +1,4 @@
 /** Builds the report's accounts: a small table of what each party wrote, received and committed in each test. */
-import { groupBy } from '../../base/collections/group-by.js';
 import { sum } from '../recording.js';
 import type { DrillAccount } from '../report.js';
 import type { Delivery, Sent } from './account.js';
@@ -26,7 +25,9 @@ export function tableOf({ run, quiet, hit }: Comparison): DrillAccount[] {
     ),
   );
   const runs = [run, ...quiet].map((each) =>
-    groupBy(entriesOf(each, doubtful), ({ test, topic, step, party }) => JSON.stringify([test, topic, step, party])),
+    Map.groupBy(entriesOf(each, doubtful), ({ test, topic, step, party }) =>
+      JSON.stringify([test, topic, step, party]),
+    ),
   );
   const rows = Array.from(new Set(runs.flatMap((each) => [...each.keys()])), (key): DrillAccount => {
     const [own = [], one = [], other = []] = runs.map((each) => each.get(key));
@@ -40,7 +41,7 @@ export function tableOf({ run, quiet, hit }: Comparison): DrillAccount[] {
   const kept = new Set([...rows.filter(differs), ...rows.filter(({ test }) => test === struck)].values());
   const shown = new Set([...kept].slice(0, MAX_ROWS));
   const inOrder = rows.filter((row) => shown.has(row));
-  return [...groupBy(inOrder, ({ test, topic }) => `${topic} ${test}`).values()].flat();
+  return [...Map.groupBy(inOrder, ({ test, topic }) => `${topic} ${test}`).values()].flat();
 }
 
 function entriesOf({ account, groups, readers }: Run, doubtful: ReadonlySet<string>): Entry[] {

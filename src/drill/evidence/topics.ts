@@ -1,5 +1,4 @@
 /** Compares the messages of each test and topic with the quiet runs, key by key. */
-import { groupBy } from '../../base/collections/group-by.js';
 import { counted } from '../../base/text/words.js';
 import { isTransactional, textIn } from '../recording.js';
 import type { Sent, Stored } from './account.js';
@@ -30,8 +29,8 @@ export interface TopicComparison {
 
 export function balancesOf({ run, quiet }: Comparison): TopicComparison[] {
   const keyOf = ({ test, topic }: Sent): string => `${topic} ${test}`;
-  const all = [run, ...quiet].map(({ account }) => groupBy(account.stored, keyOf));
-  const failed = groupBy(run.account.failed, keyOf);
+  const all = [run, ...quiet].map(({ account }) => Map.groupBy(account.stored, keyOf));
+  const failed = Map.groupBy(run.account.failed, keyOf);
   const hasTests = new Set([run, ...quiet].flatMap(({ account }) => account.stored.map(({ test }) => test))).size > 1;
   return Array.from(new Set(all.flatMap((each) => [...each.keys()])), (key) => {
     const [stored = [], one = [], other = []] = all.map((each) => each.get(key));
@@ -42,7 +41,7 @@ export function balancesOf({ run, quiet }: Comparison): TopicComparison[] {
 }
 
 function balanceOf(stored: Stored[], one: Stored[], other: Stored[]): Omit<TopicComparison, 'subject' | 'failed'> {
-  const [now, first, second] = [stored, one, other].map((all) => groupBy(all, ({ digest }) => digest));
+  const [now, first, second] = [stored, one, other].map((all) => Map.groupBy(all, ({ digest }) => digest));
   const countIn = (run: typeof now, { digest }: Stored): number => run?.get(digest)?.length ?? 0;
   // Identifies the sequence in which a message must keep its order. Messages without a key have one only if they share
   // a partition in all three runs.
@@ -76,7 +75,7 @@ function earlyIn(
   expected: readonly Stored[],
   laneOf: (message: Stored) => string,
 ): Stored[] {
-  const lanes = groupBy(expected.toReversed(), laneOf);
+  const lanes = Map.groupBy(expected.toReversed(), laneOf);
   const seen = new Set<string>();
   const early = messages.filter((message) => {
     const lane = lanes.get(laneOf(message));

@@ -1,5 +1,4 @@
 /** Classifies each message that is missing from a topic: lost, still in flight, or unknown. */
-import { groupBy } from '../../base/collections/group-by.js';
 import { counted } from '../../base/text/words.js';
 import { isDiscarded, isTransactional, type Write } from '../recording.js';
 import { SERVICE_LISTENER } from '../service/service.js';
@@ -29,7 +28,7 @@ export function ofUnwritten(
 ): Evidence[] {
   const lost = lostByLeader(comparison, balances);
   const gone = new Set(lost.map(contentOf));
-  const failed = groupBy(comparison.run.account.failed, contentOf);
+  const failed = Map.groupBy(comparison.run.account.failed, contentOf);
   // A missing message may have been replaced by a different one, such as a dead letter. Find when the last unexpected
   // message was written.
   const otherAt = balances
@@ -52,7 +51,7 @@ export function ofUnwritten(
       .map((usual) => ({ usual, attempts: failed.get(contentOf(usual)) ?? [] }));
     const tried = absences.filter(({ attempts }) => attempts.length > 0);
     const numbers = new Map(tried.map((each, number) => [each, number]));
-    const outcomes = groupBy(tried, (each) => outcomeOf(each, numbers.get(each) ?? 0));
+    const outcomes = Map.groupBy(tried, (each) => outcomeOf(each, numbers.get(each) ?? 0));
     const unsent = absences.filter(({ attempts }) => attempts.length === 0);
     // A test that fails by itself also leaves input unprocessed.
     const isChanged = backlogs.length === 0 && comparison.quiet[0].groups.size > 0;
@@ -65,7 +64,7 @@ export function ofUnwritten(
     const strays = balance.isComparable
       ? []
       : balance.failed.filter((each) => !known.has(contentOf(each)) && !gone.has(contentOf(each)));
-    const unknown = Array.from(groupBy(strays, contentOf).values(), (attempts) => ({ attempts }));
+    const unknown = Array.from(Map.groupBy(strays, contentOf).values(), (attempts) => ({ attempts }));
     return [
       ...(unknown.length > 0 ? [{ ...ofFailed(comparison, balance, 'changed', unknown), isNotable: false }] : []),
       ...Array.from(outcomes, ([outcome, all]) => ofFailed(comparison, balance, outcome, all)),
@@ -74,7 +73,7 @@ export function ofUnwritten(
         : []),
     ];
   };
-  const byTopic = groupBy(lost, ({ topic }) => topic).values();
+  const byTopic = Map.groupBy(lost, ({ topic }) => topic).values();
   return [...Array.from(byTopic, (all) => ofLeader(comparison, all)), ...balances.flatMap(ofBalance)];
 }
 

@@ -1,6 +1,7 @@
 /** Reads and writes Zstandard frames. */
+import { zstdDecompressSync } from 'node:zlib';
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import { decodeFrames } from './zstd-decoder.js';
+import { MAX_DECOMPRESSED_BYTES } from './decompressed-bytes.js';
 
 const MAGIC = 0xfd2fb528;
 const IS_SINGLE_SEGMENT = 0x20;
@@ -17,11 +18,7 @@ const WINDOW_OF_ONE_BLOCK = 7 << 3;
 const WINDOW_OF_ANY_CONTENT = 16 << 3;
 /** The library that Kafka uses refuses larger windows. */
 const KAFKA_MAX_WINDOW_BYTES = 2 ** 27;
-
-interface Frame {
-  readonly blocks: Uint8Array;
-  readonly blockCount: number;
-}
+const DECODER_OPTIONS = { maxOutputLength: MAX_DECOMPRESSED_BYTES };
 
 /**
  * `likeKafka`: also refuses a frame that is wrong in fields which are not needed to read the data. A lenient broker may
@@ -30,17 +27,16 @@ interface Frame {
 export function decompressZstd(bytes: Uint8Array, likeKafka = false): Uint8Array {
   const from = new ByteReader(bytes);
   const plain = new ByteWriter();
-  let blockCount = 0;
   while (from.left > 0) {
-    const frame = readFrame(from, likeKafka);
-    if (frame === null) continue;
-    blockCount += frame.blockCount;
-    if (likeKafka) continue;
+    const blocks = readFrame(from, likeKafka);
+    if (blocks === null || likeKafka) continue;
     plain.littleEndian(MAGIC, 4);
     plain.bytes(Uint8Array.of(0, WINDOW_OF_ANY_CONTENT));
-    plain.bytes(frame.blocks);
+    plain.bytes(blocks);
   }
-  return decodeFrames(likeKafka ? bytes : Buffer.concat(plain.finish()), blockCount * MAX_BLOCK_BYTES);
+  const frames = likeKafka ? bytes : Buffer.concat(plain.finish());
+  // Node takes no input for a frame that is cut off.
+  return frames.length === 0 ? frames : zstdDecompressSync(frames, DECODER_OPTIONS);
 }
 
 /** Writes a frame whose blocks are not compressed. `bytes` must not be empty. */
@@ -63,8 +59,8 @@ export function readZstdMagic(from: ByteReader): boolean {
   throw new MalformedMessage('the compressed data is not Zstandard');
 }
 
-/** Returns the next frame, or null if it has no content. */
-function readFrame(from: ByteReader, likeKafka: boolean): Frame | null {
+/** Returns the blocks of the next frame, or null if it has no content. */
+function readFrame(from: ByteReader, likeKafka: boolean): Uint8Array | null {
   if (!readZstdMagic(from)) {
     from.skip(from.littleEndian(4));
     return null;
@@ -78,10 +74,10 @@ function readFrame(from: ByteReader, likeKafka: boolean): Frame | null {
     throw new MalformedMessage('the window of a Zstandard frame is too large');
   from.skip(sizeBytes);
   const rest = from.rest();
-  const blockCount = countBlocks(from);
+  skipBlocks(from);
   const blocks = rest.subarray(0, rest.length - from.left);
   if ((flags & HAS_CHECKSUM) !== 0) from.skip(4);
-  return { blocks, blockCount };
+  return blocks;
 }
 
 /** The upper five bits are an exponent, and the others add eighths. */
@@ -89,10 +85,10 @@ function windowBytes(descriptor: number): number {
   return 2 ** (10 + (descriptor >> 3)) * (1 + (descriptor & 7) / 8);
 }
 
-function countBlocks(from: ByteReader): number {
-  for (let count = 1; ; count += 1) {
+function skipBlocks(from: ByteReader): void {
+  for (;;) {
     const header = from.littleEndian(3);
     from.skip(((header >> 1) & 3) === RUN_LENGTH_BLOCK ? 1 : header >> 3);
-    if ((header & 1) !== 0) return count;
+    if ((header & 1) !== 0) return;
   }
 }

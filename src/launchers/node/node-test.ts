@@ -64,7 +64,7 @@ function attachFixture(options: object, name: FixtureName): PromiseLike<object> 
     const test = context as Test;
     addStop?.();
     addStop = null;
-    // The hooks after a test do not run if one of them throws, or before Node 24 if the test skips itself.
+    // The hooks after a test do not run if one of them throws.
     test.signal.addEventListener('abort', () => void fixture.forgetTest(test));
     // Tests that a file declares later are a new group, since a set-up may have run before them.
     const group = `${own?.subtests.length ?? 0} ${test.fullName.slice(0, -test.name.length)}`;

@@ -10,9 +10,12 @@ import type { Context, Route } from '../requests/route-table.js';
 type Named = Pick<Route, 'method' | 'path'>;
 
 /** `given`: the values of each parameter. */
-export function checkQuery({ method, path }: Named, given: Readonly<Record<string, readonly string[]>>): void {
+export function checkQuery(
+  { method, path }: Named,
+  given: Readonly<Record<string, readonly string[] | undefined>>,
+): void {
   refuseUnknown(given, Object.keys(OPERATIONS.get(`${method} ${path}`)?.query ?? {}), 'query parameter');
-  for (const [name, values] of Object.entries(given)) {
+  for (const [name, values = []] of Object.entries(given)) {
     if (values.length > 1) throw invalid(`The query parameter "${name}" is given more than once.`);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Node 24 can take a proxy from the environment. No call to a cluster may go there.
+ * Node can take a proxy from the environment. No call to a cluster may go there.
  * @long It starts a cluster in a process of its own.
  */
 import { once } from 'node:events';
@@ -8,7 +8,6 @@ import type { AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mainFile } from '../../support/cli/command.js';
-import { installNode } from '../../support/project/downloads.js';
 import { runProgram } from '../../support/project/installed-package.js';
 
 const test = suite('proxies');
@@ -23,7 +22,7 @@ test('neither the command nor the service sends a call to the proxy', async () =
     socket.destroy();
   });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  const node = await installNode('24');
+  const node = process.execPath;
   const variables = ['NODE_USE_ENV_PROXY=1', `HTTP_PROXY=http://127.0.0.1:${(proxy.address() as AddressInfo).port}`];
   const cluster = ['run', '--nodes', '1', '--brokers', '1', '--schema-registry', '--token', 'sesame'];
   const call = [node, mainFile, 'schema', 'list', '--output', 'json'];

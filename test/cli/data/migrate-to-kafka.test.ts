@@ -111,7 +111,7 @@ if (isInFull)
     });
     const serve = (socket: Socket): void => {
       const frames = new FrameAssembler();
-      socket.on('data', (chunk) => {
+      socket.on('data', (chunk: Buffer) => {
         frames.add(chunk);
         const frame = frames.take();
         if (frame !== null)

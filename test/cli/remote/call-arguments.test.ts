@@ -36,7 +36,7 @@ const call = (...words: string[]): string[] => ['call', '--url', service.url, ..
 test('the service refuses with 400 what its OpenAPI document excludes', async () => {
   const document = (await ask(service, 'GET /v1/calls/openapi.json')).body as object;
   const $ref = '#/paths/~1v1~1calls~1book/post/requestBody/content/application~1json/schema';
-  const validator = new Validator({ ...document, $ref }, '2020-12');
+  const validator = new Validator({ ...document, $ref });
   const family = (name: unknown): object => ({ name: 'ann', children: [{ name, children: [] }] });
   const byName = (args: unknown[]): object =>
     Object.fromEntries(args.map((value, place) => [['room', 'nights', 'guest'][place] ?? 'more', value]));

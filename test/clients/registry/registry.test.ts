@@ -12,7 +12,7 @@ import { must } from '../../../src/base/errors/assert.js';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../clusters.js';
 import { withDataDir } from '../../support/storage/data-dirs.js';
-import { buildWithGo, installNode, installWithNpm } from '../../support/project/downloads.js';
+import { buildWithGo, installWithNpm } from '../../support/project/downloads.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { FRANZ_GO, installFromPypi } from '../clients.js';
 import { endAll, startLines, type LineProcess, type Words } from '../line-process.js';
@@ -22,7 +22,7 @@ const pathOf = (name: string): string => fileURLToPath(new URL(`test/clients/reg
 
 async function inNode(library: string, installed: string): Promise<Words> {
   const folder = await installWithNpm(installed, 'kafkajs@2.2.4');
-  const node = await installNode('24');
+  const node = process.execPath;
   return ['sh', '-c', 'cd "$0" && exec "$@"', folder, node, pathOf('node.js'), library];
 }
 

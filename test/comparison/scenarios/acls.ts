@@ -1,5 +1,5 @@
 /** CreateAcls, DescribeAcls and DeleteAcls with all kinds of filters, and the operations that the rules then allow. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Operation, PatternType, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { describeCluster, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';

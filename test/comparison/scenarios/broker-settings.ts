@@ -1,7 +1,7 @@
 /**
  * The settings of brokers change while the cluster runs, and topics follow. Their types and defaults are compared too.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import {
   alterConfigs,

@@ -1,7 +1,7 @@
 /**
  * The mistakes that programs commonly make, one by one, so that each release shows its code and its message for them.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Operation, PatternType, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import {

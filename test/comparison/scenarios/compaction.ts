@@ -1,5 +1,5 @@
 /** What remains of a compacted topic. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { readRecords } from '../../../src/kafka/protocol/records.js';
 import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';

@@ -2,7 +2,7 @@
  * The operations of other scenarios while a broker is down: partitions are offline or below `min.insync.replicas`, and
  * coordinators have moved.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
 import { produce } from '../../../src/kafka/protocol/schemas/records.js';
 import { describeProducers } from '../../../src/kafka/protocol/schemas/transactions.js';

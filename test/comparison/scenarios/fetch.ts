@@ -1,7 +1,7 @@
 /**
  * Consumers fetch with all their limits, with and without sessions, while logs grow, shrink and change their leaders.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';

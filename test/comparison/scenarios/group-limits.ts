@@ -1,5 +1,5 @@
 /** Groups at their limits: large requests, regular expressions, settings, the uniform assignor and timeouts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
 import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';

@@ -1,5 +1,5 @@
 /** Consumer groups under the classic protocol, the consumer protocol, and both at once. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createAcls } from '../../../src/kafka/protocol/schemas/security.js';
 import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import { defineScenario, operation } from '../scenario.js';

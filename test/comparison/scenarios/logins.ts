@@ -1,5 +1,5 @@
 /** What a client sends first: ApiVersions, the exchanges of SASL, and old versions. Also the users of SCRAM. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { createTopics, deleteTopics } from '../../../src/kafka/protocol/schemas/administration.js';

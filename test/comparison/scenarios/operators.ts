@@ -2,7 +2,7 @@
  * The APIs for what Conclave does not set up, and the versions of AddPartitionsToTxn for brokers. Nothing here changes
  * Kafka.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
 import { oldestInKafka } from '../../../src/kafka/broker/apis/shared/old-versions.js';
 import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';

@@ -1,5 +1,5 @@
 /** Every API, sent by a user with some of the permissions that it needs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
 import { oldestInKafka } from '../../../src/kafka/broker/apis/shared/old-versions.js';
 import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';

@@ -1,5 +1,5 @@
 /** Producers write valid and flawed batches to topics with all the settings that judge or change a batch. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CODECS } from '../../../src/kafka/protocol/compression.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import type { Sender } from '../../../src/kafka/protocol/record-batch.js';

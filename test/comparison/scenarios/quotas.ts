@@ -1,5 +1,5 @@
 /** AlterClientQuotas and DescribeClientQuotas for users, client ids and addresses. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { alterClientQuotas, describeClientQuotas } from '../../../src/kafka/protocol/schemas/quotas.js';
 import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
 

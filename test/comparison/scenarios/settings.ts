@@ -1,5 +1,5 @@
 /** The settings of topics and brokers are set, changed and read back. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   alterConfigs,
   createTopics,

@@ -1,5 +1,5 @@
 /** The members and settings of share groups, and what the APIs of other groups make of their ids. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
 import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';

@@ -1,5 +1,5 @@
 /** Share sessions, locks, acknowledgements and start offsets, on one partition. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';

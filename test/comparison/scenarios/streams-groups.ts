@@ -2,7 +2,7 @@
  * Streams groups (KIP-1071). The two assignors choose different tasks, so only their numbers are compared, and every
  * topology has an even number of them for the two members.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
 import type { RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';

@@ -1,5 +1,5 @@
 /** Topics are created, grown, described, moved and deleted. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { INTERNAL_TOPICS } from '../../../src/kafka/protocol/internal-topics.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import {

@@ -1,5 +1,5 @@
 /** Offsets in transactions, while a group of either protocol rebalances, commits, and is deleted. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../src/base/errors/assert.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';

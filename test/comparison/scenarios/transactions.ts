@@ -1,5 +1,5 @@
 /** Transactions with messages: both protocols, fencing, retries, timeouts, changes of leaders, and what readers see. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { batchOf } from '../../../src/kafka/protocol/records.js';
 import { fetch, initProducerId, listOffsets, produce } from '../../../src/kafka/protocol/schemas/records.js';

@@ -1,17 +1,17 @@
 /** Compares the ring of pending items with a plain map, over random histories of growing sequences. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { PendingWindow } from '../../../src/consensus/client/pending-window.js';
 
 const test = suite('pending window');
 
-test('the window returns all items that were not deleted, in order, whatever the gaps between them', () => {
+test('the window returns all items that were not deleted, in order, whatever the gaps between them', async () => {
   const step = fc.oneof(
     fc.record({ kind: fc.constant('add'), by: fc.integer({ min: 1, max: 40 }) }),
     fc.record({ kind: fc.constant('delete'), by: fc.integer({ min: 0, max: 60 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const window = new PendingWindow<string>();
       const expected = new Map<number, string>();

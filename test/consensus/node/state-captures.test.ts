@@ -1,5 +1,5 @@
 /** Stores that apply the same entries in different batches capture their states at the same index. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../../src/consensus/raft/entries.js';
@@ -31,7 +31,7 @@ function createStore() {
   return { captures, apply };
 }
 
-test('two overlapping captures each get their index on every store', () => {
+test('two overlapping captures each get their index on every store', async () => {
   const batches = fc.array(fc.tuple(fc.nat(2), fc.integer({ min: 1, max: 5 })), { maxLength: 5 });
   const property = fc.property(fc.array(batches, { minLength: 4, maxLength: 4 }), (phases) => {
     const stores = [createStore(), createStore(), createStore()];
@@ -53,7 +53,7 @@ test('two overlapping captures each get their index on every store', () => {
       assert.not(captures.progress('0').isCaptured);
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.run();

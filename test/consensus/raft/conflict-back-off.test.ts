@@ -3,7 +3,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { payloadAt, type EntryRun } from '../../../src/consensus/raft/entries.js';
 import { lastLogIndex, sliceLog } from '../../../src/consensus/raft/log.js';
 import {
@@ -103,9 +103,9 @@ test('a tail of many entries of one term that only the leader has costs one refu
   assert.is(textOf(network, 1), textOf(network, 2));
 });
 
-test('logs of up to 200 terms that diverge at random agree after at most one refusal a term and one', () => {
+test('logs of up to 200 terms that diverge at random agree after at most one refusal a term and one', async () => {
   const counts = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 0, maxLength: 100 });
-  fc.assert(
+  await fc.assert(
     fc.property(counts, counts, counts, fc.boolean(), (shared, own, foreign, oddFirst) => {
       const head = shared.map((count, position) => [position + 1, count] as const);
       const tail = (lengths: number[], odd: boolean): [number, number][] =>

@@ -1,7 +1,7 @@
 /** The log: runs of packed entries, compared with a plain array of (term, payload). */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { lastIndexOf, packPayloads, payloadAt, type EntryRun } from '../../../src/consensus/raft/entries.js';
 import { copyEntries } from '../../../src/consensus/raft/copy-entries.js';
 import {
@@ -126,8 +126,8 @@ function randomLog(shape: readonly { grow: number; count: number }[]): { log: Ra
   return { log, terms };
 }
 
-test('the last position not above a term is the one that a scan finds', () => {
-  fc.assert(
+test('the last position not above a term is the one that a scan finds', async () => {
+  await fc.assert(
     fc.property(termsOfRuns, fc.nat(40), fc.nat(20), (shape, index, term) => {
       const { log, terms } = randomLog(shape);
       let expected = Math.min(index, terms.length);
@@ -137,8 +137,8 @@ test('the last position not above a term is the one that a scan finds', () => {
   );
 });
 
-test('the first conflict is the one that a scan finds', () => {
-  fc.assert(
+test('the first conflict is the one that a scan finds', async () => {
+  await fc.assert(
     fc.property(termsOfRuns, fc.nat(10), fc.integer({ min: 1, max: 12 }), (shape, start, term) => {
       const { log, terms } = randomLog(shape);
       const other = run(Math.min(start, terms.length) + 1, term, 'p', 'q', 'r', 's', 't');

@@ -1,7 +1,7 @@
 /** Compares the computation of majorities with brute force. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { majorityOf, quorumIndex, voteResult } from '../../../src/consensus/raft/configuration.js';
 
 const test = suite('quorum');
@@ -13,8 +13,8 @@ test('a majority is more than half', () => {
   );
 });
 
-test('the quorum index is the highest that a majority has reached', () => {
-  fc.assert(
+test('the quorum index is the highest that a majority has reached', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 9 }), (matched) => {
       let expected = 0;
       for (let index = 0; index <= 20; index += 1) {
@@ -29,9 +29,9 @@ test('nothing is committed without voters', () => {
   assert.is(quorumIndex([]), 0);
 });
 
-test('an election is won by a majority, lost when none is possible, open otherwise', () => {
+test('an election is won by a majority, lost when none is possible, open otherwise', async () => {
   const votes = fc.array(fc.constantFrom(true, false, null), { minLength: 1, maxLength: 9 });
-  fc.assert(
+  await fc.assert(
     fc.property(votes, (cast) => {
       const granted = cast.filter((vote) => vote === true).length;
       const open = cast.filter((vote) => vote === null).length;

@@ -4,7 +4,7 @@
  * through snapshots.
  * @long It tries many generated cases.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
@@ -62,8 +62,8 @@ function carriedOver(tester: ReplicatedTester, maxAnswers: number): ReplicatedTe
   return restored;
 }
 
-test('no write is executed twice, and all answers to one are the same', () => {
-  fc.assert(
+test('no write is executed twice, and all answers to one are the same', async () => {
+  await fc.assert(
     fc.property(fc.array(steps, { minLength: 20, maxLength: 80, size: 'max' }), fc.nat(10), (plan, maxAnswers) => {
       let tester = createReplicatedTester(MAX_SESSIONS, maxAnswers);
       const openings: Uint8Array[] = [];

@@ -3,7 +3,7 @@
  * executes such a write again, whatever snapshots it was restored from.
  * @long It builds large states.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
@@ -145,8 +145,8 @@ function restored(tester: ReplicatedTester, restores: 'a new node' | 'the same n
   return other;
 }
 
-test('a node restored from snapshots in between gives the same answers and reaches the same state', () => {
-  fc.assert(
+test('a node restored from snapshots in between gives the same answers and reaches the same state', async () => {
+  await fc.assert(
     fc.property(steps, (plan) => {
       const whole = createReplicatedTester(SESSIONS - 1, MAX_ANSWERS);
       let other = createReplicatedTester(SESSIONS - 1, MAX_ANSWERS);

@@ -1,5 +1,5 @@
 /** Canonical JSON, and answers of machines on their way into a snapshot and back. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
@@ -20,8 +20,8 @@ test('members are in code-unit order, even integer-like names, and undefined one
   assert.throws(() => canonicalJson(Number.NaN), /NaN is not JSON/);
 });
 
-test('canonical JSON is JSON, and equal for values whose members came in another order', () => {
-  fc.assert(
+test('canonical JSON is JSON, and equal for values whose members came in another order', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = canonicalJson(value);
       assert.is(canonicalJson(JSON.parse(text)), text);
@@ -55,8 +55,8 @@ test('values that structured clone can carry but JSON cannot are restored as the
   assert.ok(Object.hasOwn(back.nested, '$'));
 });
 
-test('any JSON value is restored as it was', () => {
-  fc.assert(
+test('any JSON value is restored as it was', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       assert.is(canonicalJson(copyPlain(value)), canonicalJson(value));
     }),

@@ -1,5 +1,5 @@
 /** Request ids whose results are dropped keep a digest for ten minutes, by the clocks of the callers. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sealRules } from '../../../src/consensus/state-machine/envelope.js';
@@ -75,7 +75,7 @@ function createModel() {
 const stepOf = (move: fc.Arbitrary<number>) =>
   fc.record({ id: fc.nat(14), move, hasTime: fc.nat(9).map(Boolean), restarts: fc.nat(4).map((n) => n === 0) });
 
-test('ids behave as in a plain model, across snapshots, restarts and clocks that jump', () => {
+test('ids behave as in a plain model, across snapshots, restarts and clocks that jump', async () => {
   const move = fc.oneof(
     { weight: 6, arbitrary: fc.constantFrom(0, 1, 7, 100, 300) },
     fc.constantFrom(599, 600, 601, -1, -30, -601, -3_600, 86_400, -86_400),
@@ -97,11 +97,11 @@ test('ids behave as in a plain model, across snapshots, restarts and clocks that
     assert.ok(bytesOf(running.tester).equals(bytesOf(restarted.tester)));
     assert.is(running.tester.state.digest(), restarted.tester.state.digest());
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
   assert.is(seen.size, 3);
 });
 
-test('with a right clock no id runs twice within ten minutes, although other envelopes have waited for long', () => {
+test('with a right clock no id runs twice within ten minutes, although other envelopes have waited for long', async () => {
   const steps = fc.array(fc.tuple(stepOf(fc.nat(200)), fc.constantFrom(0, 0, 0, 5, 900, 7_200)), { minLength: 60 });
   const property = fc.property(steps, (given) => {
     const caller = createCaller({ outcomes: 2, digests: 1_000 });
@@ -117,7 +117,7 @@ test('with a right clock no id runs twice within ten minutes, although other env
       if (restarts) caller.restart();
     }
   });
-  fc.assert(property, { seed: 2, numRuns: 100 });
+  await fc.assert(property, { seed: 2, numRuns: 100 });
 });
 
 test('a write from a far future does not keep later digests for ever', () => {

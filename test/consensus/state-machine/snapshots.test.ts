@@ -3,7 +3,7 @@
  * led to them.
  * @long It tries many generated cases.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../../src/consensus/raft/entries.js';
@@ -43,8 +43,8 @@ const payloads = fc.array(fc.oneof({ weight: 9, arbitrary: write }, fc.constant(
 const bytesOf = ({ state }: ReplicatedTester) => joinBytes(state.capture().serialize());
 const opened = [1, 2, 3].map((session) => opening(session));
 
-test('other batches, and a restored snapshot between any two, give the same answers, digest and bytes', () => {
-  fc.assert(
+test('other batches, and a restored snapshot between any two, give the same answers, digest and bytes', async () => {
+  await fc.assert(
     fc.property(payloads, fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1 }), (tail, sizes) => {
       const entries = [...opened, ...tail];
       const whole = createReplicatedTester();
@@ -72,8 +72,8 @@ test('other batches, and a restored snapshot between any two, give the same answ
   );
 });
 
-test('a capture does not change with what is applied after it', () => {
-  fc.assert(
+test('a capture does not change with what is applied after it', async () => {
+  await fc.assert(
     fc.property(payloads, payloads, (before, after) => {
       const tester = createReplicatedTester();
       tester.applyAll([...opened, ...before]);

@@ -1,7 +1,7 @@
 /**
  * What a busy leader saves by collecting the messages for followers that a commit does not need, and when it does not.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../../src/consensus/raft/entries.js';
@@ -113,9 +113,9 @@ test('only an append that continues the one before joins it', () => {
   assert.equal(spare.release(), apart);
 });
 
-test('the frames of a write and of a read cross threads without an object, and all arrive as they were', () => {
+test('the frames of a write and of a read cross threads without an object, and all arrive as they were', async () => {
   const number = fc.nat();
-  fc.assert(
+  await fc.assert(
     fc.property(number, number, number, (instanceId, index, round) => {
       const acknowledgement = { kind: 'appendResponse', ...envelope(2), index, hintIndex: 0, hintTerm: 0 } as const;
       const frequent: RaftMessage[] = [

@@ -13,12 +13,12 @@ const RUNNER = fileURLToPath(new URL('run-table.js', import.meta.url));
 const TIMEOUT_MS = 600_000;
 /** The larger size is above every threshold of the drafts. */
 const FULL_SIZES = '10,5000';
-/** The version that npm installs with Conclave. `src/README.md` says why it must not change. */
-export const PINNED_IMMER = '11.2.10';
+/** The version that npm installs with Conclave. `src/README.md` says what a change needs. */
+export const PINNED_IMMER = '11.2.26';
 /** The name under which the table loads each library, its package, its locked version, and its newest one. */
 const LIBRARIES = [
-  ['immer', 'immer', '11.2.26', 'latest'],
-  ['immer-pinned', 'immer', PINNED_IMMER, PINNED_IMMER],
+  ['immer', 'immer', PINNED_IMMER, 'latest'],
+  ['immer-of-2.0.0', 'immer', '11.2.10', '11.2.10'],
   ['immer-10', 'immer', '10.2.0', '10'],
   ['@reduxjs/toolkit', '@reduxjs/toolkit', '2.17.0', 'latest'],
   ['lodash', 'lodash', '4.18.1', 'latest'],
@@ -52,15 +52,14 @@ async function installLibraries(choice: 'locked' | 'newest'): Promise<string> {
   return download(folder, ['npm', 'install', '--no-audit', '--no-fund', '--ignore-scripts', '--loglevel=error'], files);
 }
 
-export async function checkTable(node: string, choice: 'locked' | 'newest', sizes = FULL_SIZES): Promise<void> {
+export async function checkTable(choice: 'locked' | 'newest', sizes = FULL_SIZES): Promise<void> {
   const libraries = await installLibraries(choice);
   const problems: string[] = [];
-  const { stdout: version } = await runProgram('.', node, ['--version']);
   for (const system of ['module', 'commonjs'])
     for (const environment of ['development', 'production']) {
-      const words = [`NODE_ENV=${environment}`, node, RUNNER, libraries, system, sizes];
+      const words = [`NODE_ENV=${environment}`, process.execPath, RUNNER, libraries, system, sizes];
       const report = JSON.parse((await runProgram('.', 'env', words, TIMEOUT_MS)).stdout) as TableReport;
-      const conditions = `${version.trim()}, ${system}, ${environment}`;
+      const conditions = `${system}, ${environment}`;
       console.log(`${conditions}: ${report.cells - report.problems.length} of ${report.cells} cells are right`);
       assert.ok(report.completeQueries > 60, `Only ${report.completeQueries} queries have run to their end.`);
       problems.push(...report.problems.map((problem) => `${conditions}, ${problem}`));

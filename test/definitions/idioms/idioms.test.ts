@@ -11,7 +11,7 @@ import { checkTable, PINNED_IMMER } from './check-table.js';
 
 const test = suite('the table of idioms');
 
-test('with locked libraries', () => checkTable(process.execPath, 'locked', isInFull ? undefined : '10,300'));
+test('with locked libraries', () => checkTable('locked', isInFull ? undefined : '10,300'));
 
 test('the package depends on the immer of the table', () => {
   assert.match(readFileSync(new URL('package.json', repositoryRoot), 'utf8'), `"immer": "${PINNED_IMMER}"`);

@@ -148,19 +148,18 @@ const LANGUAGE = {
     },
     expects: refusesFrozenDraft,
   },
-  'the methods of a Set from Node 22': {
+  'the methods that compare and combine Sets': {
     run({ set }) {
       const few = new Set([1, 2, -1]);
       const compare = () => [
         [set.union(few), set.intersection(few), set.difference(few), set.symmetricDifference(few), few.union(set)],
         [set.isSupersetOf(few), set.isSubsetOf(set), set.isDisjointFrom(few), few.isSubsetOf(set)],
       ];
-      return 'union' in set ? [compare(), set.add(-1).size, compare(), set.delete(1), compare()] : null;
+      return [compare(), set.add(-1).size, compare(), set.delete(1), compare()];
     },
   },
-  'the methods of a Map from Node 26': {
+  'getOrInsert() of a Map': {
     run({ map }) {
-      if (!('getOrInsert' in map)) return null;
       map.getOrInsert(1, []).id += 1;
       map.getOrInsert('new', []).push(1);
       map.getOrInsertComputed(2, () => JSON.parse('')).id += 1;
@@ -168,8 +167,8 @@ const LANGUAGE = {
       map.delete(0);
       return map.getOrInsertComputed(-0, (key) => key);
     },
-    expects: ({ format, node }) =>
-      format === 1 && node >= 26 ? { error: /^Method Map.prototype.getOrInsert called on incompatible receiver/ } : {},
+    expects: ({ format }) =>
+      format === 1 ? { error: /^Method Map.prototype.getOrInsert called on incompatible receiver/ } : {},
   },
   'a write to an object that inherits from a draft': {
     run({ user, list }) {
@@ -439,8 +438,7 @@ const LIBRARIES = {
   },
   'mutative: a Set': {
     run: (state, { mutative }) => void (state.set = mutative.create(state.set, (set) => void set.add(-1))),
-    expects({ format, node }) {
-      if (node < 22) return {};
+    expects({ format }) {
       if (format === 1) return { error: /^Method Set.prototype.difference called on incompatible receiver/ };
       return {
         error:
@@ -542,7 +540,7 @@ const CLOCK_AND_CHANCE = {
 
 export const ROWS = {
   ...LANGUAGE,
-  ...Object.fromEntries(['immer', 'immer-pinned', 'immer-10'].flatMap(forEachRelease)),
+  ...Object.fromEntries(['immer', 'immer-of-2.0.0', 'immer-10'].flatMap(forEachRelease)),
   ...LIBRARIES,
   ...CLOCK_AND_CHANCE,
 };

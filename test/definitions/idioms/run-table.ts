@@ -22,7 +22,6 @@ type Run = (this: Conclave.CommandContext, state: object, libraries: Module, nam
 interface Conditions {
   readonly format: FormatVersion;
   readonly size: number;
-  readonly node: number;
   readonly isSloppy: boolean;
   /** Whether immer has shortened the names of its fields. */
   readonly isMinified: boolean;
@@ -54,7 +53,6 @@ export interface TableReport {
 const [folder = '', system = '', sizes = '', build = fileURLToPath(repositoryRoot)] = process.argv.slice(2);
 const ENTRY = { now: Date.UTC(2030, 0, 1), index: 7 };
 const isSloppy = system === 'commonjs';
-const node = Number.parseInt(process.versions.node, 10);
 const { ROWS, initialState } = (await import(new URL('test/definitions/idioms/rows.js', repositoryRoot).href)) as {
   ROWS: Record<string, Row>;
   initialState: (size: number) => object;
@@ -83,7 +81,7 @@ wrapGlobals();
 const entry = resolve(build, isSloppy ? 'dist/commonjs/state-machine.cjs' : 'dist/library/state-machine.js');
 const { defineStateMachine, copy } = (await load(isSloppy ? entry : pathToFileURL(entry).href)) as typeof Conclave;
 const immers: Module = {};
-for (const name of ['immer', 'immer-pinned', 'immer-10']) immers[name] = await loadImmer(name);
+for (const name of ['immer', 'immer-of-2.0.0', 'immer-10']) immers[name] = await loadImmer(name);
 const libraries = {
   util,
   copy,
@@ -229,7 +227,7 @@ for (const size of sizes.split(',').map(Number))
       cells += 1;
       let problem: string | null;
       try {
-        problem = find(row, { format, size, node, isSloppy, isMinified, immer: row.immer ?? 'immer' });
+        problem = find(row, { format, size, isSloppy, isMinified, immer: row.immer ?? 'immer' });
       } catch (error) {
         problem = `uncaught ${String(error)}`;
       }

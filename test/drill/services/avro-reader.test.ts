@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { installFromPypi } from '../../clients/clients.js';
-import { installNode, installWithNpm } from '../../support/project/downloads.js';
+import { installWithNpm } from '../../support/project/downloads.js';
 import { repositoryRoot } from '../../support/project/repository.js';
 import { drillService } from './services.js';
 
@@ -23,7 +23,7 @@ const CLIENTS: Readonly<Record<string, () => Promise<string[]>>> = {
   },
   async Node() {
     const folder = await installWithNpm('@kafkajs/confluent-schema-registry@4.1.0', 'kafkajs@2.2.4');
-    return ['sh', '-c', 'cd "$0" && exec "$@"', folder, await installNode('24'), `${program}.js`];
+    return ['sh', '-c', 'cd "$0" && exec "$@"', folder, process.execPath, `${program}.js`];
   },
 };
 

@@ -21,7 +21,7 @@ async function withServer(answer: Answer, body: (url: string, stop: () => void) 
   const server = http2.createServer();
   const sessions = new Set<http2.ServerHttp2Session>();
   server.on('session', (session) => sessions.add(session));
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: http2.ServerHttp2Stream) => {
     stream.on('error', () => undefined);
     answer(stream);
   });

@@ -12,7 +12,7 @@ const test = suite('tokens of etcd');
 
 test('a client logs in again after a timeout', async () => {
   let logins = 0;
-  const server = http2.createServer().on('stream', (stream, headers) => {
+  const server = http2.createServer().on('stream', (stream: http2.ServerHttp2Stream, headers) => {
     stream.on('error', () => undefined).resume();
     if (headers['token'] === '1') return;
     const isLogin = headers[':path']?.endsWith('/Authenticate') === true;

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../../bench/peers/availability.js';
@@ -44,7 +44,7 @@ const loginModule = fc
   .map(([flag, options]) => ['a.PlainLoginModule', flag, ...options.flatMap(([key, text]) => [key, '=', text]), ';']);
 const section = fc.tuple(fc.constantFrom(...SECTIONS), fc.array(loginModule, { minLength: 1, maxLength: 2 }));
 const rightText = fc
-  .tuple(fc.uniqueArray(section, { minLength: 1, selector: ([key]) => key }), fc.infiniteStream(blank))
+  .tuple(fc.uniqueArray(section, { minLength: 1, selector: ([key]) => key }), fc.iterator(blank))
   .map(([sections, blanks]) =>
     sections
       .flatMap(([key, modules]) => [key, '{', ...modules.flat(), '}', ';'])
@@ -88,8 +88,8 @@ function optionsInJava(texts: readonly string[]): Promise<(string[] | null)[]> {
 if (findProgram('javac') === null) console.log('skipped: JAAS beside Java: there is no javac on PATH');
 else
   test("a right text has Java's options, and a damaged one never has others", async () => {
-    const right = fc.sample(rightText, { numRuns: 1_000, seed: 1 });
-    const changed = fc.sample(changedText, { numRuns: 5_000, seed: 1 });
+    const right = await fc.sample(rightText, { numRuns: 1_000, seed: 1 });
+    const changed = await fc.sample(changedText, { numRuns: 5_000, seed: 1 });
     const inJava = await optionsInJava([...right, ...changed]);
     for (const [at, text] of right.entries()) assert.equal(optionsHere(text), inJava[at], JSON.stringify(text));
     let compared = 0;
@@ -117,8 +117,8 @@ test('an empty password, a user who appears twice, and what Java would read othe
   assert.is(read('Server { a.B required user_a=""; };').length, 1);
 });
 
-test('options are read as they were written', () => {
-  fc.assert(
+test('options are read as they were written', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii', minLength: 1 }), (password) => {
       const text = `a.B required debug=true // comment\n${writeJaas([['user_a b', password]])}`;
       assert.is(optionsOf(read(text)).get('user_a b'), password);

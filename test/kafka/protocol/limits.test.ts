@@ -1,5 +1,4 @@
 /** Small inputs that stand for much: long lists, many records, and values that do not fit into a response. */
-import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
@@ -12,10 +11,9 @@ import { describeGroups, offsetFetch, syncGroup } from '../../../src/kafka/proto
 import { produce } from '../../../src/kafka/protocol/schemas/records.js';
 import { findUnkeyed, repairMaxTimestamp } from '../../../src/kafka/protocol/stored-records.js';
 import { MalformedMessage } from '../../../src/kafka/protocol/bytes.js';
-import { decompress } from '../../../src/kafka/protocol/compression.js';
+import { decompress, ZSTD } from '../../../src/kafka/protocol/compression.js';
 import { ContentTooLarge, MAX_DECOMPRESSED_BYTES } from '../../../src/kafka/protocol/decompressed-bytes.js';
 import { decompressZstd } from '../../../src/kafka/protocol/zstd.js';
-import { withReplaced } from '../../../src/simulation/workloads/user-globals.js';
 
 const test = suite('limits of requests and batches');
 
@@ -74,36 +72,17 @@ test('Zstandard with many tiny blocks in a large window is read, and too much co
   assert.is(unpack(frame(1) + frame(100_000)).length, 100_001);
   assert.is(decompressZstd(runs(512)).length, MAX_DECOMPRESSED_BYTES);
   assert.throws(
-    () => decompressZstd(runs(513)),
+    () => decompress(ZSTD, runs(513)),
     (error: unknown) => error instanceof ContentTooLarge,
   );
   assert.is(unpack(frame(2)), 'ab');
-});
-
-test('one Zstandard decoder serves all small batches, and one that has grown is not kept', () => {
-  decompressZstd(runs(1));
-  const wasm = Reflect.get(globalThis, 'WebAssembly') as { Instance: new () => object };
-  let created = 0;
-  const Instance = new Proxy(wasm.Instance, {
-    construct(target, given) {
-      created += 1;
-      return Reflect.construct(target, given) as object;
-    },
-  });
-  withReplaced(wasm, { Instance }, () => {
-    for (let batch = 0; batch < 200; batch += 1) decompressZstd(runs(1));
-    assert.is(created, 0);
-    decompressZstd(runs(200));
-    decompressZstd(runs(1));
-    assert.is(created, 1);
-  });
 });
 
 test('a Zstandard frame with a wrong checksum or size is refused like Kafka does, but stays readable', () => {
   for (const hex of ['28b52ffd04380900006100000000', '28b52ffd200509000061']) {
     const frame = Buffer.from(hex, 'hex');
     assert.is(Buffer.from(decompressZstd(frame)).toString(), 'a');
-    assert.throws(() => decompressZstd(frame, true), /damaged/);
+    assert.throws(() => decompress(ZSTD, frame, true), /damaged/);
   }
 });
 
@@ -136,13 +115,6 @@ test('a missing or impossible maximum timestamp is computed from the records', (
   const unreadable = makeBatch('noise', { timestamp: 7, maxTimestamp: -1 });
   repairMaxTimestamp(unreadable);
   assert.equal([readHeader(unreadable)?.maxTimestamp, problemOf(unreadable)], [7, null]);
-});
-
-test('without WebAssembly, valid zstd is not called damaged', () => {
-  const module = new URL('../../../src/kafka/protocol/compression.js', import.meta.url).href;
-  const script = `const { CODECS, decompress } = await import('${module}'); decompress(4, CODECS[4].compress(Buffer.from('a')));`;
-  const { stderr } = spawnSync(process.execPath, ['--jitless', '--input-type=module', '-e', script]);
-  assert.match(String(stderr), /^\w+: zstd needs WebAssembly.*--jitless/m);
 });
 
 test.run();

@@ -6,7 +6,7 @@
  * @proof It tries many generated cases.
  */
 import { Validator, type Schema } from '@cfworker/json-schema';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { compile } from '../../../src/kafka/registry/formats/json/compile.js';
@@ -89,14 +89,14 @@ function isCompatible(writer: string, reader: string): boolean {
   return isIncluded(ruleOf(writer), ruleOf(reader));
 }
 
-test('a compatible reader accepts what the writer accepts', () => {
-  const values = fc.sample(valueOf(2), { seed: 1, numRuns: 150 });
+test('a compatible reader accepts what the writer accepts', async () => {
+  const values = await fc.sample(valueOf(2), { seed: 1, numRuns: 150 });
   const textOf = (schema: object): string =>
     JSON.stringify({ $schema: 'https://json-schema.org/draft/2020-12/schema', ...schema });
-  const validatorOf = (text: string): Validator => new Validator(JSON.parse(text) as Schema, '2020-12');
+  const validatorOf = (text: string): Validator => new Validator(JSON.parse(text) as Schema);
   const changes = fc.tuple(schemaOf(2), schemaOf(1), fc.tuple(fc.nat(50), fc.nat(11)));
   let compatible = 0;
-  for (const [schema, donor, choices] of fc.sample(changes, { seed: 1, numRuns: PAIRS })) {
+  for (const [schema, donor, choices] of await fc.sample(changes, { seed: 1, numRuns: PAIRS })) {
     const first = textOf(schema);
     const second = textOf(mutate(schema, donor, choices));
     for (const [writer, reader] of [

@@ -1,5 +1,5 @@
 /** The bytes of Protobuf messages, with their message indexes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { InvalidData, type ParsedSchema } from '../../../src/kafka/registry/formats/format.js';
@@ -28,12 +28,12 @@ test('messages have the bytes that Python writes, also after a trip through JSON
   }
 });
 
-test('every whole number of each type comes back', () => {
+test('every whole number of each type comes back', async () => {
   for (const type of ['int', 'uint', 'sint', 'fixed', 'sfixed'].flatMap((kind) => [`${kind}32`, `${kind}64`])) {
     const schema = proto3(`message A { repeated ${type} all = 1; }`);
     const size = 2n ** BigInt(type.slice(-2));
     const min = /^[uf]/.test(type) ? 0n : -size / 2n;
-    const all = [min, min + size - 1n, ...fc.sample(fc.bigInt(min, min + size - 1n), { seed: 1, numRuns: 50 })];
+    const all = [min, min + size - 1n, ...(await fc.sample(fc.bigInt(min, min + size - 1n), { seed: 1, numRuns: 50 }))];
     const expected = all.map((long) => (Number.isSafeInteger(Number(long)) ? Number(long) : long));
     assert.equal(schema.decode(schema.encode({ all })), { all: expected });
     for (const outside of [min - 1n, min + size]) {
@@ -129,7 +129,7 @@ test('depth and the number of values are limited', () => {
   assertRefused(() => wide.decode(bytesOf(`00${'0a00'.repeat(2_100)}`)), InvalidData, /more than 1000000 values/);
 });
 
-test('changed bytes give a value that can be encoded, or UnfitData', () => {
+test('changed bytes give a value that can be encoded, or UnfitData', async () => {
   const change = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 });
   for (const { text, message } of [SHOP, OLD, EDITION]) {
     const schema = parse(text);
@@ -145,7 +145,7 @@ test('changed bytes give a value that can be encoded, or UnfitData', () => {
       }
       assert.equal(schema.decode(schema.encode(value)), value);
     });
-    fc.assert(property, { seed: 1, numRuns: 500 });
+    await fc.assert(property, { seed: 1, numRuns: 500 });
   }
 });
 

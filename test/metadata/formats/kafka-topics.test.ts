@@ -1,7 +1,7 @@
 /** Strimzi resources as they are written, and read back as they were. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
 import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.js';
 import {
@@ -96,13 +96,13 @@ const anyConfig: fc.Arbitrary<Partial<TopicConfig>> = fc.record(
   { requiredKeys: [], noNullPrototype: true },
 );
 
-test('all written topics are read back unchanged by every YAML parser', () => {
+test('all written topics are read back unchanged by every YAML parser', async () => {
   const anyTopics = fc.uniqueArray(fc.tuple(anyName, anyConfig), {
     selector: ([name]) => name,
     maxLength: 6,
     minLength: 1,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       anyTopics,
       fc.option(fc.string({ minLength: 1, unit: 'binary' }), { nil: undefined }),

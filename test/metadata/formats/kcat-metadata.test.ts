@@ -1,7 +1,7 @@
 /** The metadata of kcat: a sample as kcat prints it, whatever is out of shape, written and read back. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ClusterError,
   defaultTopicConfig,
@@ -162,7 +162,7 @@ test('written in the order of kcat; what a fenced broker led has no leader', () 
   assert.match(writeKcatMetadata(metadata([], [])), /^\{"originating_broker":\{"id":-1,"name":""\}/);
 });
 
-test('everything written is read back unchanged', () => {
+test('everything written is read back unchanged', async () => {
   const anyId = fc.integer({ min: 1, max: 9 });
   const anyStatus = fc.constantFrom<BrokerStatus>('alive', 'dead', 'draining', 'unreachable');
   const anyBrokers = fc.uniqueArray(fc.tuple(anyId, anyStatus), { selector: ([id]) => id });
@@ -171,7 +171,7 @@ test('everything written is read back unchanged', () => {
     fc.tuple(fc.stringMatching(/^[a-zA-Z0-9._-]{1,12}$/), fc.array(anyReplicas, { minLength: 1, maxLength: 12 })),
     { selector: ([name]) => name },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anyBrokers, anyTopics, (given, topics) => {
       const brokers = given.map(([id, status]) => broker(id, status));
       const partitions = topics.flatMap(([name, lists]) =>

@@ -1,7 +1,7 @@
 /** The JSON of kafka-reassign-partitions: samples, wrong ones, written and read back; and which format is which. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ClusterError, readReassignment, writeReassignment } from '../../../src/index.js';
 
 const test = suite('reassignment');
@@ -55,7 +55,7 @@ for (const [from, to, message] of wrong) {
   test(`refused by name: ${to} for ${from}`, () => assert.is(refusal(SAMPLE.replace(from, to)), message));
 }
 
-test('everything written is read back, sorted by topic and number', () => {
+test('everything written is read back, sorted by topic and number', async () => {
   const anyMove = fc.record(
     {
       topic: fc.stringMatching(/^[a-zA-Z0-9._-]{1,12}$/),
@@ -65,7 +65,7 @@ test('everything written is read back, sorted by topic and number', () => {
     { noNullPrototype: true },
   );
   const anyMoves = fc.uniqueArray(anyMove, { selector: ({ topic, partition }) => `${topic}:${partition}` });
-  fc.assert(
+  await fc.assert(
     fc.property(anyMoves, (moves) => {
       const sorted = [...moves].sort((a, b) =>
         a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,

@@ -1,5 +1,5 @@
 /** Operations over two groups. Members are referred to by number, and the clock can advance by weeks. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { GroupOperation, NaiveGroups } from './naive-groups.js';
 
 export interface DrawnOperation {

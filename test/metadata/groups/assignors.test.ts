@@ -1,5 +1,5 @@
 /** The assignors of KIP-848: the examples in Kafka's documentation, and properties of every assignment. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Assignment, Subscriber } from '../../../src/metadata/groups/assignors.js';
@@ -96,8 +96,8 @@ const subscribersOf = (topics: fc.Arbitrary<string[]>) =>
     .chain((ids) => fc.tuple(...ids.map((memberId) => topics.map((list) => ({ memberId, topics: list })))));
 const anyTopics = fc.uniqueArray(fc.constantFrom(...names), { maxLength: 4 });
 
-uniform('with both assignors, each subscribed partition has one owner, which subscribes to it', () => {
-  fc.assert(
+uniform('with both assignors, each subscribed partition has one owner, which subscribes to it', async () => {
+  await fc.assert(
     fc.property(subscribersOf(anyTopics), sizes, (subscribers, partitions) => {
       for (const assign of [assignRange, assignUniform]) {
         const assigned = assign(subscribers, (topic) => own(partitions, topic));
@@ -130,8 +130,8 @@ uniform('with both assignors, each subscribed partition has one owner, which sub
   );
 });
 
-uniform('loads differ by one at most where all subscribe alike, and nothing moves that need not', () => {
-  fc.assert(
+uniform('loads differ by one at most where all subscribe alike, and nothing moves that need not', async () => {
+  await fc.assert(
     fc.property(anyTopics, sizes, fc.shuffledSubarray(memberIds, { minLength: 1 }), fc.nat(4), (...drawn) => {
       const [topics, partitions, ids, count] = drawn;
       const count1 = (topic: string): number | undefined => own(partitions, topic);
@@ -157,8 +157,8 @@ uniform('loads differ by one at most where all subscribe alike, and nothing move
   );
 });
 
-uniform('no partition could move to make two of its subscribers more equal, where subscriptions differ', () => {
-  fc.assert(
+uniform('no partition could move to make two of its subscribers more equal, where subscriptions differ', async () => {
+  await fc.assert(
     fc.property(subscribersOf(anyTopics), sizes, (subscribers, partitions) => {
       const assigned = assignUniform(subscribers, (topic) => own(partitions, topic));
       for (const from of subscribers) {

@@ -1,5 +1,5 @@
 /** Compares the list of members with a plain array, across several chunks. Earlier lists must not change. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { GroupMember } from '../../../src/metadata/groups/group-member.js';
@@ -44,8 +44,8 @@ function check(list: MemberList, expected: readonly GroupMember[]): void {
   }
 }
 
-test('it contains the same members as an array would, and so does each earlier list', () => {
-  fc.assert(
+test('it contains the same members as an array would, and so does each earlier list', async () => {
+  await fc.assert(
     fc.property(fc.nat(IDS), fc.array(anyStep, { maxLength: 30 }), (count, steps) => {
       const times = { ready: true, rebalanceTimeoutMs: 2 };
       let members = Array.from({ length: count }, (_, id) =>

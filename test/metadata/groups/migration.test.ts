@@ -2,7 +2,7 @@
  * Groups that change their protocol while they have members, and the members of both protocols in between.
  * @long It tries many generated cases.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
@@ -182,9 +182,9 @@ test('subscriptions and assignments are read in every version', () => {
   }
 });
 
-test('no partition has two readers while members of both protocols come and go', () => {
+test('no partition has two readers while members of both protocols come and go', async () => {
   const actions = fc.array(fc.tuple(fc.nat(5), fc.nat(9)), { maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(actions, (steps) => {
       const metadata = prepared();
       const members = [0, 1, 2].map((place) => new Member(metadata, `consumer ${place}`));

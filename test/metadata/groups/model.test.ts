@@ -3,7 +3,7 @@
  * invariants after each. Then it replays them in other batches and through snapshots.
  * @long It tries many generated cases.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { modelAnswerOf } from '../model-answer.js';
@@ -74,12 +74,12 @@ function outcomesOf({ type, data }: GroupOperation, answer: NaiveAnswer, { group
   return isPlaceTaken && 'value' in answer ? [outcome, 'a place taken by another'] : [outcome];
 }
 
-test('each operation answers and changes what Kafka would', () => {
+test('each operation answers and changes what Kafka would', async () => {
   const seen = new Map<string, number>();
   const note = (what: string): void => {
     seen.set(what, (seen.get(what) ?? 0) + 1);
   };
-  fc.assert(
+  await fc.assert(
     fc.property(anyGroupHistory, (history) => {
       const tester = createTester();
       for (const creation of CREATIONS) tester.applyAny(creation);
@@ -105,7 +105,7 @@ test('each operation answers and changes what Kafka would', () => {
         for (const { state } of Object.values(model.groups)) note(state);
       }
     }),
-    { numRuns: 50, seed: 1, includeErrorInReport: true },
+    { numRuns: 50, seed: 1, plugins: [fc.defaultReporter({ includeErrorInReport: true })] },
   );
   const expected = [
     ...['join_group', 'sync_group', 'leave_group', 'commit_offsets', 'delete_offsets', 'delete_group'].map(
@@ -133,8 +133,8 @@ test('each operation answers and changes what Kafka would', () => {
   );
 });
 
-test('the same operations in other batches, and through a snapshot, give the same digest', () => {
-  fc.assert(
+test('the same operations in other batches, and through a snapshot, give the same digest', async () => {
+  await fc.assert(
     fc.property(anyGroupHistory, fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1 }), (history, sizes) => {
       const operations = resolveAll(history);
       const singly = createMetadataMachine();

@@ -1,5 +1,5 @@
 /** Share groups in the metadata: their assignor, their heartbeats, and their place among the other groups. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
@@ -39,7 +39,7 @@ function createGroup() {
   };
 }
 
-test('every partition gets a reader and every member a partition of its topics, and a second run moves nothing', () => {
+test('every partition gets a reader and every member a partition of its topics, and a second run moves nothing', async () => {
   const rounds = fc.array(fc.array(fc.subarray(['a', 'b'], { minLength: 1 }), { minLength: 1, maxLength: 9 }));
   const size = fc.integer({ min: 1, max: 7 });
   const property = fc.property(size, size, rounds, (a, b, subscriptions) => {
@@ -62,7 +62,7 @@ test('every partition gets a reader and every member a partition of its topics, 
       }
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('members get their partitions at once, share them, and take over those of one that leaves', () => {

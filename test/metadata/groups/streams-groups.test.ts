@@ -1,5 +1,5 @@
 /** Streams groups: the topics that a topology needs, and how active and standby tasks reach their members. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
@@ -116,9 +116,9 @@ test('a group has tasks only once its topics exist and its first delay is over',
   assert.equal([...readersOf(describe(metadata)).values()], new Array(6).fill('one'));
 });
 
-test('tasks are never at two places, and end up even and with their standbys on other processes', () => {
+test('tasks are never at two places, and end up even and with their standbys on other processes', async () => {
   const steps = fc.array(fc.tuple(fc.nat(4), fc.constantFrom('beat', 'beat', 'beat', 'leave')), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.nat(2), (drawn, standbyReplicas) => {
       const metadata = prepared();
       const threads = [0, 1, 2, 3, 4].map(

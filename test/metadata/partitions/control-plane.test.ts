@@ -3,7 +3,7 @@
  * true epochs, and elections and reassignments begin, change, end and are cancelled.
  * @long It tries many generated cases.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterMetadata, PartitionInfo } from '../../../src/metadata/model.js';
@@ -114,9 +114,9 @@ function countSights(counts: Map<string, number>, before: PartitionInfo, after: 
   see('preferred leadership', before.leader !== before.replicas[0] && after.leader === after.replicas[0]);
 }
 
-test('every step of many random histories follows the rules', () => {
+test('every step of many random histories follows the rules', async () => {
   const sights = new Map<string, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 40, maxLength: 60 }), (steps) => {
       const tester = createTester();
       const model = new NaiveMetadata();
@@ -139,7 +139,7 @@ test('every step of many random histories follows the rules', () => {
         }
       }
     }),
-    { numRuns: runsOf(60), seed: 6, includeErrorInReport: true },
+    { numRuns: runsOf(60), seed: 6, plugins: [fc.defaultReporter({ includeErrorInReport: true })] },
   );
   for (const [sight, count] of sights) assert.ok(count >= 10, `${sight}: ${count}`);
   assert.is(sights.size, 7, [...sights.keys()].join());

@@ -2,7 +2,7 @@
  * Properties of every strategy: which brokers may take replicas, how replicas are spread, and that the placement
  * depends only on the input.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
@@ -49,10 +49,10 @@ const anyRequest = fc.record({
 });
 
 for (const strategy of ['striped', 'resource'] as const) {
-  test(`${strategy}: no broker twice, as many racks as possible, fenced brokers last, draining ones never`, () => {
+  test(`${strategy}: no broker twice, as many racks as possible, fenced brokers last, draining ones never`, async () => {
     let placed = 0;
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyBrokers, anyRequest, (brokers, given) => {
         const tester = createCluster(brokers);
         const usable = usableOf(tester);
@@ -77,8 +77,8 @@ for (const strategy of ['striped', 'resource'] as const) {
   });
 }
 
-test('the same request on the same brokers gives the same placement, even on a node that restored a snapshot', () => {
-  fc.assert(
+test('the same request on the same brokers gives the same placement, even on a node that restored a snapshot', async () => {
+  await fc.assert(
     fc.property(anyRequest, fc.constantFrom(...STRATEGIES), (given, strategy) => {
       const tester = createCluster(inRacks([3, 3, 3], { diskTotalBytes: 12_345_678_901, cpuCores: 3 }));
       for (const name of ['z', 'y', 'a', 'b.c']) {

@@ -1,7 +1,7 @@
 /**
  * Placement by resources: the weights of brokers, the partitions that count, and the space that a disk certainly has.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { BrokerResources, NewTopic } from '../../../src/metadata/model.js';
@@ -28,8 +28,8 @@ function create(tester: MetadataTester, name: string, spec: Omit<NewTopic, 'stra
   return 'error' in answer ? answer.error.code : 'created';
 }
 
-test('on equal brokers, leaders differ by at most 1 and replicas by at most 2', () => {
-  fc.assert(
+test('on equal brokers, leaders differ by at most 1 and replicas by at most 2', async () => {
+  await fc.assert(
     fc.property(
       fc.array(
         fc.record({ partitions: fc.integer({ min: 1, max: 20 }), replicationFactor: fc.integer({ min: 1, max: 5 }) }),
@@ -161,7 +161,7 @@ test('a disk gets as many partitions as fit, and other brokers get the rest', ()
   assert.is(create(tester, 'v', { ...spec, partitions: 3 }), 'NotEnoughBrokers', 'not three more on broker 1');
 });
 
-test('no disk is promised more than it had free, and partitions that fit use as many racks as possible', () => {
+test('no disk is promised more than it had free, and partitions that fit use as many racks as possible', async () => {
   let refused = 0;
   const anyDisk = fc.record(
     { diskTotalBytes: fc.integer({ min: 500, max: 2_000 }), diskUsedBytes: fc.integer({ min: 0, max: 400 }) },
@@ -172,7 +172,7 @@ test('no disk is promised more than it had free, and partitions that fit use as 
     replicationFactor: fc.integer({ min: 1, max: 3 }),
     retentionBytes: fc.integer({ min: 0, max: 400 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(anyDisk, { minLength: 6, maxLength: 6 }),
       fc.array(anyTopic, { maxLength: 20 }),

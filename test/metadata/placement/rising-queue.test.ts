@@ -2,7 +2,7 @@
  * Compares the queue of placement with a plain search. The rank of items may grow while they wait, and some are
  * removed.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { RisingQueue } from '../../../src/metadata/placement/rising-queue.js';
@@ -60,9 +60,9 @@ function weightOf({ group, load }: Item): number {
   return group * 1_000 + load;
 }
 
-test('the queue returns the lowest item, even if ranks have risen in between', () => {
+test('the queue returns the lowest item, even if ranks have risen in between', async () => {
   let popped = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { size: 'max', maxLength: 60 }), (steps) => {
       const watched = new Watched();
       for (const step of steps) {

@@ -2,7 +2,7 @@
  * The health of the metadata: a case for each reason, a count by hand for any history, and how much a repeated query
  * reads.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { healthOf, type MetadataHealth, type MetadataReason } from '../../../src/metadata/queries/health.js';
@@ -102,7 +102,7 @@ function recount({ brokers, topics, partitions }: ClusterMetadata): Map<Metadata
   return found;
 }
 
-test('after each operation of any history, the health equals a count by hand', () => {
+test('after each operation of any history, the health equals a count by hand', async () => {
   const topic = fc.constantFrom('large', 'small');
   const partition = fc.nat(69);
   const broker = fc.integer({ min: 1, max: 3 });
@@ -145,7 +145,7 @@ test('after each operation of any history, the health equals a count by hand', (
     },
   );
   const seen = new Set<MetadataReason>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyOperation, { minLength: 20, maxLength: 60 }), (operations) => {
       const tester = createTester(3);
       tester.accept('create_topic', { name: 'large', partitions: 70, replicationFactor: 3 });

@@ -1,5 +1,5 @@
 /** Settings by Kafka's names, converted to a config and back. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClusterError } from '../../../src/base/errors/errors.js';
@@ -71,11 +71,11 @@ test('the settings that were set, to the default or to another value', () => {
   });
 });
 
-test('any settings are the same after a conversion and back', () => {
+test('any settings are the same after a conversion and back', async () => {
   const setting = fc
     .constantFrom(...TOPIC_SETTINGS)
     .chain(([name, { default: usual }]) => fc.tuple(fc.constant(name), fc.constantFrom(usual, ` ${usual} `)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(setting), (settings) => {
       const config = { ...defaultTopicConfig(), ...topicConfigOf(settings) };
       const back = kafkaSettingsOf(config);

@@ -1,5 +1,5 @@
 /** The table of topic settings, and the texts of their values: which are allowed, and the canonical text of each. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
@@ -106,7 +106,7 @@ test('numbers must be decimal, and whole where Kafka requires it', () => {
   }
 });
 
-test('a canonical text stays the same when it is parsed again', () => {
+test('a canonical text stays the same when it is parsed again', async () => {
   const text = fc.oneof(
     fc.string(),
     fc.integer().map(String),
@@ -114,7 +114,7 @@ test('a canonical text stays the same when it is parsed again', () => {
     fc.array(fc.constantFrom('compact', 'delete', '*', '0:1', ''), { maxLength: 4 }).map((elements) => elements.join()),
   );
   let kept = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...TOPIC_SETTINGS.keys()), text, (name, given) => {
       const once = canonical(name, given);
       if (once === undefined) return;

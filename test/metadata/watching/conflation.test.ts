@@ -2,7 +2,7 @@
  * The image of a view, however its updates were split, merged, resumed from another node or started again. At each
  * index that it reaches it equals the replayed state, and unchanged records stay the same objects.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { partitionId } from '../../../src/metadata/model.js';
@@ -82,9 +82,9 @@ function dumped(replica: Replica): Records {
 type Event = 'credit' | 'resume' | 'anew' | 'snapshot' | 'none';
 const event: fc.Arbitrary<Event> = fc.constantFrom('credit', 'credit', 'credit', 'resume', 'anew', 'snapshot', 'none');
 
-test('however the updates are split, the image at each index equals the replayed state', () => {
-  const cuts = fc.infiniteStream(fc.record({ length: fc.integer({ min: 1, max: 6 }), event }));
-  fc.assert(
+test('however the updates are split, the image at each index equals the replayed state', async () => {
+  const cuts = fc.iterator(fc.record({ length: fc.integer({ min: 1, max: 6 }), event }));
+  await fc.assert(
     fc.property(anyHistory, cuts, (history, stream) => {
       // The second replica receives the same changes as the first, but one batch later.
       const asked = new Replica();

@@ -1,5 +1,5 @@
 /** Changes of any kind are the same after they were posted to the host's thread, and are frozen there. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/base/errors/assert.js';
@@ -30,8 +30,8 @@ function changesOf(tester: MetadataTester): readonly MetadataChange[] {
   return tester.machine.takeChanges();
 }
 
-test('the changes of any history are received as they were, and frozen', () => {
-  fc.assert(
+test('the changes of any history are received as they were, and frozen', async () => {
+  await fc.assert(
     fc.property(anyHistory, (history) => {
       const tester = createTester();
       const changes = history.flatMap((operation) => {

@@ -2,7 +2,7 @@
 # and programs on this machine to localhost:9092.
 services:
   kafka:
-    image: node:22-slim
+    image: node:26-slim
     init: true
     working_dir: /app
     volumes:

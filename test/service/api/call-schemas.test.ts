@@ -57,7 +57,7 @@ test('both forms of arguments agree with the check, and refer only to whole comp
     for (const [document, toArgs] of forms) {
       const text = JSON.stringify(document);
       assert.not.match(text, /\$defs|"items":false|"\$ref":"(?!#\/components\/schemas\/[\w.-]+")/);
-      const validator = new Validator({ ...(JSON.parse(text) as object), $ref: BODY }, '2020-12');
+      const validator = new Validator({ ...(JSON.parse(text) as object), $ref: BODY });
       for (const value of values) {
         const { valid } = validator.validate({ args: toArgs(value) });
         assert.is(valid, findProblem('value', schema, value) === null, `row ${row}: ${JSON.stringify(value)}`);
@@ -75,7 +75,7 @@ test('the document of the calls has only them, and one component for each named 
     Object.keys(document.components.schemas).join(),
     'CallResult,Error,Failure,PriceInput,priceInput.other2,call_add.args',
   );
-  const validator = new Validator({ ...document, $ref: BODY }, '2020-12');
+  const validator = new Validator({ ...document, $ref: BODY });
   const args = { many: [{ a: 1 }] };
   assert.ok(validator.validate({ args }).valid);
   for (const body of [
@@ -137,7 +137,7 @@ test('declared results are described as they are checked, and rename no componen
   assert.match(JSON.stringify(document.components.schemas['call_count.result.other2']), '"tag"');
   for (const call of ['add', 'count']) {
     const $ref = `#/paths/~1v1~1calls~1${call}/post/responses/200/content/application~1json/schema`;
-    const validator = new Validator({ ...(JSON.parse(JSON.stringify(document)) as object), $ref }, '2020-12');
+    const validator = new Validator({ ...(JSON.parse(JSON.stringify(document)) as object), $ref });
     for (const result of [null, {}, { price: {} }, { price: { a: '' } }, { sum: 1, more: 1 }, { sum: '1' }]) {
       const matches = findResultProblem(definition, call, result) === null;
       assert.is(validator.validate({ result }).valid, matches, `${call}: ${JSON.stringify(result)}`);
@@ -157,7 +157,7 @@ test('a result may be null if its schema accepts undefined', () => {
       });
       const document = JSON.parse(JSON.stringify(callsDocument(definition, definition))) as object;
       const $ref = '#/paths/~1v1~1calls~1get/post/responses/200/content/application~1json/schema';
-      const validator = new Validator({ ...document, $ref }, '2020-12');
+      const validator = new Validator({ ...document, $ref });
       assert.is(findResultProblem(definition, 'get', undefined) === null, get !== schema);
       assert.equal(
         [null, 7].map((result) => validator.validate({ result }).valid),

@@ -74,7 +74,7 @@ test('every call of the launchers gets a response of the described form', async 
     const [method = '', path = ''] = route.replace(/:(\w+)/g, '{$1}').split(' ');
     const described = must(document.paths[path]?.[method.toLowerCase()]?.responses[status], `${route}: ${text}`);
     const schema = described.content?.['application/json']?.schema;
-    const { errors } = new Validator({ ...schema, components: document.components }, '2020-12').validate(
+    const { errors } = new Validator({ ...(schema as object), components: document.components }).validate(
       response ?? null,
     );
     assert.equal(errors, [], route);

@@ -2,7 +2,7 @@
  * The metadata state machine under random operations, half of which break a rule. It is compared with the plain model
  * of the rules, with its own invariants, and with itself in other batches and through a snapshot.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { createRandom, drawInteger } from '../../../src/base/random/random.js';
 import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
@@ -16,8 +16,8 @@ import { demand } from './finding.js';
 
 const LARGEST_BATCH = 12;
 
-export function operate(seed: number): void {
-  const [operations = []] = fc.sample(anyHistory, { seed, numRuns: 1 });
+export async function operate(seed: number): Promise<void> {
+  const [operations = []] = await fc.sample(anyHistory, { seed, numRuns: 1 });
   const singly = followModel(operations);
   const batched = applyInBatches(operations, seed);
   demand(singly.digest() === batched.digest(), 'equal states', () => 'other batches and a snapshot give another state');

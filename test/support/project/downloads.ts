@@ -19,10 +19,6 @@ const SOURCES = {
   javac: 'apt-get install default-jdk-headless',
   micromamba: 'the Mamba project publishes it',
 };
-/** The latest version of each supported line except the oldest, on which everything else runs. */
-export const NODE_VERSIONS: Readonly<Record<string, string>> = { 22: '22.23.3', 24: '24.21.0' };
-/** The newest line, on which only `nodes/tools.test.ts` runs. */
-export const NEWEST_NODE = '26.15.1';
 
 /**
  * Returns the folder `name` of the cache. If it is missing, `fill` gets an empty folder, which then takes that name.
@@ -70,18 +66,6 @@ export async function installWithPip(...requirements: readonly string[]): Promis
   return download(folder, ['python3', '-m', 'pip', 'install', '--target', '.', ...requirements]);
 }
 
-/** Returns the program of a line such as `24`, or of an exact version. */
-export async function installNode(version: string): Promise<string> {
-  const name = `node-${process.platform}-${process.arch}`;
-  return join(
-    await installWithNpm(`${name}@${NODE_VERSIONS[version] ?? version}`),
-    'node_modules',
-    name,
-    'bin',
-    'node',
-  );
-}
-
 /** Returns the program, from the package that its makers publish for this platform. */
 export async function installRuntime(runtime: 'deno' | 'bun'): Promise<string> {
   const { platform, arch } = process;
@@ -99,7 +83,7 @@ export async function buildWithGo(
   source = '',
 ): Promise<string> {
   const required = [`${module} ${version}`, ...others].map((each) => `require ${each}\n`).join('');
-  const files = { 'go.mod': `module program\n\ngo 1.26\n\n${required}`, 'main.go': source };
+  const files = { 'go.mod': `module program\n\ngo 1.27\n\n${required}`, 'main.go': source };
   const folder = `${name}-${version}-${createHash('sha256').update(source).digest('hex').slice(0, 8)}`;
   return join(await download(folder, ['go', 'build', '-mod=mod', '-o', name, source ? '.' : module], files), name);
 }

@@ -1,15 +1,17 @@
 /**
  * uvu cannot select tests by name. With `--name`, test files import this module in its place, which registers only the
- * matching tests. It is also the module hook that makes them do so.
+ * matching tests. It also registers the module hook that makes them do so.
  */
-import type { ResolveHook } from 'node:module';
+import { registerHooks } from 'node:module';
 import * as uvu from 'uvu';
 import { NAME_FILTER } from './test-process.js';
 
 const wanted = (process.env[NAME_FILTER] ?? '').toLowerCase();
 
-export const resolve: ResolveHook = (specifier, context, next) =>
-  next(specifier === 'uvu' && context.parentURL !== import.meta.url ? import.meta.url : specifier, context);
+registerHooks({
+  resolve: (specifier, context, next) =>
+    next(specifier === 'uvu' && context.parentURL !== import.meta.url ? import.meta.url : specifier, context),
+});
 
 export function suite(suiteName = '', state?: uvu.Context): uvu.Test {
   const unfiltered = uvu.suite(suiteName, state);

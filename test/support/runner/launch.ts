@@ -4,7 +4,6 @@
  * instead.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { NAME_FILTER } from './test-process.js';
 
@@ -30,7 +29,6 @@ const queue: unknown[][] = [];
 Object.assign(globalThis, { UVU_DEFER: true, UVU_QUEUE: queue });
 const { exec } = await import('uvu');
 if (process.env[NAME_FILTER] !== undefined) {
-  register('./filtered-uvu.js', import.meta.url);
   await import('./filtered-uvu.js');
   // The filter must not reach the test runners that a test starts.
   Reflect.deleteProperty(process.env, NAME_FILTER);

@@ -28,7 +28,7 @@ export async function isPublished(namespace: string, name: string, version: stri
 /** Resolves to the id of the deployment once the Portal has validated it. */
 export async function stage(bundle: Buffer): Promise<string> {
   const form = new FormData();
-  form.set('bundle', new Blob([bundle]), 'conclave.zip');
+  form.set('bundle', new Blob([new Uint8Array(bundle)]), 'conclave.zip');
   const id = (await call('POST', 'upload?publishingType=USER_MANAGED', form)).trim();
   const deadline = Date.now() + PATIENCE_MS;
   while (Date.now() < deadline) {

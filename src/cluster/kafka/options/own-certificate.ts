@@ -32,7 +32,7 @@ export function makeCertificate(hosts: readonly string[]): MadeCertificate {
     extension('extendedKeyUsage', sequence(objectId('serverAuth'))),
     extension('authorityKeyIdentifier', sequence(tagged(0x80, issuer.id))),
   ]);
-  return { ca, cert, key: own.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
+  return { ca, cert, key: own.privateKey.export({ type: 'pkcs8', format: 'pem' }) };
 }
 
 interface Issuer {

@@ -4,7 +4,6 @@
  */
 import type { ConnectionRecord, Span } from '../../../kafka/broker/clients/activity.js';
 import type { Written } from '../../../kafka/broker/control/written-since.js';
-import { groupBy } from '../../../base/collections/group-by.js';
 import { partitionId } from '../../../metadata/model.js';
 import type { TestActivity } from './test-activity.js';
 import { nameOf } from './words.js';
@@ -41,9 +40,9 @@ export interface MessageTimeline {
 
 /** One timeline per topic, in the order of their first writes. */
 export function followMessages(seen: TestActivity): MessageTimeline[] {
-  const passages = groupBy(seen.connections.flatMap(passagesOf), ({ topic }) => topic);
+  const passages = Map.groupBy(seen.connections.flatMap(passagesOf), ({ topic }) => topic);
   const timelines = Array.from(
-    groupBy(seen.written, ({ topic }) => topic),
+    Map.groupBy(seen.written, ({ topic }) => topic),
     ([topic, partitions]) => follow(seen, partitions, topic, passages.get(topic) ?? []),
   );
   const startOf = ({ writes }: MessageTimeline): number =>
@@ -70,9 +69,9 @@ function follow(
     seen.calls.flatMap(({ name, subject, at, count = 0 }) =>
       name === call && subject === topic && count > 0 ? { firstAt: at, lastAt: at } : [],
     );
-  const byParty = [...groupBy(passages, ({ who }) => who)];
+  const byParty = [...Map.groupBy(passages, ({ who }) => who)];
   const deliveries = byParty.flatMap(([who, own]) => {
-    const byPartition = groupBy(own, ({ partition }) => partition);
+    const byPartition = Map.groupBy(own, ({ partition }) => partition);
     const received = partitions.map((written) => {
       const spans = byPartition.get(written.partition)?.flatMap(({ delivered }) => delivered) ?? [];
       return {

@@ -1,6 +1,5 @@
 /** Finds where messages cannot move: partitions without a leader, and consumers that have stopped fetching. Pure. */
 import type { ConnectionRecord } from '../../../kafka/broker/clients/activity.js';
-import { groupBy } from '../../../base/collections/group-by.js';
 import { partitionId, type PartitionInfo } from '../../../metadata/model.js';
 import type { ConsumedPartition, TestActivity } from './test-activity.js';
 import { listed, nameOf, timeOf } from './words.js';
@@ -10,7 +9,7 @@ const FETCH_GAP_MS = 250;
 
 /** One line for each topic and set of replicas. */
 export function offlineLines({ offline }: TestActivity): string[] {
-  const alike = groupBy(offline, (each) => JSON.stringify([each.topic, replicasText(each)]));
+  const alike = Map.groupBy(offline, (each) => JSON.stringify([each.topic, replicasText(each)]));
   return Array.from(alike.values(), (partitions) => {
     const first = partitions[0];
     return `no broker leads ${partitionsText(partitions)}: ${replicasText(first)}`;
@@ -31,7 +30,7 @@ export function stoppedFetchLines(seen: TestActivity): string[] {
   const fetches = seen.connections.flatMap(
     ({ clientId, lastFetch }) => lastFetch?.positions.map((position) => ({ clientId, ...position })) ?? [],
   );
-  const byConsumer = groupBy([...fetches, ...seen.connections.flatMap(endedFetchesOf)], keyOf);
+  const byConsumer = Map.groupBy([...fetches, ...seen.connections.flatMap(endedFetchesOf)], keyOf);
   const assignments = seen.groups?.flatMap((group) => group.assignments) ?? [];
   const members = new Set(assignments.map(({ clientId }) => clientId));
   const connected = new Set(seen.clients.filter(({ leftAt }) => leftAt === null).map(({ clientId }) => clientId ?? ''));
@@ -40,7 +39,7 @@ export function stoppedFetchLines(seen: TestActivity): string[] {
     .filter((each) => relevant.has(idOf(each)) && connected.has(each.clientId))
     .map((each) => ({ ...each, at: Math.max(0, ...(byConsumer.get(keyOf(each)) ?? []).map(({ at }) => at)) }))
     .filter(({ at }) => at < seen.gatheredAt - FETCH_GAP_MS);
-  const alike = groupBy(stopped, ({ clientId, topic }) => JSON.stringify([clientId, topic]));
+  const alike = Map.groupBy(stopped, ({ clientId, topic }) => JSON.stringify([clientId, topic]));
   return Array.from(alike.values(), (partitions) => {
     const lastAt = partitions.reduce((last, { at }) => Math.max(last, at), 0);
     const since = lastAt < seen.beganAt ? 'during this test' : `since ${timeOf(seen, lastAt)}`;

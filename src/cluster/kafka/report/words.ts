@@ -1,6 +1,5 @@
 /** The phrases that the causes and the report share. */
 import type { ClientError, ClientInfo } from '../../../kafka/broker/clients/client-info.js';
-import { groupBy } from '../../../base/collections/group-by.js';
 
 const MAX_LISTED = 4;
 
@@ -15,7 +14,7 @@ export function nameOf({ clientId }: Pick<ClientInfo, 'clientId'>): string {
 
 /** The brokers count errors per partition. This merges those counts into one sentence. */
 export function refusalTexts(client: ClientInfo, errors = client.errors): string[] {
-  const alike = groupBy(errors, ({ kind, api, error, topic, group, message }) =>
+  const alike = Map.groupBy(errors, ({ kind, api, error, topic, group, message }) =>
     JSON.stringify([kind, api, error, topic, group, kind === 'refused' || message]),
   );
   return Array.from(alike.values(), (refusals) => refusalText(client, refusals));

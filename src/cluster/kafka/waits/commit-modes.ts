@@ -5,7 +5,6 @@
  * one. It stops counting once its commits keep a fixed interval, whenever their messages arrive. Pure.
  */
 import type { Activity, Commit, PartitionRecord, Span } from '../../../kafka/broker/clients/activity.js';
-import { groupBy } from '../../../base/collections/group-by.js';
 import { partitionId } from '../../../metadata/model.js';
 import type { Consumers } from './consumers.js';
 import { NOTICEABLE_MS, PROMPT_MS } from '../../../kafka/broker/wait-durations.js';
@@ -70,9 +69,9 @@ export class CommitModes {
     if (commits.length === 0) return;
     const written = activity.connections.flatMap(({ partitions }) => partitions.filter(({ topic }) => counts(topic)));
     const writtenAt = written.flatMap((each) => each.written.map(({ lastAt }) => lastAt));
-    for (const [groupId, own] of groupBy(commits, (commit) => commit.groupId)) {
+    for (const [groupId, own] of Map.groupBy(commits, (commit) => commit.groupId)) {
       const commitMode = this.#commitModeOf(groupId);
-      for (const [at, request] of groupBy(own, ({ firstAt }) => firstAt)) {
+      for (const [at, request] of Map.groupBy(own, ({ firstAt }) => firstAt)) {
         commitMode.checkedAt = at;
         const advancing = request.filter((commit) => coveredBy(commit).length > 0);
         if (advancing.length === 0) continue;
@@ -109,7 +108,7 @@ function findCommits({ connections }: Activity, isWanted: (commit: Commit) => bo
   const records = connections.flatMap(({ clientId, partitions }) => partitions.map((each) => ({ clientId, ...each })));
   const keyOf = ({ clientId, topic, partition }: PartitionRecord & { clientId: string }): string =>
     `${partitionId(topic, partition)} ${clientId}`;
-  const byReader = groupBy(records, keyOf);
+  const byReader = Map.groupBy(records, keyOf);
   return records.flatMap((record) =>
     record.commits.flatMap((commit, index) => {
       if (!isWanted(commit)) return [];

@@ -6,7 +6,6 @@
  * next service of a chain.
  */
 import type { LogTail } from '../../../kafka/broker/control/log-tails.js';
-import { groupBy } from '../../../base/collections/group-by.js';
 import { partitionId } from '../../../metadata/model.js';
 import { printableJson } from '../../../base/text/printable.js';
 import { fits } from '../../../base/text/wildcards.js';
@@ -58,7 +57,7 @@ export async function findUncommittedGroups(
   );
   return [
     ...unused.map((groupId) => `group ${groupId} has not connected (${describeGroups([...known.groups.keys()])})`),
-    ...Array.from(groupBy(lags, ({ group }) => group).values(), (own) =>
+    ...Array.from(Map.groupBy(lags, ({ group }) => group).values(), (own) =>
       describeLags(own, connected.has(own[0].group.group.groupId)),
     ),
     ...received.map(describeUncommitted),

@@ -6,7 +6,6 @@
 import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.js';
 import type { Delivery, FetchPosition } from '../../../kafka/broker/clients/activity.js';
 import type { NamedPartition } from '../../../kafka/broker/log/partition-state.js';
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { GroupDescription } from '../../../metadata/groups/queries.js';
 import { readPartitionsOf, subscriptionOf } from '../../../metadata/groups/readers.js';
 import { partitionId } from '../../../metadata/model.js';
@@ -79,11 +78,11 @@ export class Readers {
       });
     });
     // Members of share groups send no Fetch.
-    this.#namesakes = groupBy(
+    this.#namesakes = Map.groupBy(
       this.members.filter(({ group }) => group.type !== 'share'),
       keyOf,
     );
-    this.#fetchers = groupBy(this.fetchers, keyOf);
+    this.#fetchers = Map.groupBy(this.fetchers, keyOf);
   }
 
   /** The fetchers with the same client id and partition. */

@@ -3,7 +3,6 @@
  * consumer has, and so does a commit. Pure.
  */
 import type { LogRange } from '../../../kafka/broker/control/broker-snapshot.js';
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { GroupDescription } from '../../../metadata/groups/queries.js';
 import { readPartitionsOf } from '../../../metadata/groups/readers.js';
 import { partitionId } from '../../../metadata/model.js';
@@ -94,7 +93,7 @@ function findUnreadWithoutGroup(facts: ReadFacts, readers: Readers): BusyReason[
   const { activity, groups, unixMs } = facts.consumers.facts;
   const shared = new Set(groups.filter(({ type }) => type === 'share').map(({ groupId }) => groupId));
   const memberships = activity.connections.flatMap((each) => each.memberships);
-  const byClient = groupBy(
+  const byClient = Map.groupBy(
     memberships.filter(({ groupId }) => !shared.has(groupId)),
     ({ clientId }) => clientId,
   );

@@ -1,5 +1,4 @@
 /** AlterClientQuotas: sets the quotas of users, client ids and addresses. Only the byte rates have an effect. */
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../protocol/api.js';
 import { ErrorCode } from '../../protocol/error-codes.js';
 import { alterClientQuotas } from '../../protocol/schemas/quotas.js';
@@ -51,7 +50,7 @@ export const alterClientQuotasHandler = defineHandler({
         .map((part) => JSON.stringify(part))
         .sort()
         .join();
-    const distinct = [...groupBy(entries, keyOf).values()];
+    const distinct = [...Map.groupBy(entries, keyOf).values()];
     const twice = 'The request names an entity twice.';
     const chosen =
       distinct.length === entries.length || refuses(twice) ? distinct : entries.map((each) => [each] as const);

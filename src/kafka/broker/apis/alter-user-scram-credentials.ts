@@ -1,6 +1,5 @@
 /** AlterUserScramCredentials: sets and deletes the SCRAM credentials of users. */
 import { must } from '../../../base/errors/assert.js';
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
 import { alterUserScramCredentials } from '../../protocol/schemas/security.js';
@@ -47,7 +46,7 @@ export const alterUserScramCredentialsHandler = defineHandler({
       if (problem !== null) done({ user, errorCode: problem[0], errorMessage: problem[1] });
       else storeSettings(broker, settingsOf(change), (outcome) => done({ user, ...outcome }));
     };
-    mapConcurrently([...groupBy(changes, ({ user }) => user).values()], alter, (results) => respond({ results }));
+    mapConcurrently([...Map.groupBy(changes, ({ user }) => user).values()], alter, (results) => respond({ results }));
   },
 });
 

@@ -1,6 +1,5 @@
 /** CreateTopics: responds once every running broker knows the new topics. */
 import { must } from '../../../base/errors/assert.js';
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { ErrorValue } from '../../../base/errors/errors.js';
 import type { RequestOf, ResponseOf } from '../../protocol/api.js';
 import { ErrorCode } from '../../protocol/error-codes.js';
@@ -52,7 +51,7 @@ export function createTopicsFor(exchange: Exchange<typeof createTopics>): void {
   const { broker, request, respond } = exchange;
   const results = new Map<string, CreatedTopic>();
   const wanted: ({ name: string } & NewTopic)[] = [];
-  const topics = groupBy(request.topics, ({ name }) => name);
+  const topics = Map.groupBy(request.topics, ({ name }) => name);
   const candidates: RequestedTopic[] = [];
   for (const [topic, repeated] of topics.values()) {
     const { name } = topic;

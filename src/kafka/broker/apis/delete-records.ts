@@ -1,5 +1,4 @@
 /** DeleteRecords: responds once every running replica has deleted the messages, so that no leader brings them back. */
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { ResponseOf } from '../../protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
 import { NO_UUID } from '../../protocol/fields.js';
@@ -35,7 +34,7 @@ export const deleteRecordsHandler = defineHandler({
       if (open === 0) respond({ topics });
     };
     const topics = Array.from(
-      groupBy(
+      Map.groupBy(
         request.topics.filter(({ partitions }) => partitions.length > 0),
         ({ name }) => name,
       ),

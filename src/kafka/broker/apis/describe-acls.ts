@@ -1,5 +1,4 @@
 /** DescribeAcls: lists the ACLs that match a filter. */
-import { groupBy } from '../../../base/collections/group-by.js';
 import { ErrorCode } from '../../protocol/error-codes.js';
 import { describeAcls } from '../../protocol/schemas/security.js';
 import { accessRulesIn, Operation, passesFilter } from '../security/access-rules.js';
@@ -16,7 +15,7 @@ export const describeAclsHandler = defineHandler({
       return;
     }
     const rules = accessRulesIn(broker.image).filter((rule) => passesFilter(rule, request));
-    const resources = groupBy(rules, (rule) => `${rule.resourceType} ${rule.patternType} ${rule.resourceName}`);
+    const resources = Map.groupBy(rules, (rule) => `${rule.resourceType} ${rule.patternType} ${rule.resourceName}`);
     respond({
       errorCode: ErrorCode.NONE,
       errorMessage: '',

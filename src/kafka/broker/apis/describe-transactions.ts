@@ -1,5 +1,4 @@
 /** DescribeTransactions: the state, the producer and the partitions of transactions. */
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { ResponseOf } from '../../protocol/api.js';
 import { ErrorCode } from '../../protocol/error-codes.js';
 import { describeTransactions } from '../../protocol/schemas/transactions.js';
@@ -53,7 +52,7 @@ function describe(transaction: DescribedTransaction, { access, broker }: Request
     transaction.offsets.map(({ groupId }) => partitionOfGroup(groupId, broker.offsetsTopic.partitions)),
   );
   const all = [...partitions, ...Array.from(ofGroups, (partition) => ({ topic: OFFSETS_TOPIC, partition }))];
-  const byTopic = [...groupBy(all, ({ topic }) => topic)].filter(([topic]) => access.mayDescribe('Topic', topic));
+  const byTopic = [...Map.groupBy(all, ({ topic }) => topic)].filter(([topic]) => access.mayDescribe('Topic', topic));
   return {
     errorCode: ErrorCode.NONE,
     transactionalId,

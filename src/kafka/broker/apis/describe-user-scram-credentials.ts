@@ -1,5 +1,4 @@
 /** DescribeUserScramCredentials: the users that Kafka's tools have created, with their mechanisms. */
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { ResponseOf } from '../../protocol/api.js';
 import { ErrorCode } from '../../protocol/error-codes.js';
 import { describeUserScramCredentials } from '../../protocol/schemas/security.js';
@@ -15,7 +14,7 @@ export const describeUserScramCredentialsHandler = defineHandler({
   authorize: (_, access) => access.cluster(Operation.Describe),
   errorResponse: ({ users }, errorCode) => ({ errorCode, results: (users ?? []).map(() => ({ errorCode })) }),
   handle({ broker: { image }, request, respond }) {
-    const named = groupBy(request.users ?? [], ({ name }) => name);
+    const named = Map.groupBy(request.users ?? [], ({ name }) => name);
     const known = [...image.settings.values()].filter(({ kind }) => kind === 'user').map(({ name }) => name);
     const describe = (user: string): Described => {
       if ((named.get(user)?.length ?? 0) > 1) {

@@ -3,7 +3,6 @@
  * release by its API list. They respond like a Kafka without a delegation token secret, with one log directory per
  * broker and with static voters. A request succeeds only if it changes nothing.
  */
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { Api, RequestOf } from '../../protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
 import { NO_UUID } from '../../protocol/fields.js';
@@ -104,7 +103,7 @@ function markersWith(
   errorOf: Parameters<typeof withErrors>[1],
 ) {
   const results = Array.from(
-    groupBy(markers, ({ producerId }) => String(producerId)),
+    Map.groupBy(markers, ({ producerId }) => String(producerId)),
     ([producerId, own]) => ({
       producerId: Number(producerId),
       topics: withErrors(

@@ -1,5 +1,4 @@
 /** OffsetFetch: returns the committed offsets of consumer groups. */
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
 import { NO_UUID } from '../../protocol/fields.js';
@@ -98,7 +97,7 @@ interface RequestedGroup {
 }
 
 function mergeGroups(groups: readonly RequestedGroup[]): RequestedGroup[] {
-  return Array.from(groupBy(groups, ({ groupId }) => groupId).values(), (same) => ({
+  return Array.from(Map.groupBy(groups, ({ groupId }) => groupId).values(), (same) => ({
     ...same[0],
     topics: same.some(({ topics }) => topics === null) ? null : same.flatMap(({ topics }) => topics ?? []),
   }));

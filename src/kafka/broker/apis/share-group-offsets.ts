@@ -1,7 +1,6 @@
 /**
  * DescribeShareGroupOffsets, AlterShareGroupOffsets and DeleteShareGroupOffsets: where a share group begins to read.
  */
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
 import { NO_UUID } from '../../protocol/fields.js';
@@ -106,7 +105,7 @@ function describeOffsets(
     }
   };
   mapConcurrently(places, describe, (results) => {
-    const byTopic = [...groupBy(results, ({ topic }) => topic)];
+    const byTopic = [...Map.groupBy(results, ({ topic }) => topic)];
     done(
       byTopic.map(([topicName, partitions]) => ({
         topicName,

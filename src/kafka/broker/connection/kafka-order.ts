@@ -3,7 +3,6 @@
  * from which entries Kafka refuses before it handles the rest. Lists that Kafka takes from a hash table stay as they
  * are.
  */
-import { groupBy } from '../../../base/collections/group-by.js';
 import { ErrorCode } from '../../protocol/error-codes.js';
 import { CLUSTER_METADATA_TOPIC } from '../../../metadata/model.js';
 
@@ -43,7 +42,7 @@ function asRequested(list: string, ...fields: readonly string[]): Order {
   const keyOf = (entry: Entry | string): string =>
     JSON.stringify(typeof entry === 'string' ? [entry] : fields.map((field) => entry[field]));
   return (entries, request) => {
-    const groups = groupBy(entries, keyOf);
+    const groups = Map.groupBy(entries, keyOf);
     const keys = new Set([...listOf(request, list).map(keyOf), ...groups.keys()]);
     return [...keys].flatMap((key) => groups.get(key) ?? []);
   };
@@ -52,7 +51,7 @@ function asRequested(list: string, ...fields: readonly string[]): Order {
 const byName: Order = (entries) => entries.toSorted((a, b) => (String(a['name']) < String(b['name']) ? -1 : 1));
 
 const uncreatableLast: Order = (entries, request) => {
-  const requested = groupBy(listOf(request, 'topics'), ({ name }) => String(name));
+  const requested = Map.groupBy(listOf(request, 'topics'), ({ name }) => String(name));
   return byRank(entries, (topic) => {
     if ((requested.get(String(topic['name']))?.length ?? 0) > 1) return 1;
     return topic['name'] === CLUSTER_METADATA_TOPIC || fails(topic, BAD_TOPIC) ? 2 : 0;

@@ -2,7 +2,6 @@
  * ShareFetch and ShareAcknowledge as faults and records see them. Their sessions name partitions that requests leave
  * out.
  */
-import { groupBy } from '../../../base/collections/group-by.js';
 import type { RequestOf } from '../../protocol/api.js';
 import type { Request } from '../../protocol/frames.js';
 import { shareAcknowledge, shareFetch } from '../../protocol/schemas/share-records.js';
@@ -32,7 +31,7 @@ export function withSessionPartitions<Received extends Request>(broker: Broker, 
   const others = ((member && broker.shareSessions.find(member)?.partitions) ?? [])
     .filter(({ topicId, partitionIndex }) => !known.has(`${topicId}:${partitionIndex}`))
     .map(({ topicId, partitionIndex }) => ({ topicId, partitionIndex, acknowledgementBatches: [] }));
-  const byTopic = groupBy([...named, ...others], ({ topicId }) => topicId);
+  const byTopic = Map.groupBy([...named, ...others], ({ topicId }) => topicId);
   const topics = Array.from(byTopic, ([topicId, partitions]) => ({ topicId, partitions }));
   return { ...received, message: { ...request, topics } };
 }

@@ -33,7 +33,7 @@ export function readKeystore(file: Buffer, { ofStore, ofKey }: Passwords): { cer
   }
   if (stored.chain[0]?.checkPrivateKey(key) !== true)
     throw new UnreadableStore('has a key that does not belong to its first certificate');
-  return { cert: stored.chain.join(''), key: key.export({ type: 'pkcs8', format: 'pem' }).toString() };
+  return { cert: stored.chain.join(''), key: key.export({ type: 'pkcs8', format: 'pem' }) };
 }
 
 /** As in Java, the certificate of a key is trusted too, but not the rest of its chain. */

@@ -10,7 +10,7 @@ export function blameCallerOf(entry: Callable): (error: unknown) => never {
   const site = new Error('');
   Error.captureStackTrace(site, entry);
   return (error) => {
-    throw types.isNativeError(error) ? withUserFrames(error, site) : error;
+    throw Error.isError(error) ? withUserFrames(error, site) : error;
   };
 }
 

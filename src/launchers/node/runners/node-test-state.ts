@@ -34,7 +34,7 @@ const GROUP_SHAPE: Shape = {
   runHook: 'function',
 };
 
-export const check = new RunnerCheck(() => `node:test of Node ${process.versions.node}`, 'Node 20, 22 and 24');
+export const check = new RunnerCheck(() => `node:test of Node ${process.versions.node}`, 'Node 26');
 
 const watchers = new Set<Watcher>();
 let isPatched = false;

@@ -19,7 +19,7 @@ function send(cluster: Cluster, bytes: Uint8Array, awaited = Infinity): Promise<
   const answer = new Promise<Buffer>((resolve, reject) => {
     const chunks: Buffer[] = [];
     const socket = connect(Number(port), host, () => socket.write(bytes));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       chunks.push(chunk);
       if (Buffer.concat(chunks).length >= awaited) socket.destroy();
     });

@@ -11,7 +11,7 @@ const { getEnvironmentData, isMainThread, setEnvironmentData } = require('node:w
 const THREADS = 7;
 const POLL_MS = 10;
 
-/** How many threads have printed. A `BroadcastChannel` would make Node 22 load its HTTP client. */
+/** How many threads have printed. A `BroadcastChannel` would make Node load its HTTP client. */
 if (isMainThread) setEnvironmentData('printed', new Int32Array(new SharedArrayBuffer(4)));
 const printed = getEnvironmentData('printed');
 

@@ -2,7 +2,7 @@
  * `reset()` after whatever a test has left behind, and the wait for consumers that stay connected.
  * @long It tries many generated cases.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -103,7 +103,7 @@ test('after any calls and requests, a reset cluster looks like a new one', () =>
     const fresh = await observe(cluster);
     const stepsOf = (steps: object): fc.Arbitrary<[string, number][]> =>
       fc.array(fc.tuple(fc.constantFrom(...Object.keys(steps)), fc.constantFrom(1, 2)), { minLength: 2, maxLength: 5 });
-    const property = fc.asyncProperty(stepsOf(USES), stepsOf(FAULTS), async (uses, faults) => {
+    const property = fc.property(stepsOf(USES), stepsOf(FAULTS), async (uses, faults) => {
       for (const [name, id] of uses) await USES[name]?.(cluster, id);
       const running: unknown[] = [];
       for (const [name, id] of faults) {

@@ -1,5 +1,5 @@
 /** The heartbeats of members of the consumer protocol (KIP-848). */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../../src/base/errors/assert.js';
 import type { RequestOf, ResponseOf } from '../../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';

@@ -1,5 +1,5 @@
 /** The requests about a group and its offsets that work under both protocols. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../../src/base/errors/assert.js';
 import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
 import * as apis from '../../../../src/kafka/protocol/schemas/groups.js';

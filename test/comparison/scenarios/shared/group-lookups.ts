@@ -1,5 +1,5 @@
 /** FindCoordinator. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
 import { findCoordinator } from '../../../../src/kafka/protocol/schemas/groups.js';
 import { mostly, operation, versionOf } from '../../scenario.js';

@@ -1,5 +1,5 @@
 /** The members of the one group of a sequence, as its clients know them, and the routes of their requests. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
 import * as apis from '../../../../src/kafka/protocol/schemas/groups.js';
 import type { Clients, Pending, Route } from '../../clients.js';

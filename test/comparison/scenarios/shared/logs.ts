@@ -1,5 +1,5 @@
 /** Steps that write, look up and delete messages, for the scenarios about logs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
 import { endOfBatches } from '../../../../src/kafka/protocol/record-batch.js';
 import { describeLogDirs, metadata } from '../../../../src/kafka/protocol/schemas/cluster.js';

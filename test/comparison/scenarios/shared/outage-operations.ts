@@ -1,5 +1,5 @@
 /** Steps that place topics and coordinators on the broker that will stop, stop it, and restart it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
 import { fetch, listOffsets } from '../../../../src/kafka/protocol/schemas/records.js';
 import { findCoordinator } from '../../../../src/kafka/protocol/schemas/groups.js';

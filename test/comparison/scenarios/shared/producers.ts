@@ -1,5 +1,5 @@
 /** Transactional producers in both protocols, for the scenarios about transactions. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../../../src/base/errors/assert.js';
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
 import { initProducerId } from '../../../../src/kafka/protocol/schemas/records.js';

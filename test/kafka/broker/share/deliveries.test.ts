@@ -1,5 +1,5 @@
 /** Who holds which message of a share partition. The examples were seen on Apache Kafka 4.4. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
@@ -97,7 +97,7 @@ test('aborted messages are skipped, and rejected ones wait for their dead letter
   assert.is(next.start, 16);
 });
 
-test('no message is held twice, none that was accepted comes again, and none is lost', () => {
+test('no message is held twice, none that was accepted comes again, and none is lost', async () => {
   const step = fc.record({
     kind: fc.constantFrom('fetch', 'fetch', 'accept', 'release', 'failover'),
     memberId: fc.constantFrom('a', 'b'),
@@ -141,7 +141,7 @@ test('no message is held twice, none that was accepted comes again, and none is 
     }
     assert.equal([accepted.size, deliveries.stored], [64, { offset: 64, runs: '' }]);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test.run();

@@ -3,7 +3,7 @@
  * @proof Each change is a run of the runner.
  */
 import { suite } from 'uvu';
-import { installNode, installWithNpm, NODE_VERSIONS } from '../../../support/project/downloads.js';
+import { installWithNpm } from '../../../support/project/downloads.js';
 import { checkRenamings, type Renaming } from './changed-runner.js';
 
 const test = suite('a runner that has changed');
@@ -44,19 +44,18 @@ test('Jest', async () =>
     ],
   ));
 
-for (const [line, version] of [['20', process.versions.node], ...Object.entries(NODE_VERSIONS)] as const)
-  test(`node:test on Node ${line}`, async () =>
-    checkRenamings(
-      {
-        name: `node:test of Node ${version}`,
-        launcher: 'node-test',
-        command: [line in NODE_VERSIONS ? await installNode(line) : process.execPath, 'a.test.mjs'],
-      },
-      inFiles(
-        /^conclave.*node-test\.cjs/,
-        ...['parentTest', 'runHook', 'createHook', 'hooks', 'subtests', 'parent', 'startTime', 'endTime'],
-        ...['reportedType', 'ctx', 'fn'],
-      ),
-    ));
+test('node:test', () =>
+  checkRenamings(
+    {
+      name: `node:test of Node ${process.versions.node}`,
+      launcher: 'node-test',
+      command: [process.execPath, 'a.test.mjs'],
+    },
+    inFiles(
+      /^conclave.*node-test\.cjs/,
+      ...['parentTest', 'runHook', 'createHook', 'hooks', 'subtests', 'parent', 'startTime', 'endTime'],
+      ...['reportedType', 'ctx', 'fn'],
+    ),
+  ));
 
 test.run();

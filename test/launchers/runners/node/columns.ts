@@ -26,7 +26,7 @@ function installForVitest(conclave: string): void {
 }
 
 /** `hooks`: its `sequence.hooks`. Without packages to install, it is the project's own Vitest. */
-export async function checkVitest(hooks: string, packages: string[] = [], node = process.execPath): Promise<void> {
+export async function checkVitest(hooks: string, packages: string[] = []): Promise<void> {
   await checkColumn('vitest', async (run, folder) => {
     const home = packages.length === 0 ? inRepository('.') : await installWithNpm(...packages);
     writeProject(folder, { vitest: join(home, 'node_modules/vitest') });
@@ -35,7 +35,7 @@ export async function checkVitest(hooks: string, packages: string[] = [], node =
     const server = '{ deps: { external: [/\\.cjs$/] } }';
     const settings = `include: ['in-vitest.mjs'], testTimeout: ${TIMEOUT_MS}, hookTimeout: ${TIMEOUT_MS}`;
     writeFileSync(join(folder, 'vitest.config.mjs'), `export default { test: { ${settings}, server: ${server} } };`);
-    await run(folder, [node, 'node_modules/vitest/vitest.mjs', 'run', `--sequence.hooks=${hooks}`]);
+    await run(folder, [process.execPath, 'node_modules/vitest/vitest.mjs', 'run', `--sequence.hooks=${hooks}`]);
   });
 }
 
@@ -48,10 +48,10 @@ export async function checkJest(version: string): Promise<void> {
   });
 }
 
-export async function checkNodeTest(node: string): Promise<void> {
+export async function checkNodeTest(): Promise<void> {
   await checkColumn('node-test', async (run, folder) => {
     writeProject(folder);
-    await run(folder, [node, '--test-reporter=spec', 'in-node-test.mjs']);
+    await run(folder, [process.execPath, '--test-reporter=spec', 'in-node-test.mjs']);
   });
 }
 

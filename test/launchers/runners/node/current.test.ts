@@ -9,9 +9,9 @@ import { isInFull } from '../../../support/in-full.js';
 
 const test = suite("the table in Node's runners");
 
-if (isInFull) test('Vitest 4', () => checkVitest('stack'));
+if (isInFull) test('Vitest 5', () => checkVitest('stack'));
 test('Jest 30', () => checkJest('30.5.2'));
-test('node:test', () => checkNodeTest(process.execPath));
+test('node:test', checkNodeTest);
 if (isInFull) test('uvu', checkUvu);
 if (isInFull)
   test('a launcher that cannot find a private part of its runner fails', () =>

@@ -1,5 +1,5 @@
 /** Groups of the consumer protocol: members join, change, give up partitions before others get them, and leave. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../../src/base/errors/assert.js';
@@ -241,8 +241,8 @@ function end(metadata: MetadataTester, member: Member, memberId: string, act: 'l
   else metadata.accept('fence_consumers', { groupId: GROUP, members });
 }
 
-test('whatever members do, each partition ends with exactly one of them', () => {
-  fc.assert(
+test('whatever members do, each partition ends with exactly one of them', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const metadata = prepared();
       const members = new Map<string, Member>();
@@ -265,7 +265,7 @@ test('whatever members do, each partition ends with exactly one of them', () => 
       assert.equal(read.sort(), all.sort());
       assert.match(stateOf(metadata), /^Stable/);
     }),
-    { numRuns: runsOf(300), seed: 1, includeErrorInReport: true },
+    { numRuns: runsOf(300), seed: 1, plugins: [fc.defaultReporter({ includeErrorInReport: true })] },
   );
 });
 

@@ -1,5 +1,5 @@
 /** Regular expressions for the names of topics, compared with those of JavaScript where both mean the same. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isTopicPattern, topicPattern } from '../../../../src/metadata/groups/consumer/topic-pattern.js';
@@ -78,9 +78,9 @@ const { expression } = fc.letrec<{ expression: string }>((tie) => ({
   ),
 }));
 
-test('an expression means the same as in JavaScript', () => {
+test('an expression means the same as in JavaScript', async () => {
   const name = fc.array(fc.constantFrom('a', 'b', '.', '-'), { minLength: 1, maxLength: 6 }).map((all) => all.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(expression, name, (text, topic) => {
       assert.is(topicPattern(text).matches(topic), new RegExp(`^(?:${text})$`).test(topic), `${text} on ${topic}`);
     }),

@@ -1,7 +1,6 @@
 /**
  * What ShareFetch and ShareAcknowledge have in common: the member, its acknowledgements, and the form of the response.
  */
-import { groupBy } from '../../../../base/collections/group-by.js';
 import type { RequestOf } from '../../../protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
 import type { shareAcknowledge } from '../../../protocol/schemas/share-records.js';
@@ -120,7 +119,7 @@ export function responseOf<Partition extends PartitionOutcome & { readonly ackno
   return {
     acquisitionLockTimeoutMs: groupSetting(broker, groupId, 'share.record.lock.duration.ms'),
     responses: Array.from(
-      groupBy(partitions, ({ topicId }) => topicId),
+      Map.groupBy(partitions, ({ topicId }) => topicId),
       ([topicId, own]) => ({ topicId, partitions: own }),
     ),
     ...endpointsFor(context, partitions),

@@ -1,5 +1,4 @@
 /** Deduplicates the entries of a request, so that repeating a name does not multiply the response. */
-import { groupBy } from '../../../../base/collections/group-by.js';
 import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';
 import { invalidRequest } from './outcome.js';
@@ -12,7 +11,7 @@ export function splitRepeated<Entry>(
   entries: readonly Entry[],
   keyOf: (entry: Entry) => string,
 ): { readonly once: readonly Entry[]; readonly repeated: readonly (readonly [Entry, ...Entry[]])[] } {
-  const groups = [...groupBy(entries, keyOf).values()];
+  const groups = [...Map.groupBy(entries, keyOf).values()];
   const describe = (): string =>
     'listed a topic, a resource or a setting twice in one request; Apache Kafka responds with INVALID_REQUEST';
   if (groups.length === entries.length || !refusesLikeKafka(context, 'repeated-entry', describe))
@@ -36,7 +35,7 @@ interface ListedTopic {
 
 /** Lists each topic once, with each of its partitions once. */
 export function mergeTopics<Topic extends ListedTopic>(topics: readonly Topic[]): Topic[] {
-  return Array.from(groupBy(topics, ({ name, topicId = '' }) => topicId + name).values(), (same) => ({
+  return Array.from(Map.groupBy(topics, ({ name, topicId = '' }) => topicId + name).values(), (same) => ({
     ...same[0],
     partitionIndexes: [...new Set(same.flatMap(({ partitionIndexes }) => partitionIndexes))],
   }));

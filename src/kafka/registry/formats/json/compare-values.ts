@@ -20,7 +20,7 @@ export function finding(errorType: string, reader: Shape, text: string): Finding
 
 /** Tests divisibility in decimal digits, as the validator does, so that 0.3 is a multiple of 0.1. */
 export function isMultiple(value: number, multipleOf: number): boolean {
-  return value === multipleOf || (multipleOf !== 0 && validate(value, { multipleOf }, '2020-12', {}).valid);
+  return value === multipleOf || (multipleOf !== 0 && validate(value, { multipleOf }).valid);
 }
 
 export function compareEnums({ writer, reader, comparer }: Pair): Findings {

@@ -1,6 +1,6 @@
 /** JSON Schema as a format of the registry. */
 import { isUtf8 } from 'node:buffer';
-import { validate, type OutputUnit, type Schema } from '@cfworker/json-schema';
+import { Validator, type OutputUnit, type Schema } from '@cfworker/json-schema';
 import { parseJson, writeJson } from '../../../../base/text/exact-json.js';
 import { Undecidable, InvalidData } from '../format.js';
 import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
@@ -55,6 +55,7 @@ class JsonSchema implements ParsedSchema {
   readonly #shapes: Shapes;
   readonly #compiled: Compiled;
   readonly #hasPatterns: boolean;
+  #validator: Validator | undefined;
 
   constructor(canonical: string, shapes: Shapes, compiled: Compiled, hasPatterns: boolean) {
     this.#hasPatterns = hasPatterns;
@@ -129,7 +130,7 @@ class JsonSchema implements ParsedSchema {
     const text = withinLimits(asUnfit('', () => writeJson(value)));
     // The text is what counts: in it, a date is a string, and an undefined property is absent.
     const { valid, errors } = runBounded(
-      () => validate(JSON.parse(text), this.#compiled.rule as unknown as Schema, '2020-12', {}),
+      () => (this.#validator ??= new Validator(this.#compiled.rule as unknown as Schema)).validate(JSON.parse(text)),
       (reason) => new InvalidData(`the value cannot be checked against the schema: ${reason}`),
     );
     if (!valid) throw new InvalidData(describe(errors));

@@ -1,5 +1,4 @@
 /** Finds the changes between two Protobuf files that Confluent counts as incompatible. */
-import { groupBy } from '../../../../base/collections/group-by.js';
 import { Undecidable, type Incompatibility } from '../format.js';
 import { MAX_COMPARISONS } from '../limits.js';
 import type { LinkedFile } from './link.js';
@@ -102,7 +101,7 @@ function compareMessages({ reader, writer }: Pair<MessageType>, context: Context
 
 function compareOneofs({ reader, writer }: Pair<MessageType>, report: Report): void {
   const names = new Set(reader.declaration.oneofs.map(({ name }) => name));
-  for (const [oneof, members] of groupBy(fieldsOf(reader), (field) => field.declaration.oneof)) {
+  for (const [oneof, members] of Map.groupBy(fieldsOf(reader), (field) => field.declaration.oneof)) {
     const written = members.flatMap((field) => findPartner(writer, field) ?? []);
     // The writer can set one field from each of these oneofs at the same time, and the reader would keep only the last.
     const sources = new Set(written.map((field) => field.declaration.oneof ?? field));
@@ -113,7 +112,7 @@ function compareOneofs({ reader, writer }: Pair<MessageType>, report: Report): v
       `The reader's oneof ${reader.fullName}.${oneof} has fields that the writer can set together.`,
     );
   }
-  for (const [oneof, members] of groupBy(fieldsOf(writer), (field) => field.declaration.oneof)) {
+  for (const [oneof, members] of Map.groupBy(fieldsOf(writer), (field) => field.declaration.oneof)) {
     const lost = members.filter((field) => findPartner(reader, field) === undefined);
     // A whole oneof may be removed, like any other field.
     if (oneof === undefined || (lost.length === members.length && !names.has(oneof))) continue;

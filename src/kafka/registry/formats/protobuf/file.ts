@@ -1,5 +1,4 @@
 /** One .proto file, whether it came as text or as a descriptor. The names of types are as they were written. */
-import { groupBy } from '../../../../base/collections/group-by.js';
 
 /** A literal as .proto text has it, a list, or the members between braces, each with a name of its own. */
 export type OptionValue = string | { readonly items: readonly OptionValue[] } | { readonly members: readonly Option[] };
@@ -98,7 +97,9 @@ export function emptyMessage(name: string): Message {
 
 /** Lists the extensions, grouped by the message that they extend. */
 export function extensionsOf(container: Container): Field[] {
-  return [...groupBy(container.extends, ({ extendee }) => extendee).values()].flat().flatMap(({ fields }) => fields);
+  return [...Map.groupBy(container.extends, ({ extendee }) => extendee).values()]
+    .flat()
+    .flatMap(({ fields }) => fields);
 }
 
 export function itemsOf(value: OptionValue): readonly OptionValue[] {
@@ -111,7 +112,7 @@ export function membersOf(value: OptionValue): readonly Option[] | undefined {
 
 /** Puts the values of a name that repeats into one list. */
 export function toMembers(options: readonly Option[]): Option[] {
-  return [...groupBy(options, ({ name }) => name)].flatMap(([name, all]) =>
+  return [...Map.groupBy(options, ({ name }) => name)].flatMap(([name, all]) =>
     all.length === 1 ? all : [{ name, value: { items: all.flatMap(({ value }) => itemsOf(value)) } }],
   );
 }

@@ -1,5 +1,4 @@
 /** Turns a descriptor into a `ProtoFile`. */
-import { groupBy } from '../../../../base/collections/group-by.js';
 import { InvalidSchema } from '../format.js';
 import { EDITIONS, LABELS, TYPE_CODES, VISIBILITIES } from './descriptor.js';
 import type * as described from './descriptor.js';
@@ -98,7 +97,7 @@ function readContents(
     fields: own,
     messages: [...others.slice(0, end), ...groups.values(), ...others.slice(end)],
     enums: container.enumType.map((type) => readEnum(type, context)),
-    extends: [...groupBy(extensions, ({ extendee }) => checked(extendee))].map(([extendee, all]) => ({
+    extends: [...Map.groupBy(extensions, ({ extendee }) => checked(extendee))].map(([extendee, all]) => ({
       extendee,
       fields: all,
     })),

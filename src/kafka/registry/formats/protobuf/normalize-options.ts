@@ -1,5 +1,4 @@
 /** Confluent's normal form of options. They are sorted, and the parts of one declared option are put together. */
-import { groupBy } from '../../../../base/collections/group-by.js';
 import { itemsOf, membersOf, sortBy, splitName, type Field, type Option, type OptionValue } from './file.js';
 import { readFloat, readInteger } from './literals.js';
 import { shortenFloat } from './scalars.js';
@@ -16,7 +15,7 @@ export function normalizeOptions(options: readonly Option[], scope: Scope): Opti
     const value = rest.reduceRight<OptionValue>((inner, name) => ({ members: [{ name, value: inner }] }), option.value);
     return { name: `(${declared.fullName})`, value, key: declared.fullName, field: declared.extension };
   });
-  return sortBy([...groupBy(parts, ({ key }) => key)], ([key]) => key).flatMap(([, group]) => {
+  return sortBy([...Map.groupBy(parts, ({ key }) => key)], ([key]) => key).flatMap(([, group]) => {
     const { name: own, field } = group[0];
     const values = group.map(({ value }) => value);
     const isList = field === undefined || field.label === 'repeated';
@@ -30,7 +29,7 @@ function mergeMessages(values: readonly OptionValue[], field: Field, scope: Scop
   if (values.some((value) => membersOf(value) === undefined)) return values.at(-1) ?? '';
   const type = scope.findType(field.type);
   const all = values.flatMap((value) => membersOf(value) ?? []);
-  const members = [...groupBy(all, ({ name }) => name)].map(([name, repeats]) => {
+  const members = [...Map.groupBy(all, ({ name }) => name)].map(([name, repeats]) => {
     const parts = repeats.map(({ value }) => value);
     const member = type?.kind === 'message' ? type.byName.get(name)?.declaration : undefined;
     return { name, value: parts.length === 1 ? (parts[0] ?? '') : mergeMembers(parts, member, scope) };

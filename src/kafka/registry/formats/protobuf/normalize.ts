@@ -1,5 +1,4 @@
 /** Confluent's normal form of a file: names are complete, maps are folded, and what has no order is sorted. */
-import { groupBy } from '../../../../base/collections/group-by.js';
 import { emptyMessage, extensionsOf, isMapEntry, sortBy } from './file.js';
 import type { Container, Declaration, Enum, Field, Message, ProtoFile, Range, Service } from './file.js';
 import type { TypeDeclaration } from './file.js';
@@ -28,7 +27,7 @@ function withOptions<Kind extends Pick<Declaration, 'options'>>(declaration: Kin
 /** The messages keep their order, because written messages name their type by its index. */
 function normalizeContents(container: Container, scope: Scope): Container {
   const declared = container.messages.filter((message) => message.isImplied !== true && !isMapEntry(message));
-  const byExtendee = groupBy(extensionsOf(container), ({ extendee = '' }) => scope.complete(extendee));
+  const byExtendee = Map.groupBy(extensionsOf(container), ({ extendee = '' }) => scope.complete(extendee));
   return {
     messages: declared.map((message) => normalizeMessage(message, scope)),
     enums: container.enums.map((type) => normalizeEnum(type, scope)),

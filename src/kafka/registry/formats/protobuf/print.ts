@@ -1,5 +1,4 @@
 /** Writes a file as .proto text, in Confluent's layout: two spaces per level, and declarations grouped by kind. */
-import { groupBy } from '../../../../base/collections/group-by.js';
 import { InvalidSchema } from '../format.js';
 import { MAX_PROTOBUF_TEXT_LENGTH } from '../limits.js';
 import { isEdition, MAX_FIELD_NUMBER, sortBy } from './file.js';
@@ -124,7 +123,7 @@ function printTypes({ messages, enums }: Container, file: ProtoFile): Lines {
 }
 
 function printMembers(message: Message, file: ProtoFile): Lines {
-  const byOneof = groupBy(message.fields, ({ oneof }) => oneof);
+  const byOneof = Map.groupBy(message.fields, ({ oneof }) => oneof);
   const printFields = (isGroup: boolean, oneof?: string): Lines =>
     (byOneof.get(oneof) ?? []).flatMap((field) =>
       isGroup === (field.isGroup ?? false) ? printField(field, file) : [],

@@ -1,5 +1,4 @@
 /** Finds what is wrong with a linked file. Confluent's registry checks little of it, unless `validateFields` is set. */
-import { groupBy } from '../../../../base/collections/group-by.js';
 import type { ValidationError } from '../format.js';
 import { extensionsOf, findLiteral, isMapEntry, MAX_FIELD_NUMBER } from './file.js';
 import type { Container, Field, Message, ProtoFile } from './file.js';
@@ -51,7 +50,7 @@ function findVisible(file: ProtoFile, find: FindFile): Context['visible'] {
 }
 
 function findTwice<Key>(keys: readonly Key[]): Key | undefined {
-  return [...groupBy(keys, (key) => key)].find(([, group]) => group.length > 1)?.[0];
+  return [...Map.groupBy(keys, (key) => key)].find(([, group]) => group.length > 1)?.[0];
 }
 
 function checkContents(container: Container, members: readonly { name: string }[], context: Context): void {

@@ -1,5 +1,5 @@
 /**
- * The table of idioms, with the newest libraries on this Node.
+ * The table of idioms, with the newest libraries.
  * @proof It takes minutes, and depends on what the libraries have published.
  */
 import { suite } from 'uvu';
@@ -7,6 +7,6 @@ import { checkTable } from './check-table.js';
 
 const test = suite('the table of idioms');
 
-test('with the newest libraries, on this Node', () => checkTable(process.execPath, 'newest'));
+test('with the newest libraries', () => checkTable('newest'));
 
 test.run();
