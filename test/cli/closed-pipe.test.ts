@@ -61,8 +61,9 @@ test('output that fits into the pipe is written whole, with exit code 0', async 
 const streaming: Answering = (call, response) => {
   if (!call.startsWith('GET /events')) return false;
   response.writeHead(200, { 'content-type': 'text/event-stream' });
-  const tell = (): void => {
-    if (!response.destroyed) response.write('event: cluster\ndata: {"at":0,"kind":"leader","leader":2}\n\n', tell);
+  const tell = (error?: Error | null): void => {
+    if (!error && !response.destroyed)
+      response.write('event: cluster\ndata: {"at":0,"kind":"leader","leader":2}\n\n', tell);
   };
   tell();
   return true;

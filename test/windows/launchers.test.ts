@@ -81,14 +81,14 @@ test('Python: pip installs the wheel, pytest passes, and the command hands NODE_
   writeSchemas(cwd);
   writeFileSync(join(cwd, 'test_orders.py'), PYTEST);
   writeFileSync(join(cwd, 'with_foreign.py'), WITH_FOREIGN);
-  const forWindows = ['--platform=win_amd64', '--python-version=3.11', '--only-binary=:all:', ...WHEELS];
+  const forWindows = ['--platform=win_amd64', '--python-version=3.14', '--only-binary=:all:', ...WHEELS];
   const wheels = await download(`${WHEELS.join('+')}+win-64`, ['python3', '-m', 'pip', 'download', ...forWindows]);
   const python = await windowsPython();
   const options = { cwd, input: '', path: [join(python, '..'), join(python, '../Library/bin')] };
   succeeds(await runInWine(python, ['-m', 'venv', 'venv'], options));
   const inVenv = (...words: string[]): Promise<WineResult> =>
     runInWine(join(cwd, 'venv/Scripts/python.exe'), words, options);
-  const sources = ['--no-index', '--no-compile', '--find-links', toWindowsPath(wheels)];
+  const sources = ['--no-index', '--ignore-requires-python', '--no-compile', '--find-links', toWindowsPath(wheels)];
   succeeds(await inVenv('-m', 'pip', 'install', ...sources, ...WHEELS, toWindowsPath(await packed('wheel'))));
   succeeds(await inVenv('with_foreign.py', 'venv\\Scripts\\pytest.exe'), '2 passed');
   succeeds(await inVenv('with_foreign.py', 'venv\\Scripts\\conclave.exe', ...PRINT_OPTIONS), FOREIGN.NODE_OPTIONS);
@@ -100,13 +100,13 @@ test('the JVM: a program with options, and JUnit', async (cwd) => {
   const jars = await download(`${JUNIT}-${JUNIT_VERSION}`, [
     'mvn',
     '--batch-mode',
-    'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy',
+    'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy',
     `-Dartifact=org.junit.platform:${JUNIT}:${JUNIT_VERSION}`,
     '-DoutputDirectory=.',
   ]);
   cpSync(join(jars, `${JUNIT}-${JUNIT_VERSION}.jar`), join(cwd, 'junit.jar'));
   writeFileSync(join(cwd, 'OrdersTest.java'), JUNIT_TEST);
-  const flags = ['--release', '17', '-encoding', 'UTF-8', '-cp', 'conclave.jar:junit.jar'];
+  const flags = ['--release', '25', '-encoding', 'UTF-8', '-cp', 'conclave.jar:junit.jar'];
   await runProgram(cwd, 'javac', [...flags, 'OrdersTest.java']);
   const options = { cwd, env: { ...FOREIGN, XDG_CACHE_HOME: toWindowsPath(cwd) } };
   const java = await windowsJava();

@@ -12,7 +12,7 @@ import { must } from '../../src/base/errors/assert.js';
 import { download } from '../support/project/downloads.js';
 import { packed, runProgram } from '../support/project/installed-package.js';
 import { repositoryRoot } from '../support/project/repository.js';
-import { runInWine, toWindowsPath, windowsJava, windowsNode, windowsSuite } from '../support/windows/wine.js';
+import { runInWine, toWindowsPath, windowsJdk, windowsNode, windowsSuite } from '../support/windows/wine.js';
 
 const MAVEN = '3.9.11';
 const LOADER = 'plexus-classworlds-2.9.0.jar';
@@ -54,7 +54,7 @@ test('the command of the archive runs with no Node on PATH', async (folder) => {
 });
 
 test('Maven for Windows writes a jar with the same files as that from Linux', async (folder) => {
-  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:unpack';
+  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:unpack';
   const artifact = `-Dartifact=org.apache.maven:apache-maven:${MAVEN}:zip:bin`;
   const maven = await download(`maven-${MAVEN}`, ['mvn', '-q', goal, artifact, '-DoutputDirectory=.']);
   const bin = join(maven, `apache-maven-${MAVEN}/bin`);
@@ -65,10 +65,10 @@ test('Maven for Windows writes a jar with the same files as that from Linux', as
   // Wine's cmd.exe finds no file by a pattern in quotes, as Maven's own mvn.cmd needs. This one starts the same class.
   const home = toWindowsPath(dirname(bin));
   const command = [
-    `@"${toWindowsPath(await windowsJava())}" -XX:TieredStopAtLevel=1 -classpath "${home}\\boot\\${LOADER}"`,
+    `@"${toWindowsPath(await windowsJdk())}" -XX:TieredStopAtLevel=1 -classpath "${home}\\boot\\${LOADER}"`,
     `"-Dclassworlds.conf=${home}\\bin\\m2.conf" "-Dmaven.home=${home}" -Dmaven.multiModuleProjectDirectory=.`,
     `"-Dmaven.repo.local=${toWindowsPath(join(homedir(), '.m2/repository'))}"`,
-    'org.codehaus.plexus.classworlds.launcher.Launcher --offline %*',
+    'org.codehaus.plexus.classworlds.launcher.Launcher --offline -Dmaven.compiler.release=24 %*',
   ];
   writeFileSync(join(folder, 'mvn.cmd'), `${command.join(' ')}\r\n`);
   const [jar] = await pack(await windowsNode(), folder, ['jar'], { path: [folder] });

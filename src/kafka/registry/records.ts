@@ -152,8 +152,8 @@ export function isNumber(given: unknown): given is number {
 export function readObject(bytes: Uint8Array | null): Fields | null {
   try {
     const parsed: unknown = JSON.parse(Buffer.from(bytes ?? []).toString());
-    // What is nested too deeply to be written again must not be stored.
-    return isObject(parsed) && JSON.stringify(parsed) !== '' ? parsed : null;
+    // What is nested too deeply to be written again must not be stored. Only with a replacer does V8 find that out.
+    return isObject(parsed) && JSON.stringify(parsed, (_, value: unknown) => value) !== '' ? parsed : null;
   } catch {
     return null;
   }

@@ -44,7 +44,10 @@ const loginModule = fc
   .map(([flag, options]) => ['a.PlainLoginModule', flag, ...options.flatMap(([key, text]) => [key, '=', text]), ';']);
 const section = fc.tuple(fc.constantFrom(...SECTIONS), fc.array(loginModule, { minLength: 1, maxLength: 2 }));
 const rightText = fc
-  .tuple(fc.uniqueArray(section, { minLength: 1, selector: ([key]) => key }), fc.iterator(blank))
+  .tuple(
+    fc.uniqueArray(section, { minLength: 1, selector: ([key]) => key }),
+    fc.iterator(blank, { minLength: Infinity }),
+  )
   .map(([sections, blanks]) =>
     sections
       .flatMap(([key, modules]) => [key, '{', ...modules.flat(), '}', ';'])

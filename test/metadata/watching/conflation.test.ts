@@ -83,7 +83,7 @@ type Event = 'credit' | 'resume' | 'anew' | 'snapshot' | 'none';
 const event: fc.Arbitrary<Event> = fc.constantFrom('credit', 'credit', 'credit', 'resume', 'anew', 'snapshot', 'none');
 
 test('however the updates are split, the image at each index equals the replayed state', async () => {
-  const cuts = fc.iterator(fc.record({ length: fc.integer({ min: 1, max: 6 }), event }));
+  const cuts = fc.iterator(fc.record({ length: fc.integer({ min: 1, max: 6 }), event }), { minLength: Infinity });
   await fc.assert(
     fc.property(anyHistory, cuts, (history, stream) => {
       // The second replica receives the same changes as the first, but one batch later.
