@@ -47,7 +47,7 @@ test('the example runs, and the compiler refuses each mistake', () =>
       fs.cpSync(join(root, path), join(cwd, path), { recursive: true });
     fs.symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'), 'junction');
     for (const folder of ['actors', 'test']) fs.mkdirSync(join(cwd, folder));
-    const include = ['actors', 'test', 'src/runtime', 'src/cli/launch/request-thread.ts'];
+    const include = ['actors', 'test', 'src/runtime', 'src/base/collections', 'src/cli/launch/request-thread.ts'];
     const files = {
       'example.json': JSON.stringify({ extends: './tsconfig.json', include }),
       [`${TABLE}.ts`]: read(`${TABLE}.ts`).replace('interface ClusterActors {', `$&${row}`),

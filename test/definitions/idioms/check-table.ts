@@ -13,12 +13,12 @@ const RUNNER = fileURLToPath(new URL('run-table.js', import.meta.url));
 const TIMEOUT_MS = 600_000;
 /** The larger size is above every threshold of the drafts. */
 const FULL_SIZES = '10,5000';
-/** The version that npm installs with Conclave. `src/README.md` says what a change needs. */
-export const PINNED_IMMER = '11.2.26';
+/** The version that npm installs with Conclave. `src/README.md` says why it must not change. */
+export const PINNED_IMMER = '11.2.10';
 /** The name under which the table loads each library, its package, its locked version, and its newest one. */
 const LIBRARIES = [
-  ['immer', 'immer', PINNED_IMMER, 'latest'],
-  ['immer-of-2.0.0', 'immer', '11.2.10', '11.2.10'],
+  ['immer', 'immer', '11.2.26', 'latest'],
+  ['immer-pinned', 'immer', PINNED_IMMER, PINNED_IMMER],
   ['immer-10', 'immer', '10.2.0', '10'],
   ['@reduxjs/toolkit', '@reduxjs/toolkit', '2.17.0', 'latest'],
   ['lodash', 'lodash', '4.18.1', 'latest'],

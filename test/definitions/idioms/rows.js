@@ -540,7 +540,7 @@ const CLOCK_AND_CHANCE = {
 
 export const ROWS = {
   ...LANGUAGE,
-  ...Object.fromEntries(['immer', 'immer-of-2.0.0', 'immer-10'].flatMap(forEachRelease)),
+  ...Object.fromEntries(['immer', 'immer-pinned', 'immer-10'].flatMap(forEachRelease)),
   ...LIBRARIES,
   ...CLOCK_AND_CHANCE,
 };

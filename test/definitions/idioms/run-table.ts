@@ -81,7 +81,7 @@ wrapGlobals();
 const entry = resolve(build, isSloppy ? 'dist/commonjs/state-machine.cjs' : 'dist/library/state-machine.js');
 const { defineStateMachine, copy } = (await load(isSloppy ? entry : pathToFileURL(entry).href)) as typeof Conclave;
 const immers: Module = {};
-for (const name of ['immer', 'immer-of-2.0.0', 'immer-10']) immers[name] = await loadImmer(name);
+for (const name of ['immer', 'immer-pinned', 'immer-10']) immers[name] = await loadImmer(name);
 const libraries = {
   util,
   copy,

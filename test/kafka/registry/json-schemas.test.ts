@@ -64,6 +64,12 @@ test('a $ref finds pointers, anchors, ids and references', () => {
   assertDivides(parse({ ...DRAFT_2020, $dynamicAnchor: 'node', $ref: 'list', maxItems: 1 }, { list }), [[1]], [[1, 2]]);
 });
 
+test('a recursive schema checks a value of the greatest depth', () => {
+  const nested = (leaf: unknown): unknown => Array.from({ length: 99 }).reduce((inner) => [inner], leaf);
+  const schema = parse({ anyOf: [{ type: 'string' }, { type: 'array', items: { $ref: '#' } }] });
+  assertDivides(schema, nested('a'), nested(1));
+});
+
 test('numbers are stored as Java writes decimals, and what follows the schema is dropped', () => {
   const schema = parse('{"a":[1e2,1.50,15e-1,0.0000001,-0.0,NaN],"b":"\\u001f"} and more');
   assert.is(schema.canonical, '{"a":[1E+2,1.50,1.5,1E-7,0.0,"NaN"],"b":"\\u001F"}');
@@ -141,6 +147,7 @@ test('values keep their digits, and one that does not fit is refused with its pa
   assert.equal(schema.decode(schema.encode({ ids: [2n ** 63n] })), { ids: [2n ** 63n] });
   assertRefused(() => schema.encode({ ids: [1, 'a'] }), InvalidData, /^value.ids.1 does not fit.*"string"/);
   assertRefused(() => schema.encode({ other: 1 }), InvalidData, /^value.other does not fit.*No value is allowed/);
+  assertRefused(() => parse({ items: { enum: ['a', 1] } }).encode(['b']), InvalidData, /^value.0 .* any of \["a",1\]/);
   assertRefused(() => schema.encode({ ids: [NaN] }), InvalidData, /NaN/);
   assertRefused(() => schema.decode(Buffer.from('{')), InvalidData, /not JSON/);
   assertRefused(() => schema.decode(Uint8Array.of(34, 255, 34)), InvalidData, /not UTF-8/);

@@ -1,6 +1,7 @@
 /** JSON Schema as a format of the registry. */
 import { isUtf8 } from 'node:buffer';
-import { Validator, type OutputUnit, type Schema } from '@cfworker/json-schema';
+import { Validator, type OutputUnit, type SchemaObject } from '@cfworker/json-schema';
+import { must } from '../../../../base/errors/assert.js';
 import { parseJson, writeJson } from '../../../../base/text/exact-json.js';
 import { Undecidable, InvalidData } from '../format.js';
 import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
@@ -10,6 +11,7 @@ import { compile, type Compiled } from './compile.js';
 import { isIncluded } from './inclusion.js';
 import { runBounded } from './patterns.js';
 import { readShapes, type Shapes } from './read-shapes.js';
+import { schemaOfRule } from './rule-schema.js';
 
 const LOST_VALUES = { errorType: 'TYPE_CHANGED', description: 'The reader may refuse values that the writer allows.' };
 
@@ -130,10 +132,10 @@ class JsonSchema implements ParsedSchema {
     const text = withinLimits(asUnfit('', () => writeJson(value)));
     // The text is what counts: in it, a date is a string, and an undefined property is absent.
     const { valid, errors } = runBounded(
-      () => (this.#validator ??= new Validator(this.#compiled.rule as unknown as Schema)).validate(JSON.parse(text)),
+      () => (this.#validator ??= new Validator(schemaOfRule(this.#compiled.rule))).validate(JSON.parse(text)),
       (reason) => new InvalidData(`the value cannot be checked against the schema: ${reason}`),
     );
-    if (!valid) throw new InvalidData(describe(errors));
+    if (!valid) throw new InvalidData(describe(errors, must(this.#validator, 'it has run')));
     return Buffer.from(text);
   }
 
@@ -162,9 +164,19 @@ function asUnfit<Result>(introduction: string, convert: () => Result): Result {
  * Describes a validation failure. The validator reports every schema on the path to the error, and the last report
  * about the deepest location is the most specific.
  */
-function describe(errors: readonly OutputUnit[]): string {
+function describe(errors: readonly OutputUnit[], validator: Validator): string {
   const depthOf = ({ instanceLocation }: OutputUnit): number => instanceLocation.split('/').length;
-  const { instanceLocation, error } = errors.reduce((best, next) => (depthOf(next) >= depthOf(best) ? next : best));
-  const reason = error.endsWith('any of [].') ? 'No value is allowed there.' : error.slice(0, 500);
+  const deepest = errors.reduce((best, next) => (depthOf(next) >= depthOf(best) ? next : best));
+  const { instanceLocation } = deepest;
+  const reason = reasonOf(deepest, validator).slice(0, 500);
   return `value${decodeURIComponent(instanceLocation.slice(1)).replaceAll('/', '.')} does not fit the schema: ${reason}`;
+}
+
+/** The validator's own message does not list the allowed values. */
+function reasonOf({ keyword, absoluteKeywordLocation = '', error }: OutputUnit, validator: Validator): string {
+  if (keyword !== 'enum') return error;
+  const { enum: allowed = [] } = validator.resolve(absoluteKeywordLocation.replace(/\/enum$/, '')) as SchemaObject;
+  return allowed.length === 0
+    ? 'No value is allowed there.'
+    : `Instance does not match any of ${JSON.stringify(allowed)}.`;
 }
