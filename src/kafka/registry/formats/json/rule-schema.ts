@@ -1,24 +1,30 @@
-/** Writes a rule for the validator, which accepts cycles only through `$ref`. */
+/** Writes a rule for the validator, which accepts cycles only through `$ref`. Every cycle of rules has an `allOf`. */
 import type { Schema } from '@cfworker/json-schema';
-import { WITH_NAMED_RULES, WITH_ONE_RULE, WITH_RULE_LIST, type Rule } from './rule.js';
+import { keywordsOf, WITH_NAMED_RULES, WITH_ONE_RULE, type Rule } from './rule.js';
 
 export function schemaOfRule(root: Rule): Schema {
   const numbers = new Map<Rule, number>();
-  const referTo = (rule: Rule): { readonly $ref: string } => ({
-    $ref: `#/$defs/${numbers.getOrInsert(rule, numbers.size)}`,
-  });
-  const start = referTo(root);
-  const $defs: Record<number, object> = {};
-  // The loop also visits the rules that it adds.
-  for (const [rule, number] of numbers) {
+  const referTo = (rule: Rule): object => ({ $ref: `#/$defs/${numbers.getOrInsert(rule, numbers.size)}` });
+
+  function write(rule: Rule): object {
+    const [only, second] = rule.allOf ?? [];
+    // Each further level costs the validator a large stack frame.
+    if (only !== undefined && second === undefined && keywordsOf(rule).length === 1) return referTo(only);
     const schema: Record<string, unknown> = { ...rule };
-    for (const keyword of WITH_ONE_RULE) if (rule[keyword]) schema[keyword] = referTo(rule[keyword]);
-    for (const keyword of WITH_RULE_LIST) if (rule[keyword]) schema[keyword] = rule[keyword].map(referTo);
+    if (rule.allOf) schema['allOf'] = rule.allOf.map(referTo);
+    for (const keyword of WITH_ONE_RULE) if (rule[keyword]) schema[keyword] = write(rule[keyword]);
+    for (const keyword of ['anyOf', 'oneOf', 'prefixItems'] as const)
+      if (rule[keyword]) schema[keyword] = rule[keyword].map(write);
     for (const keyword of WITH_NAMED_RULES) {
-      const named = Object.entries(rule[keyword] ?? {}).map(([name, inner]) => [name, referTo(inner)] as const);
+      const named = Object.entries(rule[keyword] ?? {}).map(([name, inner]) => [name, write(inner)] as const);
       if (named.length > 0) schema[keyword] = Object.fromEntries(named);
     }
-    $defs[number] = schema;
+    return schema;
   }
+
+  const start = write(root);
+  const $defs: Record<number, object> = {};
+  // The loop also visits the rules that it adds.
+  for (const [rule, number] of numbers) $defs[number] = write(rule);
   return { $id: 'urn:conclave:rule', ...start, $defs };
 }
