@@ -1,4 +1,4 @@
-/** A NestJS microservice on a cluster in the test process, with the Jest configuration of a new NestJS project. */
+/** A NestJS microservice on a cluster in the test process. */
 import type { INestMicroservice } from '@nestjs/common';
 import { Transport } from '@nestjs/microservices';
 import { Test } from '@nestjs/testing';
