@@ -9,7 +9,11 @@ export function schemaOfRule(root: Rule): Schema {
   function write(rule: Rule): object {
     const [only, second] = rule.allOf ?? [];
     // Each further level costs the validator a large stack frame.
-    if (only !== undefined && second === undefined && keywordsOf(rule).length === 1) return referTo(only);
+    const isReference = only !== undefined && second === undefined && keywordsOf(rule).length === 1;
+    return isReference ? referTo(only) : writeKeywords(rule);
+  }
+
+  function writeKeywords(rule: Rule): object {
     const schema: Record<string, unknown> = { ...rule };
     if (rule.allOf) schema['allOf'] = rule.allOf.map(referTo);
     for (const keyword of WITH_ONE_RULE) if (rule[keyword]) schema[keyword] = write(rule[keyword]);
