@@ -14,11 +14,14 @@ const RUN_LENGTH_BLOCK = 1;
 const SKIPPABLE = 0x184d2a50;
 /** The descriptor of a window that holds one full block. */
 const WINDOW_OF_ONE_BLOCK = 7 << 3;
-/** The descriptor of a window of 64 MiB, which holds the largest content that is allowed. */
-const WINDOW_OF_ANY_CONTENT = 16 << 3;
 /** The library that Kafka uses refuses larger windows. */
 const KAFKA_MAX_WINDOW_BYTES = 2 ** 27;
 const DECODER_OPTIONS = { maxOutputLength: MAX_DECOMPRESSED_BYTES };
+
+interface Frame {
+  readonly blocks: Uint8Array;
+  readonly blockCount: number;
+}
 
 /**
  * `likeKafka`: also refuses a frame that is wrong in fields which are not needed to read the data. A lenient broker may
@@ -28,15 +31,21 @@ export function decompressZstd(bytes: Uint8Array, likeKafka = false): Uint8Array
   const from = new ByteReader(bytes);
   const plain = new ByteWriter();
   while (from.left > 0) {
-    const blocks = readFrame(from, likeKafka);
-    if (blocks === null || likeKafka) continue;
+    const frame = readFrame(from, likeKafka);
+    if (frame === null || likeKafka) continue;
     plain.littleEndian(MAGIC, 4);
-    plain.bytes(Uint8Array.of(0, WINDOW_OF_ANY_CONTENT));
-    plain.bytes(blocks);
+    plain.bytes(Uint8Array.of(0, windowFor(frame.blockCount)));
+    plain.bytes(frame.blocks);
   }
   const frames = likeKafka ? bytes : Buffer.concat(plain.finish());
   // Node takes no input for a frame that is cut off.
   return frames.length === 0 ? frames : zstdDecompressSync(frames, DECODER_OPTIONS);
+}
+
+/** The descriptor of the smallest window that holds these blocks. The decoder's time grows with the window. */
+function windowFor(blockCount: number): number {
+  const blocks = Math.min(blockCount, MAX_DECOMPRESSED_BYTES / MAX_BLOCK_BYTES);
+  return WINDOW_OF_ONE_BLOCK + (Math.ceil(Math.log2(blocks)) << 3);
 }
 
 /** Writes a frame whose blocks are not compressed. `bytes` must not be empty. */
@@ -59,8 +68,8 @@ export function readZstdMagic(from: ByteReader): boolean {
   throw new MalformedMessage('the compressed data is not Zstandard');
 }
 
-/** Returns the blocks of the next frame, or null if it has no content. */
-function readFrame(from: ByteReader, likeKafka: boolean): Uint8Array | null {
+/** Returns the next frame, or null if it has no content. */
+function readFrame(from: ByteReader, likeKafka: boolean): Frame | null {
   if (!readZstdMagic(from)) {
     from.skip(from.littleEndian(4));
     return null;
@@ -74,10 +83,10 @@ function readFrame(from: ByteReader, likeKafka: boolean): Uint8Array | null {
     throw new MalformedMessage('the window of a Zstandard frame is too large');
   from.skip(sizeBytes);
   const rest = from.rest();
-  skipBlocks(from);
+  const blockCount = countBlocks(from);
   const blocks = rest.subarray(0, rest.length - from.left);
   if ((flags & HAS_CHECKSUM) !== 0) from.skip(4);
-  return blocks;
+  return { blocks, blockCount };
 }
 
 /** The upper five bits are an exponent, and the others add eighths. */
@@ -85,10 +94,10 @@ function windowBytes(descriptor: number): number {
   return 2 ** (10 + (descriptor >> 3)) * (1 + (descriptor & 7) / 8);
 }
 
-function skipBlocks(from: ByteReader): void {
-  for (;;) {
+function countBlocks(from: ByteReader): number {
+  for (let count = 1; ; count += 1) {
     const header = from.littleEndian(3);
     from.skip(((header >> 1) & 3) === RUN_LENGTH_BLOCK ? 1 : header >> 3);
-    if ((header & 1) !== 0) return;
+    if ((header & 1) !== 0) return count;
   }
 }

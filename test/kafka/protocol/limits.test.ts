@@ -1,4 +1,6 @@
 /** Small inputs that stand for much: long lists, many records, and values that do not fit into a response. */
+import { createHash } from 'node:crypto';
+import { constants, zstdCompressSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
@@ -76,6 +78,17 @@ test('Zstandard with many tiny blocks in a large window is read, and too much co
     (error: unknown) => error instanceof ContentTooLarge,
   );
   assert.is(unpack(frame(2)), 'ab');
+});
+
+test('Zstandard may refer back to the start of a frame with many blocks', () => {
+  for (const outputLength of [100_000, 300_000, 2_500_000]) {
+    const noise = createHash('shake128', { outputLength }).digest();
+    const content = Buffer.concat([noise, noise]);
+    const params = { [constants.ZSTD_c_windowLog]: 23, [constants.ZSTD_c_enableLongDistanceMatching]: 1 };
+    const frame = zstdCompressSync(content, { params });
+    assert.ok(frame.length < 1.1 * outputLength, 'the second half refers to the first');
+    assert.ok(content.equals(decompressZstd(frame)));
+  }
 });
 
 test('a Zstandard frame with a wrong checksum or size is refused like Kafka does, but stays readable', () => {
