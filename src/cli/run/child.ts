@@ -105,7 +105,9 @@ export async function followOutput({ process, ended }: Child, createSink: () => 
   }
 }
 
-function cannotRun(program: string, { code }: NodeJS.ErrnoException): CommandError {
+function cannotRun(program: string, { code, message }: NodeJS.ErrnoException): CommandError {
+  if (code === 'ERR_INVALID_ARG_VALUE')
+    return new CommandError(`Cannot run ${program}: ${message}.`, ExitCode.notExecutable);
   if (code !== 'ENOENT' && code !== 'ENOTDIR') {
     const reason = code === 'EACCES' ? 'it is not executable' : causeOf(code);
     return new CommandError(`Cannot run ${program}: ${reason}.`, ExitCode.notExecutable);

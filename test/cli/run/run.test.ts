@@ -213,6 +213,7 @@ test('a command that cannot be started has the exit code of a shell', async () =
   assert.match(await failure('npm test'), /^127 Command not found: npm test\. .* sh -c/);
   assert.match(await failure(`${mainFile}/below`), /^127 Command not found/);
   assert.match(await failure('/'), /^126 Cannot run \/: it is not executable/);
+  assert.match(await failure('a\0b'), /^126 Cannot run .* without null bytes/);
 });
 
 test.run();
