@@ -68,7 +68,6 @@ function matches(content: Content, expected: unknown): boolean {
   }
 }
 
-/** Throws if the content is nested deeper than the stack allows. */
 function checksumOf(content: Content): number {
   return checksum(encoder.encode(JSON.stringify(content)));
 }

@@ -1,6 +1,7 @@
 /** Uses the launcher in a process whose network and clock were replaced before the import. The last test must fail. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import fs from 'node:fs';
 import http from 'node:http';
 import { createRequire } from 'node:module';
 import net from 'node:net';
@@ -23,10 +24,16 @@ const fakeTick = Object.assign((...given) => heldTicks.push(given), { clock });
 process.nextTick = fakeTick;
 performance.now = () => 0;
 
+// Bundles are read with `openSync` if their compiled code is kept, and are then not in `require.cache`.
+const opened = mock.method(fs, 'openSync').mock;
+
 const { testCluster } = await import('conclave/node-test');
 const cluster = testCluster({ brokers: 1, topics: ['orders'], schemaRegistry: true });
 const isBorrowed = 'CONCLAVE_TEST_CLUSTER' in process.env;
-const hasHttpCode = () => Object.keys(createRequire(import.meta.url).cache).some((path) => path.includes('hono'));
+const hasHttpCode = () =>
+  [...opened.calls.map((call) => String(call.arguments[0])), ...Object.keys(createRequire(import.meta.url).cache)].some(
+    (path) => path.endsWith('http-app.cjs'),
+  );
 
 test('helpers work, and waits end', async () => {
   assert.equal(process.nextTick, fakeTick);

@@ -28,6 +28,8 @@ const DIVERGE = Uint8Array.of(1, 3);
 test('a divergence shows the call that caused it, and an earlier status does not excuse it', () =>
   rejects(
     asOneTest(OPTIONS, async function diverge(cluster) {
+      // As the leader, node 3 would count as the sound one.
+      await cluster.transferLeadership(1);
       await cluster.status();
       await cluster.propose(DIVERGE);
     }),
