@@ -10,6 +10,7 @@ import { capitalized } from '../base/text/words.js';
 import { REAL_CLOCK } from '../base/time/clock.js';
 import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
+import { keepLoopsInterruptible } from './interruptible-loops.js';
 import { forwardRecords, isTracing, type HostLogger } from './logger.js';
 import { createRemote, type Remote } from './remote.js';
 import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorType, ActorWarning } from './task.js';
@@ -89,6 +90,7 @@ export function createActorSystem<Table extends ActorTable<Table>>(
   // As in `cli/main.ts`. Otherwise a thread would fail much later, at its first use of a newer function.
   if (!Reflect.has(Map.prototype, 'getOrInsert'))
     throw invalid(`Conclave requires Node 26 or later, but ${process.execPath} is Node ${process.versions.node}.`);
+  keepLoopsInterruptible();
   const live = new Set<ActorLifecycle>();
   const held = new Set<MessagePort>();
   const warnedCauses = new Set<string>();

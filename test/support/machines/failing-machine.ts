@@ -26,7 +26,7 @@ export default defineStateMachine({
       return block();
     },
     fillHeap() {
-      for (const rows = []; ;) rows.push(Array.from({ length: 2_000 }, () => 0));
+      for (const rows = []; ;) rows.push(new Array<number>(2_000).fill(0));
     },
   },
 });
