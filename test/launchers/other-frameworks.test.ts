@@ -9,7 +9,7 @@ import { passInQuarkus, passInSpring, runInTestNg } from './spring-project.js';
 const test = suite('the JVM launcher under other frameworks');
 
 test('the launcher and the drop-ins work with the oldest supported Spring Boot', () =>
-  passInSpring(43, '-Dboot=3.4.0'));
+  passInSpring(43, '-Dboot=3.4.13'));
 
 test('the launcher and the drop-ins work with the newest supported Spring Boot', () => passInSpring(43, '-Pboot4'));
 

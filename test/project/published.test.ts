@@ -200,7 +200,7 @@ test('Maven resolves both artifacts from the bundle', async () => {
       </dependency></dependencies>
     </project>`,
   );
-  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath';
+  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath';
   await run(
     join(folder, 'user'),
     'mvn',
