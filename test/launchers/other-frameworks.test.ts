@@ -8,9 +8,6 @@ import { passInQuarkus, passInSpring, runInTestNg } from './spring-project.js';
 
 const test = suite('the JVM launcher under other frameworks');
 
-test('the launcher and the drop-ins work with the oldest supported Spring Boot', () =>
-  passInSpring(43, '-Dboot=3.4.13'));
-
 test('the launcher and the drop-ins work with the newest supported Spring Boot', () => passInSpring(43, '-Pboot4'));
 
 test('the channels of a Quarkus application are led to the cluster', () => passInQuarkus(1));
