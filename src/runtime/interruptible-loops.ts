@@ -1,6 +1,6 @@
 /**
- * V8 14 cannot interrupt some loops that it has unrolled, such as one that only calls `new Array(n)`. Neither a kill nor
- * the heap limit would end a state machine's thread in such a loop.
+ * V8 14 cannot interrupt some loops that it has unrolled, such as one that only calls `new Array(n)`. Neither a kill
+ * nor the heap limit would end a state machine's thread in such a loop.
  */
 import { setFlagsFromString } from 'node:v8';
 
