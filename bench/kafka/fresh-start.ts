@@ -115,7 +115,7 @@ function otherSide(checkout: string, folder: string): Side {
 /** Returns a figure that says why, if kfake cannot be measured. */
 async function kfakeSide(folder: string): Promise<Side | Figure> {
   const go = findProgram('go');
-  if (go === null) return notInstalled('kfake', 'apt-get install golang-go');
+  if (go === null) return notInstalled('kfake', 'install Go 1.27');
   try {
     const program = await buildKfake(go, folder);
     const note = 'in Go; it replicates nothing, and its topic exists already';

@@ -134,7 +134,7 @@ function runnerOf(tools: LineProcess, servers: readonly string[], folder: string
 async function withTools(use: (tools: LineProcess, dataDir: string) => Promise<void>): Promise<void> {
   const jars =
     findProgram('javac') === null
-      ? 'there is no javac on PATH (apt-get install default-jdk-headless)'
+      ? 'there is no javac on PATH (install a JDK 25)'
       : await findKafkaJars().catch(String);
   if (!jars.startsWith('/')) {
     console.log(`skipped: Apache Kafka's tools: ${jars}`);

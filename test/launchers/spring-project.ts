@@ -51,7 +51,7 @@ async function passIn(
 /** Null: there is no Maven. */
 async function runIn(project: string, flags: readonly string[], wrapper: readonly string[]): Promise<string | null> {
   if (findProgram('mvn') === null) {
-    console.log(`skipped: the project jvm/${project}: there is no mvn on PATH (apt-get install maven)`);
+    console.log(`skipped: the project jvm/${project}: there is no mvn on PATH (install Maven 3.10)`);
     return null;
   }
   const folder = mkdtempSync(join(tmpdir(), `conclave-${project}-`));

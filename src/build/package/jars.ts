@@ -33,8 +33,8 @@ const POMS: Readonly<Record<Artifact, string>> = {
   'conclave-embedded-kafka': `${JVM}/embedded-kafka/META-INF/maven/${LOCAL_GROUP}/conclave-embedded-kafka/pom.xml`,
 };
 const ADVICE =
-  'The jars need Maven and a JDK of version 17 or later (apt-get install maven default-jdk-headless, or brew install ' +
-  'maven). To leave them out: npm run package -- tarball wheel platform-wheel archive';
+  'The jars need Maven 3.10 and a JDK of version 25 or later on PATH. ' +
+  'To leave them out: npm run package -- tarball wheel platform-wheel archive';
 
 /**
  * Assigns a file to an artifact. The embedded broker's classes replace Spring's, so only a project that asks for that

@@ -38,7 +38,7 @@ export function decompressZstd(bytes: Uint8Array, likeKafka = false): Uint8Array
     plain.bytes(frame.blocks);
   }
   const frames = likeKafka ? bytes : Buffer.concat(plain.finish());
-  // Node takes no input for a frame that is cut off.
+  // Node would report an empty input as a truncated frame.
   return frames.length === 0 ? frames : zstdDecompressSync(frames, DECODER_OPTIONS);
 }
 

@@ -49,7 +49,7 @@ export function findAvroJars(): Promise<string> {
 
 /** Returns the folder of the cache that has these artifacts and all that they depend on. */
 export async function findJars(folder: string, artifacts: readonly Artifact[]): Promise<string> {
-  if (findProgram('java') === null) throw new Error('there is no java on PATH (apt-get install default-jdk-headless)');
+  if (findProgram('java') === null) throw new Error('there is no java on PATH (install a JDK 25)');
   const command = [
     'mvn',
     '--batch-mode',

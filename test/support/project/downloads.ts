@@ -12,11 +12,11 @@ import { runProgram } from './installed-package.js';
 const CACHE = dirname(kafkaJarsFolder());
 const ATTEMPT_MS = 600_000;
 const SOURCES = {
-  mvn: 'apt-get install maven',
-  go: 'apt-get install golang-go',
-  python3: 'apt-get install python3-pip',
-  npm: 'apt-get install npm',
-  javac: 'apt-get install default-jdk-headless',
+  mvn: 'install Maven 3.10',
+  go: 'install Go 1.27',
+  python3: 'install Python 3.15 with pip',
+  npm: 'install Node 26 with npm',
+  javac: 'install a JDK 25',
   micromamba: 'the Mamba project publishes it',
 };
 
