@@ -1,17 +1,20 @@
 /** The typed client of a cluster: its inferred types, its options and its errors. */
 import { rejects } from 'node:assert/strict';
-import { readdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterError } from '../../src/index.js';
 import { defineStateMachine } from '../../src/definitions/state-machine.js';
 import bank from '../support/machines/bank-machine.js';
+import slow from '../support/machines/slow-machine.js';
+import { eventually } from '../support/deadline.js';
 import { codeOf, equalState, leaderAndFollowers, startTestCluster, withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/storage/data-dirs.js';
 
 const test = suite('the client of a definition');
 const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+const slowModule = new URL('../support/machines/slow-machine.js', import.meta.url);
 const withoutNote = new URL('?without=note', stateMachine);
 
 test('calls keep their order, have inferred types, and see the index and the time', () =>
@@ -54,6 +57,23 @@ test("a throw rejects with the command's line and the caller's, and the nodes st
     await equalState(cluster);
     await cluster.waitForHealthy();
   }));
+
+test("a throw keeps the command's line if its leader steps down, and another node lacks the entry", () =>
+  withDataDir((folder) =>
+    withCluster('steps down', { stateMachine: slowModule, proposalTimeoutMs: 60_000 }, async (cluster) => {
+      const client = cluster.client(slow);
+      const started = join(folder, 'started');
+      const released = join(folder, 'released');
+      await cluster.partition([[1], [2, 3]]);
+      const failure = rejects(client.failLater(started, released), { stack: /failLater.*slow-machine\.[jt]s:\d+/ });
+      await eventually(() => existsSync(started), 'the start of the command');
+      await cluster.partition([[2], [3]]);
+      const hasNoLeader = async () => (await codeOf(cluster.waitForLeader({ timeoutMs: 1 }))) !== '';
+      await eventually(hasNoLeader, 'the end of the leadership');
+      writeFileSync(released, '');
+      await failure;
+    }),
+  ));
 
 test('the first call finds the next leader if the known one is paused', () =>
   withCluster('paused', { stateMachine }, async (cluster) => {

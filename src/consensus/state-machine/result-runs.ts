@@ -3,6 +3,7 @@
  * cloning each alone would cost more than everything else.
  */
 import type { Result } from './envelope.js';
+import type { DefinedMachine } from './state-machine.js';
 
 /** The results for consecutive sequence numbers of one session, applied at consecutive indexes. */
 export interface ResultRun {
@@ -15,7 +16,7 @@ export interface ResultRun {
   readonly refusal: Result['refusal'] | null;
 }
 
-export function toResultRuns(answers: readonly Result[]): ResultRun[] {
+export function toResultRuns(answers: readonly Result[], definition?: Pick<DefinedMachine, 'withFrames'>): ResultRun[] {
   const runs: ResultRun[] = [];
   let results: unknown[] = [];
   let previous: Result | null = null;
@@ -25,7 +26,7 @@ export function toResultRuns(answers: readonly Result[]): ResultRun[] {
       const { session, sequence, index, refusal = null } = result;
       runs.push({ session, firstSequence: sequence, firstIndex: index, results, refusal });
     }
-    results.push(result.result);
+    results.push(definition === undefined ? result.result : definition.withFrames(result.result, result.index));
     previous = result;
   }
   return runs;

@@ -4,7 +4,7 @@ import { must } from '../../base/errors/assert.js';
 import { messageOf } from '../../base/errors/errors.js';
 import { userFramesOf } from '../../base/errors/user-frames.js';
 import type { Replica } from '../../definitions/definition.js';
-import { BuiltInQuery, encodeCall, type Outcome } from '../../definitions/format.js';
+import type { Outcome } from '../../definitions/format.js';
 import type { DefinedReplica } from '../../definitions/replica.js';
 import { Violation } from '../checks/violation.js';
 import { compareAcrossSwitch } from './user-stable-queries.js';
@@ -15,7 +15,7 @@ import { createSkewedDate, withReplaced } from './user-globals.js';
 export type CreateReplica = (version?: number) => DefinedReplica;
 
 export interface Replay {
-  readonly replica: Replica<object>;
+  readonly replica: DefinedReplica;
   /** One for each call that has run. Null for a switch. */
   readonly outcomes: readonly (Outcome | null)[];
   /** If a switch has failed. It is then the last call that has run, and `replica` has the state before it. */
@@ -43,11 +43,6 @@ export function replay(createReplica: CreateReplica, calls: readonly SimulatedCa
 export function applyCall(replica: Replica<object>, call: HandlerCall): Outcome {
   if (call.query !== undefined) return replica.query(toEntry(call)) as Outcome;
   return replica.apply(toEntry(call), { index: call.index, term: 1 }) as Outcome;
-}
-
-/** The stack frames of the command that has failed at this index. */
-export function framesAt(replica: Replica<object>, index: number): string {
-  return (replica.query(encodeCall(BuiltInQuery.framesAt, [index])) as string | undefined) ?? '';
 }
 
 /** Does what a start with the new code does: it restores the snapshot, tries `migrate`, and logs the switch. */

@@ -47,6 +47,7 @@ class Bench {
           lastWriteIndex: () => this.#state.appliedIndex,
           migrationHashAt: () => null,
           writeHashAt: () => 0,
+          withFrames: (result: unknown) => result,
         },
       } as never,
       controller: null,

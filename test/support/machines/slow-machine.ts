@@ -25,6 +25,12 @@ export default defineStateMachine({
     fail() {
       throw new Error('failed');
     },
+    /** Creates the file `started`, and waits for the file `released`. */
+    failLater(_state, started: string, released: string) {
+      writeFileSync(started, '');
+      while (!existsSync(released)) sleep(5);
+      throw new Error('failed');
+    },
   },
   queries: {
     count: ({ count }) => count,

@@ -62,6 +62,7 @@ export class ReplicaProcess {
       lastWriteIndex: () => state.appliedIndex,
       migrationHashAt: () => null,
       writeHashAt: () => 0,
+      withFrames: (result: unknown) => result,
       commandIn: () => null,
     };
     this.#store = new NodeStore(this.#createShell(), {
