@@ -7,12 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../bench/peers/availability.js';
 import { parseCommandLine } from '../../src/cli/command-line.js';
 import { startGiven } from '../../src/cli/launch/cluster-pool.js';
 import type { RunRequest } from '../../src/cli/run/run-command.js';
 import { mainFile } from '../support/cli/command.js';
-import { installWithPip } from '../support/project/downloads.js';
+import { installWithPip, lacks } from '../support/project/downloads.js';
 import { runProgram } from '../support/project/installed-package.js';
 import { inRepository, preparePython } from './programs.js';
 
@@ -36,14 +35,8 @@ async function marksOf(language: string, prepare: (scratch: string) => Promise<s
   }
 }
 
-function lacks(program: string, debianPackage: string): boolean {
-  if (findProgram(program) !== null) return false;
-  console.log(`skipped: the marks of a launcher: there is no ${program} on PATH (apt-get install ${debianPackage})`);
-  return true;
-}
-
 test('pytest', async () => {
-  if (lacks('python3', 'python3-pip')) return;
+  if (lacks('python3', 'the marks of a launcher')) return;
   const names = await marksOf('python', async (scratch) => {
     await preparePython(scratch);
     const path = `PYTHONPATH=${scratch}:${await installWithPip('pytest==9.2.0')}`;
@@ -57,7 +50,7 @@ test('pytest', async () => {
 });
 
 test('Go', async () => {
-  if (lacks('go', 'golang-go')) return;
+  if (lacks('go', 'the marks of a launcher')) return;
   const names = await marksOf('go', (scratch) => {
     writeFileSync(join(scratch, 'conclave'), `#!/bin/sh\nexec '${process.execPath}' '${mainFile}' "$@"\n`, {
       mode: 0o755,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../bench/peers/availability.js';
+import { lacks } from '../support/project/downloads.js';
 import { packed, runProgram } from '../support/project/installed-package.js';
 import { repositoryRoot } from '../support/project/repository.js';
 
@@ -50,10 +50,7 @@ async function passIn(
 
 /** Null: there is no Maven. */
 async function runIn(project: string, flags: readonly string[], wrapper: readonly string[]): Promise<string | null> {
-  if (findProgram('mvn') === null) {
-    console.log(`skipped: the project jvm/${project}: there is no mvn on PATH (install Maven 3.10)`);
-    return null;
-  }
+  if (lacks('mvn', `the project jvm/${project}`)) return null;
   const folder = mkdtempSync(join(tmpdir(), `conclave-${project}-`));
   try {
     cpSync(fileURLToPath(new URL(`test/launchers/jvm/${project}`, repositoryRoot)), folder, { recursive: true });

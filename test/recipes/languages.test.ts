@@ -14,10 +14,9 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { findProgram } from '../../bench/peers/availability.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { must } from '../../src/base/errors/assert.js';
-import { download, installWithPip } from '../support/project/downloads.js';
+import { download, installWithPip, lacks } from '../support/project/downloads.js';
 import {
   installPackage,
   packed,
@@ -64,14 +63,8 @@ function packagesOf(folder: string, file: string, command: Parameters<typeof dow
   return download(`recipe-${command[0]}-${digest}`, command, { [file]: text });
 }
 
-function lacks(program: string, debianPackage: string): boolean {
-  if (findProgram(program) !== null) return false;
-  console.log(`skipped: a recipe: there is no ${program} on PATH (apt-get install ${debianPackage})`);
-  return true;
-}
-
 test('pytest: the last step of the CI job, the README, the launcher, and two workers under conclave run', async () => {
-  if (lacks('python3', 'python3-pip')) return;
+  if (lacks('python3', 'a recipe')) return;
   const folder = copyOf('pytest');
   const own = testsOf('python');
   const wheel = join(here().folder, 'wheel');
@@ -95,7 +88,7 @@ test('pytest: the last step of the CI job, the README, the launcher, and two wor
 });
 
 test('Go: the recipe and the launcher', async () => {
-  if (lacks('go', 'golang-go')) return;
+  if (lacks('go', 'a recipe')) return;
   const page = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'src/docs/start/go.md'));
   const install = must(
     page.find(({ code }) => code.includes('go mod edit')),
@@ -111,7 +104,7 @@ test('Go: the recipe and the launcher', async () => {
 });
 
 test('the JVM: the recipe for JUnit, the launcher with two forks, and the recipe for Spring Boot', async () => {
-  if (lacks('mvn', 'maven')) return;
+  if (lacks('mvn', 'a recipe')) return;
   const install = `org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=${await packed('jar')}`;
   const variables = [
     `XDG_CACHE_HOME=${here().folder}/cache`,

@@ -6,9 +6,8 @@ import { cpSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../../bench/peers/availability.js';
 import { mainFile } from '../../support/cli/command.js';
-import { installWithPip } from '../../support/project/downloads.js';
+import { installWithPip, lacks } from '../../support/project/downloads.js';
 import { packed, runProgram } from '../../support/project/installed-package.js';
 import { inRepository } from '../programs.js';
 import { checkColumn } from './column.js';
@@ -17,14 +16,8 @@ const test = suite('the table of scenarios in other languages');
 
 const sourceOf = (runner: string): string => inRepository(`test/launchers/runners/${runner}`);
 
-function lacks(program: string, debianPackage: string): boolean {
-  if (findProgram(program) !== null) return false;
-  console.log(`skipped: a column of the table: there is no ${program} on PATH (apt-get install ${debianPackage})`);
-  return true;
-}
-
 test('pytest', async () => {
-  if (lacks('python3', 'python3-pip')) return;
+  if (lacks('python3', 'a column of the table')) return;
   const plugins = ['pytest-timeout==2.4.0', 'pytest-rerunfailures==16.7'];
   const packages = await installWithPip('confluent-kafka==2.16.2', 'pytest==9.2.0', ...plugins);
   await checkColumn('pytest', async (run, scratch) => {
@@ -35,7 +28,7 @@ test('pytest', async () => {
 });
 
 test('JUnit', async () => {
-  if (lacks('mvn', 'maven')) return;
+  if (lacks('mvn', 'a column of the table')) return;
   await checkColumn('junit', async (run, scratch) => {
     cpSync(sourceOf('junit'), scratch, { recursive: true });
     const variables = [`XDG_CACHE_HOME=${scratch}/cache`, 'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'];
@@ -45,7 +38,7 @@ test('JUnit', async () => {
 });
 
 test('Go, where a failed parallel test gets a report that names the other test', async () => {
-  if (lacks('go', 'golang-go')) return;
+  if (lacks('go', 'a column of the table')) return;
   const output = await checkColumn('go', async (run, scratch) => {
     symlinkSync(mainFile, join(scratch, 'conclave'));
     const path = `PATH=${scratch}${delimiter}${process.env['PATH'] ?? ''}`;

@@ -20,6 +20,17 @@ const SOURCES = {
   micromamba: 'the Mamba project publishes it',
 };
 
+type Tool = keyof typeof SOURCES;
+
+const describeMissing = (tool: Tool): string => `there is no ${tool} on PATH (${SOURCES[tool]})`;
+
+/** Reports `what` as skipped if the tool is missing. */
+export function lacks(tool: Tool, what: string): boolean {
+  if (findProgram(tool) !== null) return false;
+  console.log(`skipped: ${what}: ${describeMissing(tool)}`);
+  return true;
+}
+
 /**
  * Returns the folder `name` of the cache. If it is missing, `fill` gets an empty folder, which then takes that name.
  */
@@ -41,11 +52,11 @@ export async function makeOnce(name: string, fill: (folder: string) => Promise<v
 /** Returns the folder `name` of the cache. If it is missing, the command fills it, starting from `files`. */
 export function download(
   name: string,
-  [program, ...words]: readonly [keyof typeof SOURCES, ...string[]],
+  [program, ...words]: readonly [Tool, ...string[]],
   files: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   return makeOnce(name, async (folder) => {
-    if (findProgram(program) === null) throw new Error(`there is no ${program} on PATH (${SOURCES[program]})`);
+    if (findProgram(program) === null) throw new Error(describeMissing(program));
     for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
     const attempt = (): Promise<unknown> => runProgram(folder, program, words, ATTEMPT_MS);
     await attempt().catch(attempt).catch(attempt);
