@@ -1,6 +1,5 @@
 /**
- * The package as a user runs it: installed by npm into an empty folder, imported, required, and as a command. Other
- * versions of Node run this too.
+ * The package as a user runs it: installed by npm into an empty folder, imported, required, and as a command.
  * @long npm packs and installs it.
  */
 import { writeFileSync } from 'node:fs';
