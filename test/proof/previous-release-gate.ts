@@ -11,7 +11,7 @@ import { IN_FULL } from '../support/in-full.js';
 import { runProgram } from '../support/project/installed-package.js';
 import { listTrackedFiles, repositoryRoot } from '../support/project/repository.js';
 import { runSideBySide } from '../support/runner/side-by-side.js';
-import { runTestFiles, type TestReport } from '../support/runner/test-process.js';
+import { makePackagesFolder, PACKAGES, runTestFiles, type TestReport } from '../support/runner/test-process.js';
 import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { INTENDED_CHANGES } from './intended-changes.js';
@@ -81,6 +81,8 @@ async function fillCopy(copy: string): Promise<void> {
 
 async function runFiles(copy: string, files: readonly string[], { tell }: GateOptions): Promise<Reports> {
   await runProgram(copy, process.execPath, ['src/build/build.js', '--tests']);
+  // The tests take the recipes from the package, and that of an earlier run lacks the edits.
+  process.env[PACKAGES] = makePackagesFolder();
   const reports = new Map<string, TestReport>();
   const run = async (file: string): Promise<void> => {
     const report = await runTestFiles([join(copy, 'dist/test', file.replace(/\.ts$/, '.js'))], TIMEOUT_MS);
