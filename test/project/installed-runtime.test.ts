@@ -184,7 +184,7 @@ test('packing refuses an unknown name, and without Maven says what to install or
       (error: unknown) => (error as Error).message,
     );
   assert.match(await failure('egg'), /Unknown package "egg"\.\nUsage: .* wheel \| jar /);
-  assert.match(await failure('jar'), /mvn is not on PATH\.\n.*\(apt-get .* -- tarball wheel /);
+  assert.match(await failure('jar'), /mvn is not on PATH\.\n.*Maven 3\.10 .* -- tarball wheel /);
 });
 
 test.run();
