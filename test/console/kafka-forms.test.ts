@@ -150,7 +150,7 @@ inBrowser(
       await page.evaluate(`location.hash = '#/topics/safe'`);
       await press(page, 'Write a message');
       await write(page, 'one');
-      const refusal = await page.locator('.failure').innerText();
+      const refusal = await page.getByRole('form', { name: 'Write a message' }).locator('.failure').innerText();
       assert.match(refusal, /NOT_ENOUGH_REPLICAS.*The message was not written/);
       assert.not.match(refusal, 'may have');
     });

@@ -14,6 +14,12 @@ import type { AskRegistry } from '../../../kafka/registry/codec.js';
 import { timeoutMessage, checkDeadline, endsBy, type Deadline } from '../../../consensus/client/waiting.js';
 import type { NoteCall } from '../report/call-log.js';
 
+/**
+ * After a refusal for too few replicas, the next attempt may end this long after the deadline. Without its response,
+ * nobody would know whether it has written.
+ */
+const LAST_ATTEMPT_MS = 1_000;
+
 export type WaitedFor =
   | {
       readonly kind: 'messages';
@@ -98,20 +104,27 @@ export async function withClient<Result>(
   let found: string[] = [];
   let hasStorageFailed = false;
   let isOver = false;
+  let lacksReplicas = false;
+  const attemptDeadline: Deadline = {
+    ...deadline,
+    get at() {
+      return deadline.at + (lacksReplicas ? LAST_ATTEMPT_MS : 0);
+    },
+  };
   /**
    * A permanent refusal, such as a wrong password. The client would otherwise retry, as after any failure to reach a
    * broker.
    */
   let refusal: KafkaError | null = null;
   // A call that has ended must not write later, perhaps during the next test.
-  const checkGoesOn = (): void => {
-    checkDeadline(deadline);
+  const checkGoesOn = (until: Deadline): void => {
+    checkDeadline(until);
     if (refusal !== null) throw refusal;
     if (isOver) throw new ClusterError('Aborted', 'The call has already ended.');
   };
   const client = new KafkaClient({
     async exchange(broker, request) {
-      checkGoesOn();
+      checkGoesOn(attemptDeadline);
       return cluster.exchange(broker, request).catch((error: unknown) => {
         if (error instanceof KafkaError) refusal = error;
         throw error;
@@ -119,7 +132,8 @@ export async function withClient<Result>(
     },
     update: (brokers) => cluster.update?.(brokers),
     async pause(why, code) {
-      checkGoesOn();
+      checkGoesOn(deadline);
+      lacksReplicas = code === 'NOT_ENOUGH_REPLICAS';
       // Later errors, such as a missing leader, are consequences of a storage error.
       if (!hasStorageFailed) found = [why];
       hasStorageFailed ||= code === 'KAFKA_STORAGE_ERROR';
@@ -127,7 +141,7 @@ export async function withClient<Result>(
     },
   });
   try {
-    return await endsBy(work(client), deadline);
+    return await endsBy(work(client), attemptDeadline);
   } catch (error) {
     if (error instanceof MissingTopic) throw new ClusterError('TopicNotFound', error.message, { kafka: error.code });
     if (error instanceof KafkaError) throw invalid(error.message, { kafka: error.code });
