@@ -2,6 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fitTimeouts } from '../../bench/harness/link-delays.js';
@@ -18,6 +19,7 @@ import {
   type LoadContext,
   type Measurement,
 } from '../../bench/index.js';
+import { ThreadMeter } from '../../src/consensus/metrics/thread-meter.js';
 import { runCommand } from '../support/cli/command.js';
 
 const test = suite('sweeps');
@@ -127,28 +129,32 @@ test('CSV has plain numbers, and names stay text', () => {
 });
 
 test("a row has its leader and its busiest thread, for which the hooks' work does not count", async () => {
-  const work = (ms: number) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+  // This thread counts as idle, apart from the loads' work, so that no stall of the machine can change its share.
+  let activeSeconds = 0;
+  const work = () => void (activeSeconds += 1e6);
+  const meter = mock.method(ThreadMeter.prototype, 'read', () => ({ activeSeconds, idleSeconds: process.uptime() }));
   const clusterOptions = { electionTimeoutMs: 60_000 };
   const loads: Load[] = [
     {
       name: 'slow caller',
       clusterOptions,
       operation({ store }) {
-        work(200);
+        work();
         return store.listBrokers();
       },
     },
     {
-      name: 'slow hook',
+      name: 'slow hooks',
       clusterOptions,
-      beforeRun: () => work(1_000),
+      beforeRun: work,
       operation: ({ store }) => store.listBrokers(),
+      afterRun: work,
     },
   ];
   const options = { nodes: [2], linkDelayMs: [40], clients: [1], warmUpMs: 0, runMs: 200, repeats: 2 };
-  const [caller, hook] = (await benchmark(loads, options)).measurements;
+  const [caller, hooks] = (await benchmark(loads, options).finally(() => meter.mock.restore())).measurements;
   assert.equal([typeof caller?.leader, caller?.busiest?.thread], ['number', 'host']);
-  assert.ok(Number(hook?.busiest?.share) < 0.7, JSON.stringify(hook?.busiest));
+  assert.match(String(hooks?.busiest?.thread), /^(node|store|link) /);
 });
 
 test('the CSV has them, and the rows that share a thread or a leader share a line below the table', () => {
