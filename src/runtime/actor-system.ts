@@ -4,7 +4,7 @@
  */
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
 import { transfer, wrap, type Remote as ComlinkProxy } from 'comlink';
-import { ClusterError, invalid, toClusterError } from '../base/errors/errors.js';
+import { ClusterError, toClusterError } from '../base/errors/errors.js';
 import { warn } from '../base/errors/warn.js';
 import { capitalized } from '../base/text/words.js';
 import { REAL_CLOCK } from '../base/time/clock.js';
@@ -12,6 +12,7 @@ import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
 import { keepLoopsInterruptible } from './interruptible-loops.js';
 import { forwardRecords, isTracing, type HostLogger } from './logger.js';
+import { checkNodeVersion } from './node-version.js';
 import { createRemote, type Remote } from './remote.js';
 import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorType, ActorWarning } from './task.js';
 import { runInThread, type ActorRun } from './thread-host.js';
@@ -87,9 +88,7 @@ export function createActorSystem<Table extends ActorTable<Table>>(
   logger: HostLogger | null,
   reusesThreads = false,
 ): ActorSystem<Table> {
-  // As in `cli/main.ts`. Otherwise a thread would fail much later, at its first use of a newer function.
-  if (!Reflect.has(Map.prototype, 'getOrInsert'))
-    throw invalid(`Conclave requires Node 26 or later, but ${process.execPath} is Node ${process.versions.node}.`);
+  checkNodeVersion();
   keepLoopsInterruptible();
   const live = new Set<ActorLifecycle>();
   const held = new Set<MessagePort>();

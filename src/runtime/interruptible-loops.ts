@@ -6,7 +6,6 @@ import { setFlagsFromString } from 'node:v8';
 
 /** The flag holds for the whole process. Set it before the folder of compiled code is chosen, which depends on it. */
 export function keepLoopsInterruptible(): void {
-  // An older Node would print an error about the flag, which hides Conclave's own refusal of that version.
-  if ('Bun' in globalThis || 'Deno' in globalThis || Number.parseInt(process.versions.v8, 10) < 14) return;
+  if ('Bun' in globalThis || 'Deno' in globalThis) return;
   setFlagsFromString('--no-turboshaft-loop-unrolling');
 }

@@ -60,4 +60,10 @@ test('so does the library, before it starts a thread', () => {
   assert.match(stderr, `Conclave requires Node 26 or later, but ${process.execPath} is Node ${process.versions.node}.`);
 });
 
+test('so does an import of the library, before it loads a bundle', () => {
+  const aged = 'data:text/javascript,delete Map.prototype.getOrInsert; delete ArrayBuffer.prototype.transfer';
+  const { stderr } = spawnSync(process.execPath, ['--import', aged, 'dist/library/index.js'], inRoot);
+  assert.match(stderr, `Conclave requires Node 26 or later, but ${process.execPath} is Node ${process.versions.node}.`);
+});
+
 test.run();
