@@ -44,7 +44,9 @@ export const gate: Gate = async (options) => {
       .filter(({ isProof }) => !isProof || options.size !== 'quick')
       .map(({ path }) => path);
     const unchanged = await runFiles(copy, files, options);
-    const listed = [...new Set(INTENDED_CHANGES.map((change) => change.failing))];
+    // The quick proof leaves some files out, and cannot judge their entries.
+    const isLeftOut = (file: string): boolean => options.size === 'quick' && !files.includes(file);
+    const listed = [...new Set(INTENDED_CHANGES.map((change) => change.failing))].filter((file) => !isLeftOut(file));
     const failing = listed.filter((file) => (unchanged.get(file)?.failed ?? 0) > 0);
     const stale = [...listed.filter((file) => !failing.includes(file)), ...applyEdits(copy)];
     const edited = await runFiles(copy, failing, options);
