@@ -35,6 +35,12 @@ export async function onRevivedNodes<Result>(
   }
 }
 
+/** A read does not wait for earlier writes, so a write of the last test could take effect behind the work's reads. */
+export async function awaitEarlierWrites(host: ClusterHost, deadline: Deadline): Promise<void> {
+  const isAnyUnanswered = host.router.trackUnansweredWrites();
+  await host.until(() => !isAnyUnanswered() || null, deadline);
+}
+
 async function endTestFaults(cluster: RaftCluster): Promise<void> {
   await clusterInternals.get(cluster)?.testFaults.endAll();
 }

@@ -2,17 +2,19 @@
 import { deadlineIn } from '../../../consensus/client/waiting.js';
 import type { KafkaHost } from '../hosts/kafka-application.js';
 import type { Cluster } from '../../cluster.js';
-import { onRevivedNodes } from '../../revive-nodes.js';
+import { awaitEarlierWrites, onRevivedNodes } from '../../revive-nodes.js';
 import { fitTimeoutMs } from '../../../base/time/default-timeouts.js';
 import { RETRY_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
 
 export async function resetCluster(cluster: Cluster, host: KafkaHost): Promise<void> {
   const { baseline } = host.application.isolation;
   const timeoutMs = fitTimeoutMs(RETRY_TIMEOUT_MS, host.options.linkDelayMs);
-  await onRevivedNodes(cluster, host, deadlineIn(timeoutMs, null, 'the cluster to be reset'), () =>
-    host.application.registry.resetWith(
+  const deadline = deadlineIn(timeoutMs, null, 'the cluster to be reset');
+  await onRevivedNodes(cluster, host, deadline, async () => {
+    await awaitEarlierWrites(host, deadline);
+    await host.application.registry.resetWith(
       () => host.application.brokers.reset(baseline?.metadata),
       baseline?.schemas ?? [],
-    ),
-  );
+    );
+  });
 }

@@ -117,6 +117,21 @@ test('after any calls and requests, a reset cluster looks like a new one', () =>
     await fc.assert(property, { seed: 1, numRuns: 10, endOnFailure: true });
   }));
 
+test('a reset and a clear also undo a write that is still on its way, even after its timeout', () =>
+  withCluster('pending', { nodes: 2, brokers: 1, proposalTimeoutMs: TIMEOUT_MS }, async (cluster) => {
+    const store = cluster.store();
+    for (const method of ['reset', 'clear'] as const)
+      for (const timeoutMs of [TIMEOUT_MS, 20]) {
+        // After the heal, the follower confirms a read before it has received the write.
+        await cluster.link(1, 2).cut();
+        const writing = codeOf(store.updateBroker(1, { status: 'draining' }, { timeoutMs }));
+        await (timeoutMs === TIMEOUT_MS ? cluster.status() : writing);
+        await cluster[method]();
+        await writing;
+        assert.is((await store.getBroker(1))?.status, 'alive', `${method}, ${timeoutMs} ms`);
+      }
+  }));
+
 test('a node with a damaged log is replaced, but a lost majority is reported', () =>
   withDataDir((dataDir) =>
     withCluster('damaged', { dataDir, proposalTimeoutMs: TIMEOUT_MS }, async (cluster) => {
