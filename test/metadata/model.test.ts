@@ -36,7 +36,7 @@ test('each operation answers and changes what the rules require', async () => {
         assert.is(canonicalJson(tester.machine.dump()), canonicalJson(model.state), shown);
       }
     }),
-    { numRuns: 80, seed: 1, plugins: [fc.defaultReporter({ includeErrorInReport: true })] },
+    { numRuns: 80, seed: 1 },
   );
   assert.equal([...accepted].sort(), [...OPERATION_TYPES].sort(), 'every operation was accepted at least once');
   assert.equal([...rejectedWith.keys()].sort(), [...OPERATION_TYPES].sort(), 'and rejected at least once');

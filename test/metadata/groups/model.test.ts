@@ -105,7 +105,7 @@ test('each operation answers and changes what Kafka would', async () => {
         for (const { state } of Object.values(model.groups)) note(state);
       }
     }),
-    { numRuns: 50, seed: 1, plugins: [fc.defaultReporter({ includeErrorInReport: true })] },
+    { numRuns: 50, seed: 1 },
   );
   const expected = [
     ...['join_group', 'sync_group', 'leave_group', 'commit_offsets', 'delete_offsets', 'delete_group'].map(

@@ -139,7 +139,7 @@ test('every step of many random histories follows the rules', async () => {
         }
       }
     }),
-    { numRuns: runsOf(60), seed: 6, plugins: [fc.defaultReporter({ includeErrorInReport: true })] },
+    { numRuns: runsOf(60), seed: 6 },
   );
   for (const [sight, count] of sights) assert.ok(count >= 10, `${sight}: ${count}`);
   assert.is(sights.size, 7, [...sights.keys()].join());

@@ -34,11 +34,18 @@ if (process.env[NAME_FILTER] !== undefined) {
   Reflect.deleteProperty(process.env, NAME_FILTER);
 }
 
+/** Every run tries the same cases of each property. uvu prints no `cause`, so the error goes into the report. */
+async function configureProperties(): Promise<void> {
+  const fc = await import('fast-check');
+  fc.configureGlobal({ seed: 1 });
+  fc.installGlobalPlugin(fc.defaultReporter({ includeErrorInReport: true }));
+}
+
+let configured: Promise<void> | undefined;
 let hasFailed = false;
 for (const file of process.argv.splice(2)) {
-  // Every run tries the same cases of each property. Only files that use fast-check take the time to load it.
-  if (readFileSync(file, 'utf8').includes("from 'fast-check'"))
-    (await import('fast-check')).configureGlobal({ seed: 1 });
+  // Only files that use fast-check take the time to load it.
+  if (readFileSync(file, 'utf8').includes("from 'fast-check'")) await (configured ??= configureProperties());
   const suites: unknown[] = [file];
   queue[0] = suites;
   await import(pathToFileURL(file).href);

@@ -265,7 +265,7 @@ test('whatever members do, each partition ends with exactly one of them', async 
       assert.equal(read.sort(), all.sort());
       assert.match(stateOf(metadata), /^Stable/);
     }),
-    { numRuns: runsOf(300), seed: 1, plugins: [fc.defaultReporter({ includeErrorInReport: true })] },
+    { numRuns: runsOf(300), seed: 1 },
   );
 });
 
