@@ -1,5 +1,4 @@
 /** A write that brokers keep refusing ends between two attempts, so that its outcome is known. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterError } from '../../../../src/base/errors/errors.js';
@@ -10,6 +9,8 @@ import { produce } from '../../../../src/kafka/protocol/schemas/records.js';
 import { ManualClock } from '../../../consensus/client/manual-clock.js';
 
 const test = suite('a refused write');
+
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /**
  * Repeats a write with a timeout of 100 ms, and returns what has happened until the call ends. Each attempt waits 60 ms
